@@ -10,8 +10,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// layered is a rule set that is compiled from issued documents and built-in rules together, with local overrides. Each of the three changes on its own.
-type layered[File, Set any] struct {
+// layeredSet is a rule set that is compiled from issued documents and built-in rules together, with local overrides. Each of the three changes on its own.
+type layeredSet[File, Set any] struct {
 	compile func([]File, []override.Change) (Set, []ruleRefusal)
 	install func(Set) (size int)
 
@@ -25,7 +25,7 @@ type layered[File, Set any] struct {
 type ruleRefusal struct{ file, reason string }
 
 // build is policy.Builder's Build. A built-in rule that is refused, because an issued one has its id, refuses no document.
-func (l *layered[File, Set]) build(issued []File, documents map[string]policy.Key) (func(context.Context) (int, error), map[policy.Key]string) {
+func (l *layeredSet[File, Set]) build(issued []File, documents map[string]policy.Key) (func(context.Context) (int, error), map[policy.Key]string) {
 	l.mu.Lock()
 	builtin, overrides, changes := l.builtin, l.Overrides, l.changes
 	l.mu.Unlock()
@@ -51,7 +51,7 @@ func (l *layered[File, Set]) build(issued []File, documents map[string]policy.Ke
 }
 
 // SetBuiltin compiles the set again with other built-in rules.
-func (l *layered[File, Set]) SetBuiltin(files []File) {
+func (l *layeredSet[File, Set]) SetBuiltin(files []File) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !reflect.DeepEqual(files, l.builtin) {
@@ -61,7 +61,7 @@ func (l *layered[File, Set]) SetBuiltin(files []File) {
 }
 
 // SetOverrides compiles the set again with other overrides.
-func (l *layered[File, Set]) SetOverrides(list []override.Change) {
+func (l *layeredSet[File, Set]) SetOverrides(list []override.Change) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !slices.EqualFunc(list, l.Overrides, func(a, b override.Change) bool { return a.String() == b.String() }) {
@@ -71,14 +71,14 @@ func (l *layered[File, Set]) SetOverrides(list []override.Change) {
 }
 
 // Layers returns what is in force beside the documents. The caller must not change it.
-func (l *layered[File, Set]) Layers() ([]File, []override.Change) {
+func (l *layeredSet[File, Set]) Layers() ([]File, []override.Change) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.builtin, l.Overrides
 }
 
 // recompile is called with mu held.
-func (l *layered[File, Set]) recompile() (size int) {
+func (l *layeredSet[File, Set]) recompile() (size int) {
 	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.Overrides) // the documents in force were accepted before
 	return l.install(set)
 }

@@ -36,8 +36,8 @@ type Rules struct {
 	SigmaGroupsMax int // of each correlation; 0: the default. Set it before rules are installed
 	WebAttacksMax  int // that wait for their response in each worker; likewise
 
-	marks   atomic.Pointer[intel.Set] // the indicators in force, for events
-	HomeNet atomic.Pointer[string]    // HOME_NET once it has changed
+	indicators atomic.Pointer[intel.Set] // the indicators in force, for events
+	HomeNet    atomic.Pointer[string]    // HOME_NET once it has changed
 
 	Mu    sync.Mutex
 	Rules *signature.Set
@@ -46,12 +46,12 @@ type Rules struct {
 
 	sigmaRuleCount int
 	sigmaEvicted   uint64 // groups that earlier detectors lost
-	webHurried     uint64 // attacks that earlier detectors did not let wait
+	webUnawaited   uint64 // attacks that earlier detectors did not let wait
 
 	others map[string]engine.Detector // of the parts that keep their own knowledge
 
-	SignatureSet layered[signature.Source, *signature.Set]
-	SigmaSet     layered[sigma.File, *sigma.Set]
+	SignatureSet layeredSet[signature.Source, *signature.Set]
+	SigmaSet     layeredSet[sigma.File, *sigma.Set]
 }
 
 // NewRules returns an engine without rules.
@@ -103,13 +103,13 @@ func (r *Rules) SetBuiltin(set catalog.Set) {
 }
 
 // WebAttacks tells how many attacks wait for their response in the fullest worker, and how many could not since the start.
-func (r *Rules) WebAttacks() (waiting int64, hurried uint64) {
+func (r *Rules) WebAttacks() (waiting int64, unawaited uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	if d, ok := r.others[webDetector].(*webattack.Detector); ok {
-		waiting, hurried = int64(d.Waiting()), d.Stats().Hurried
+		waiting, unawaited = int64(d.Waiting()), d.Stats().Hurried
 	}
-	return waiting, r.webHurried + hurried
+	return waiting, r.webUnawaited + unawaited
 }
 
 func (r *Rules) Worker(emit func(*alert.Alert)) pipeline.Inspector {
@@ -127,8 +127,8 @@ func (r *Rules) Options() signature.Options {
 
 func (r *Rules) Generation() uint64 { return r.Engine.Swaps() }
 
-// Crowded is what the present Sigma rules say of log sources that found no room.
-func (r *Rules) Crowded() uint64 {
+// SigmaOverflows is what the present Sigma rules say of log sources that found no room.
+func (r *Rules) SigmaOverflows() uint64 {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	if r.sigma == nil {
@@ -163,7 +163,7 @@ func (r *Rules) Use(name string, d engine.Detector) {
 		return
 	}
 	if old, ok := r.others[name].(*webattack.Detector); ok && r.others[name] != d {
-		r.webHurried += old.Stats().Hurried
+		r.webUnawaited += old.Stats().Hurried
 	}
 	if r.others[name] = d; d == nil {
 		delete(r.others, name)
@@ -260,7 +260,7 @@ func (r *Rules) installSigma(set *sigma.Set) int {
 }
 
 // SigmaGroups tells how many groups the fullest correlation holds, and how many were evicted since the start.
-func (r *Rules) SigmaGroups() (most int64, evicted uint64) {
+func (r *Rules) SigmaGroups() (maxGroups int64, evicted uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	return r.sigmaGroupsLocked()
@@ -270,8 +270,8 @@ func (r *Rules) sigmaGroupsLocked() (int64, uint64) {
 	if r.sigma == nil {
 		return 0, r.sigmaEvicted
 	}
-	most, evicted := r.sigma.Groups()
-	return int64(most), r.sigmaEvicted + evicted
+	maxGroups, evicted := r.sigma.Groups()
+	return int64(maxGroups), r.sigmaEvicted + evicted
 }
 
 // CheckSigma says why a document of Sigma rules should not be signed. It may name rules of others, so only what is wrong in itself counts.
@@ -322,7 +322,7 @@ func (b intelBuilder) Build(docs []policy.Document) (func(context.Context) (int,
 		b.Mu.Lock()
 		defer b.Mu.Unlock()
 		b.intel = joined
-		b.marks.Store(joined)
+		b.indicators.Store(joined)
 		b.swapLocked()
 		return joined.Len(), nil
 	}, JoinReasons(reasons)
@@ -349,7 +349,7 @@ func (r *Rules) BuiltinRules() ([]signature.Source, []sigma.File) {
 
 // Mark names the indicator that one end of a collected event is on a list for.
 func (r *Rules) Mark(e *event.Event) {
-	set := r.marks.Load()
+	set := r.indicators.Load()
 	if set == nil || e.Find(event.ThreatIndicatorName) != nil {
 		return
 	}

@@ -42,7 +42,7 @@ func (m *Module) applyLimits() {
 
 func (m *Module) countDetection() {
 	m.Gauge("fengsui_sigma_rules", "Sigma rules in force.", func() uint64 { return uint64(m.Status().Sigma) })
-	m.Gauge("fengsui_sigma_crowded", "Events that every Sigma rule looked at, since there were too many log sources.", m.Rules.Crowded)
+	m.Gauge("fengsui_sigma_crowded", "Events that every Sigma rule looked at, since there were too many log sources.", m.Rules.SigmaOverflows)
 	m.Counter("fengsui_scenario_crowded_total", "Addresses, accounts and names that scenarios forgot for want of room.", m.Watch.EvictedKeys)
 	m.Counter("fengsui_scenario_backdated_total", "Times that a scenario counted a log event apart, because it was dated long before the newest of its key.", m.Watch.Backdated)
 	m.Counter("fengsui_web_requests_cut_total", "HTTP requests too large for the web attack detector to read whole.", func() uint64 { return m.Rules.WebStats().Partly })
