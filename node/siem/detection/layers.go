@@ -10,28 +10,30 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// layeredSet is a rule set that is compiled from issued documents and built-in rules together, with local overrides. Each of the three changes on its own.
+// layeredSet is a rule set that is compiled from issued policies, built-in rules and local overrides. Each of the three
+// layers changes independently.
 type layeredSet[File, Set any] struct {
 	compile func([]File, []override.Change) (Set, []ruleRefusal)
 	install func(Set) (size int)
 
-	mu              sync.Mutex // held from compiling to installing, so that the last set installed has the newest of all
+	mu              sync.Mutex // held from compiling to installing, so that the last set installed has the newest version of every layer
 	issued, builtin []File
 	Overrides       []override.Change
-	changes         int // of builtin and overrides
+	changes         int // counts changes of builtin and Overrides
 }
 
 // ruleRefusal is a rule that was left out of a set.
 type ruleRefusal struct{ file, reason string }
 
-// build is policy.Builder's Build. A built-in rule that is refused, because an issued one has its id, refuses no document.
+// build implements the Build method of policy.Builder. A built-in rule that is refused because an issued rule has its
+// ID does not cause any policy to be refused.
 func (l *layeredSet[File, Set]) build(issued []File, documents map[string]policy.Key) (func(context.Context) (int, error), map[policy.Key]string) {
 	l.mu.Lock()
 	builtin, overrides, changes := l.builtin, l.Overrides, l.changes
 	l.mu.Unlock()
 
 	set, refusals := l.compile(slices.Concat(issued, builtin), overrides)
-	if len(overrides) > 0 { // a document is judged without them: they may be taken back, and differ from site to site
+	if len(overrides) > 0 { // a policy is validated without overrides, which may be reverted and differ between sites
 		_, refusals = l.compile(slices.Concat(issued, builtin), nil)
 	}
 	reasons := map[policy.Key][]string{}
@@ -50,7 +52,7 @@ func (l *layeredSet[File, Set]) build(issued []File, documents map[string]policy
 	}, JoinReasons(reasons)
 }
 
-// SetBuiltin compiles the set again with other built-in rules.
+// SetBuiltin replaces the built-in rules and recompiles the set.
 func (l *layeredSet[File, Set]) SetBuiltin(files []File) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -60,7 +62,7 @@ func (l *layeredSet[File, Set]) SetBuiltin(files []File) {
 	}
 }
 
-// SetOverrides compiles the set again with other overrides.
+// SetOverrides replaces the overrides and recompiles the set.
 func (l *layeredSet[File, Set]) SetOverrides(list []override.Change) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -70,15 +72,15 @@ func (l *layeredSet[File, Set]) SetOverrides(list []override.Change) {
 	}
 }
 
-// Layers returns what is in force beside the documents. The caller must not change it.
+// Layers returns the built-in rules and the overrides in force. The caller must not modify them.
 func (l *layeredSet[File, Set]) Layers() ([]File, []override.Change) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.builtin, l.Overrides
 }
 
-// recompile is called with mu held.
+// recompile compiles and installs the set. The caller must hold mu.
 func (l *layeredSet[File, Set]) recompile() (size int) {
-	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.Overrides) // the documents in force were accepted before
+	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.Overrides) // the policies in force were accepted before
 	return l.install(set)
 }

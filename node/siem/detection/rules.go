@@ -1,4 +1,5 @@
-// Package detection holds the detection engine of a node and the rule sets in it, and swaps them while packets flow.
+// Package detection holds the detection engine of a node and its rule sets, and swaps them while packets are being
+// processed.
 package detection
 
 import (
@@ -26,29 +27,29 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// Rules is the engine, and the detectors it is made of: rules and indicators are compiled apart and swapped in together.
+// Rules holds the engine and its detectors. Rules and indicators are compiled separately and swapped in together.
 type Rules struct {
 	Engine *engine.Engine
 	Opt    signature.Options
-	Shared *signature.Shared   // what rules remember of hosts; outlives swaps
-	Values map[string][]string // of placeholders in Sigma rules
+	Shared *signature.Shared   // per-host state of signatures; survives swaps
+	Values map[string][]string // values of placeholders in Sigma rules
 
-	SigmaGroupsMax int // of each correlation; 0: the default. Set it before rules are installed
-	WebAttacksMax  int // that wait for their response in each worker; likewise
+	SigmaGroupsMax int // per correlation; 0 = the default. Set it before rules are installed
+	WebAttacksMax  int // attacks per worker that wait for their response; likewise
 
-	indicators atomic.Pointer[intel.Set] // the indicators in force, for events
-	HomeNet    atomic.Pointer[string]    // HOME_NET once it has changed
+	indicators atomic.Pointer[intel.Set] // the indicators in force, for Mark
+	HomeNet    atomic.Pointer[string]    // HOME_NET, once it has been changed at run time
 
 	Mu    sync.Mutex
 	Rules *signature.Set
 	intel *intel.Set
-	sigma *sigma.Detector // kept as a whole over swaps of the others: it counts over time
+	sigma *sigma.Detector // reused when other sets are swapped, because it counts over time
 
 	sigmaRuleCount int
-	sigmaEvicted   uint64 // groups that earlier detectors lost
-	webUnawaited   uint64 // attacks that earlier detectors did not let wait
+	sigmaEvicted   uint64 // groups that earlier detectors evicted
+	webUnawaited   uint64 // attacks that earlier detectors reported without waiting for the response
 
-	others map[string]engine.Detector // of the parts that keep their own knowledge
+	others map[string]engine.Detector // detectors that other components manage, by name
 
 	SignatureSet layeredSet[signature.Source, *signature.Set]
 	SigmaSet     layeredSet[sigma.File, *sigma.Set]
@@ -65,7 +66,7 @@ func NewRules(cfg *config.Config) *Rules {
 	return r
 }
 
-// InForce counts the signatures and Sigma rules, and tells whether the web attack detector runs.
+// InForce returns the numbers of signatures and Sigma rules, and whether the web attack detector is running.
 func (r *Rules) InForce() (signatures, sigmaRules int, web bool) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
@@ -75,10 +76,10 @@ func (r *Rules) InForce() (signatures, sigmaRules int, web bool) {
 	return signatures, r.sigmaRuleCount, r.others[webDetector] != nil
 }
 
-// webDetector is the web attack detector among the others.
+// webDetector is the key of the web attack detector in Rules.others.
 const webDetector = "web"
 
-// WebStats is what the present web attack detector has counted.
+// WebStats returns the statistics of the current web attack detector.
 func (r *Rules) WebStats() webattack.Stats {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
@@ -102,7 +103,8 @@ func (r *Rules) SetBuiltin(set catalog.Set) {
 	r.Use(webDetector, set.Web)
 }
 
-// WebAttacks tells how many attacks wait for their response in the fullest worker, and how many could not since the start.
+// WebAttacks returns the highest number of attacks that any worker has waiting for a response, and the number reported
+// without one since the start.
 func (r *Rules) WebAttacks() (waiting int64, unawaited uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
@@ -116,7 +118,7 @@ func (r *Rules) Worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return r.Engine.NewWorker(emit)
 }
 
-// Options are what signatures are compiled with now.
+// Options returns the options with which signatures are currently compiled.
 func (r *Rules) Options() signature.Options {
 	opt := r.Opt
 	if home := r.HomeNet.Load(); home != nil {
@@ -127,7 +129,8 @@ func (r *Rules) Options() signature.Options {
 
 func (r *Rules) Generation() uint64 { return r.Engine.Swaps() }
 
-// SigmaOverflows is what the present Sigma rules say of log sources that found no room.
+// SigmaOverflows returns the number of events that the current Sigma detector had to test against every rule, because
+// its table of log sources was full.
 func (r *Rules) SigmaOverflows() uint64 {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
@@ -137,7 +140,7 @@ func (r *Rules) SigmaOverflows() uint64 {
 	return r.sigma.SourceOverflows()
 }
 
-// swap puts the present sets into force; called with mu held.
+// swapLocked installs the current sets in the engine. The caller must hold Mu.
 func (r *Rules) swapLocked() {
 	rs := &engine.Ruleset{}
 	if r.Rules != nil && r.Rules.Len() > 0 {
@@ -155,7 +158,7 @@ func (r *Rules) swapLocked() {
 	r.Engine.Swap(rs)
 }
 
-// Use puts the detector of a part into force; nil takes it out.
+// Use installs another component's detector under name. A nil detector removes it.
 func (r *Rules) Use(name string, d engine.Detector) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
@@ -171,12 +174,13 @@ func (r *Rules) Use(name string, d engine.Detector) {
 	r.swapLocked()
 }
 
-// Signatures builds rule sets.
+// Signatures returns the policy builder for signature rule sets.
 func (r *Rules) Signatures() policy.Builder { return signatureBuilder{r} }
 
 type signatureBuilder struct{ *Rules }
 
-// Build compiles all rule sets together: a rule that stands in two of them counts once. Any refused rule refuses its document.
+// Build compiles all rule sets together, so a rule that is in two of them counts once. A refused rule causes its policy
+// to be refused.
 func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	if refused := policy.TooMany(docs); len(refused) > 0 {
 		return nil, refused
@@ -216,7 +220,7 @@ func (r *Rules) installSignatures(set *signature.Set) int {
 	return set.Len()
 }
 
-// SigmaRules builds the sets of Sigma rules.
+// SigmaRules returns the policy builder for Sigma rules.
 func (r *Rules) SigmaRules() policy.Builder { return sigmaBuilder{r} }
 
 type sigmaBuilder struct{ *Rules }
@@ -240,7 +244,7 @@ func (r *Rules) compileSigma(files []sigma.File, overrides []override.Change) (*
 	override.ApplySigma(set, overrides)
 	var list []ruleRefusal
 	for _, e := range refused {
-		_, reason, _ := strings.Cut(e.Error(), ": ") // without the document's name, which the verdict has
+		_, reason, _ := strings.Cut(e.Error(), ": ") // drop the policy's name, which the verdict already has
 		list = append(list, ruleRefusal{e.File, reason})
 	}
 	return set, list
@@ -259,7 +263,7 @@ func (r *Rules) installSigma(set *sigma.Set) int {
 	return r.sigmaRuleCount
 }
 
-// SigmaGroups tells how many groups the fullest correlation holds, and how many were evicted since the start.
+// SigmaGroups returns the highest number of groups in any correlation, and the number evicted since the start.
 func (r *Rules) SigmaGroups() (maxGroups int64, evicted uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
@@ -274,7 +278,8 @@ func (r *Rules) sigmaGroupsLocked() (int64, uint64) {
 	return int64(maxGroups), r.sigmaEvicted + evicted
 }
 
-// CheckSigma says why a document of Sigma rules should not be signed. It may name rules of others, so only what is wrong in itself counts.
+// CheckSigma returns an error if a policy of Sigma rules should not be signed. It may refer to rules of other policies,
+// so only errors in its own rules count.
 func CheckSigma(name string, body []byte) error {
 	var reasons []string
 	for _, f := range sigma.Unbundle(name, body) {
@@ -289,7 +294,8 @@ func CheckSigma(name string, body []byte) error {
 	return api.Problemf(api.CodeBadRequest, "mend or leave out these rules; `fengsui sigma --rules DIR` checks them", "refused: %s", policy.Reasons(reasons))
 }
 
-// CheckIndicators refuses to sign a list with a value that can never match. Lines that cannot be parsed are left to the builder, which --force overrules.
+// CheckIndicators refuses to sign a list with a value that can never match. Lines that cannot be parsed are left to the
+// builder, which --force overrides.
 func CheckIndicators(name string, body []byte) error {
 	var reasons []string
 	for _, p := range intel.Unmatchable(name, string(body)) {
@@ -301,7 +307,7 @@ func CheckIndicators(name string, body []byte) error {
 	return api.Problemf(api.CodeBadRequest, "correct these lines, or make the list with `fengsui intel convert --to list FILE`", "refused: %s", policy.Reasons(reasons))
 }
 
-// Indicators builds indicator lists.
+// Indicators returns the policy builder for indicator lists.
 func (r *Rules) Indicators() policy.Builder { return intelBuilder{r} }
 
 type intelBuilder struct{ *Rules }
@@ -328,7 +334,7 @@ func (b intelBuilder) Build(docs []policy.Document) (func(context.Context) (int,
 	}, JoinReasons(reasons)
 }
 
-// JoinReasons makes one text of the reasons for refusing each policy.
+// JoinReasons joins the reasons for refusing each policy into one text.
 func JoinReasons(reasons map[policy.Key][]string) map[policy.Key]string {
 	out := make(map[policy.Key]string, len(reasons))
 	for k, list := range reasons {
@@ -347,7 +353,7 @@ func (r *Rules) BuiltinRules() ([]signature.Source, []sigma.File) {
 	return sources, files
 }
 
-// Mark names the indicator that one end of a collected event is on a list for.
+// Mark annotates a collected event with the first indicator that matches one of its addresses or domains.
 func (r *Rules) Mark(e *event.Event) {
 	set := r.indicators.Load()
 	if set == nil || e.Find(event.ThreatIndicatorName) != nil {
