@@ -102,9 +102,9 @@ func isWholePart(selector string) bool {
 
 // builtinSwitchCommand is `builtin on` or `builtin off`.
 func builtinSwitchCommand(on bool) command.Command {
-	args, least, example := "SELECTOR… [--yes]", 1, "fengsui builtin off port-scan signatures/mining"
+	args, minArgs, example := "SELECTOR… [--yes]", 1, "fengsui builtin off port-scan signatures/mining"
 	if on {
-		args, least, example = "[SELECTOR…]", 0, "fengsui builtin on --subtree"
+		args, minArgs, example = "[SELECTOR…]", 0, "fengsui builtin on --subtree"
 	}
 	return command.Command{
 		Name: "builtin " + onOff(on), Args: args + " [--subtree] [--json]", Summary: "switch built-in detections " + onOff(on),
@@ -116,7 +116,7 @@ A detection runs when some policy switches it on and none switches it off.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			subtree := f.Bool("subtree", false, "also at every site below")
-			c, err := f.ParseAndDial(args, least, -1, "what to switch: all, a part, PART/CATEGORY or an id")
+			c, err := f.ParseAndDial(args, minArgs, -1, "what to switch: all, a part, PART/CATEGORY or an id")
 			if err != nil {
 				return err
 			}
@@ -140,10 +140,10 @@ A detection runs when some policy switches it on and none switches it off.
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, b)
 			}
-			held := slices.DeleteFunc(slices.Clone(b.Detections), func(d api.BuiltinDetection) bool { return d.On == on })
-			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(b.Detections)-len(held))
-			if len(held) > 0 {
-				e.Printf("still off: %d, such as %s by the policy %s\n", len(held), held[0].ID, held[0].OffBy)
+			unchanged := slices.DeleteFunc(slices.Clone(b.Detections), func(d api.BuiltinDetection) bool { return d.On == on })
+			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(b.Detections)-len(unchanged))
+			if len(unchanged) > 0 {
+				e.Printf("still off: %d, such as %s by the policy %s\n", len(unchanged), unchanged[0].ID, unchanged[0].OffBy)
 			}
 			return nil
 		},

@@ -20,18 +20,18 @@ import (
 	"fengsui/node/siem/offline/sigma"
 )
 
-// spread lets several folders and files of rules follow --rules, and several logs --logs, as a pattern of the shell gives them.
-func spread(args []string) []string {
+// repeatListFlags lets several folders and files of rules follow --rules, and several logs --logs, as a pattern of the shell gives them.
+func repeatListFlags(args []string) []string {
 	var out []string
-	under := ""
+	current := ""
 	for i, a := range args {
 		switch {
 		case a == "--rules" || a == "--logs":
-			under = a
+			current = a
 		case strings.HasPrefix(a, "-"):
-			under = ""
-		case under == "--logs" && args[i-1] != under, under == "--rules" && args[i-1] != under && (sigma.IsRule(a) || command.IsDir(a)):
-			out = append(out, under)
+			current = ""
+		case current == "--logs" && args[i-1] != current, current == "--rules" && args[i-1] != current && (sigma.IsRule(a) || command.IsDir(a)):
+			out = append(out, current)
 		}
 		out = append(out, a)
 	}
@@ -77,7 +77,7 @@ Each rule that matched is one line: level, events, files, id, title.
 			f.BoolVar(&c.Events, "events", false, "")
 			f.BoolVar(&c.Coverage, "coverage", false, "")
 			f.BoolVar(&c.Profile, "profile", false, "")
-			if err := f.ParseArgs(spread(args), 0, -1, ""); err != nil {
+			if err := f.ParseArgs(repeatListFlags(args), 0, -1, ""); err != nil {
 				return err
 			}
 			c.Rules, c.Logs, c.JSON = rules, files, *f.JSON

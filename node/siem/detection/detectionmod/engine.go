@@ -23,8 +23,8 @@ import (
 // openEngine makes the engine, the behaviour detectors and the firewall.
 func (m *Module) openEngine() error {
 	m.Rules, m.Suppressions = detection.NewRules(m.Config), &policy.Suppressions{Site: m.Config.Site}
-	m.bench = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
-	m.bench.Options.Names = nil
+	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
+	m.dryRunner.Options.Names = nil
 	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String()) // a socket that is not UDP needs no exemption
 	var err error
 	if file := m.Config.SigmaValuesFile; file != "" {

@@ -40,7 +40,7 @@ func (m *Module) applyLimits() {
 	m.Limits.Watch(limits.RuleCounters, func() (int64, uint64) { return int64(shared.Held()), shared.Lost() })
 }
 
-func (m *Module) countDetection() {
+func (m *Module) registerMetrics() {
 	m.Gauge("fengsui_sigma_rules", "Sigma rules in force.", func() uint64 { return uint64(m.Status().Sigma) })
 	m.Gauge("fengsui_sigma_crowded", "Events that every Sigma rule looked at, since there were too many log sources.", m.Rules.SigmaOverflows)
 	m.Counter("fengsui_scenario_crowded_total", "Addresses, accounts and names that scenarios forgot for want of room.", m.Watch.EvictedKeys)

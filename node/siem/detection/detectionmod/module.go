@@ -44,14 +44,14 @@ type Module struct {
 
 	enforcer  *enforce.Enforcer
 	lists     *policy.Blocklists
-	bench     *dryrun.Runner // tries drafts of rules
+	dryRunner *dryrun.Runner // tries drafts of rules
 	closeOnce sync.Once
 }
 
 // New returns the module, not yet open.
 func New(mesh *mesh.Mesh, tree *tree.Tree, policy *policymod.Module, settings *settingsmod.Module, enrich *enrichmod.Module) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, settings: settings, enrich: enrich}
-	m.policy.Fault, m.policy.Runner = m.fault, m.benchFor
+	m.policy.Fault, m.policy.Runner = m.enforcementProblem, m.dryRunnerFor
 	return m
 }
 
@@ -82,13 +82,13 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Check(policy.KindIndicators, detection.CheckIndicators)
 	m.policy.Check(policy.KindSigma, detection.CheckSigma)
 	m.policy.Check(policy.KindBuiltin, func(_ string, body []byte) error { return builtin.Check(body) })
-	m.policy.Trials, m.policy.BuiltinRules, m.policy.SigmaValues = m.bench, m.Rules.BuiltinRules, m.Rules.Values
+	m.policy.Trials, m.policy.BuiltinRules, m.policy.SigmaValues = m.dryRunner, m.Rules.BuiltinRules, m.Rules.Values
 	m.Lifecycle.Add(
 		lifecycle.Service{Name: "firewall", Order: 275, Budget: time.Second, Run: m.enforcer.Run, Restart: true, Close: m.close, Why: "policies write to it"},
 		lifecycle.Service{Name: "built-in detection", Order: 290, Budget: time.Second, Run: m.Builtin.Run, Restart: true, Why: "it issues a policy"},
 		lifecycle.Service{Name: "baselines", Order: 440, Budget: 4 * time.Second, Run: m.Watch.Run, Restart: true, Why: "nothing more is learnt"},
 	)
-	m.countDetection()
+	m.registerMetrics()
 	m.Health.Add(sitehealth.Firewall, m.checkEnforcement)
 	m.Health.Add(sitehealth.BlockLists, m.checkBlockLists)
 	return nil

@@ -42,8 +42,8 @@ func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (
 	}, detection.JoinReasons(reasons)
 }
 
-// fault asks the kernel: the firewall is the one place where what was applied can be undone behind the node's back.
-func (m *Module) fault(kind string) string {
+// enforcementProblem asks the kernel: the firewall is the one place where what was applied can be undone behind the node's back.
+func (m *Module) enforcementProblem(kind string) string {
 	if kind == policy.KindBlocklist {
 		if st := m.enforcer.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 { // else only the last list was refused
 			return st.Reason
@@ -52,18 +52,18 @@ func (m *Module) fault(kind string) string {
 	return ""
 }
 
-// benchFor gives the kinds that judge packets an engine or a firewall of their own.
-func (m *Module) benchFor(kind string) reconciler.Runner {
-	book, wall := detection.NewRules(m.Config), &dryrun.Firewall{}
-	book.HomeNet.Store(m.Rules.HomeNet.Load())
+// dryRunnerFor gives the kinds that judge packets an engine or a firewall of their own.
+func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
+	rules, firewall := detection.NewRules(m.Config), &dryrun.Firewall{}
+	rules.HomeNet.Store(m.Rules.HomeNet.Load())
 	switch kind {
 	case policy.KindRuleset:
-		_, book.SignatureSet.Overrides = m.Rules.SignatureSet.Layers()
-		return reconciler.Runner{Builder: book.Signatures(), Worker: book.Worker, Cost: func(ctx context.Context) (uint64, error) { return dryrun.Cost(ctx, book.Rules) }}
+		_, rules.SignatureSet.Overrides = m.Rules.SignatureSet.Layers()
+		return reconciler.Runner{Builder: rules.Signatures(), Worker: rules.Worker, Cost: func(ctx context.Context) (uint64, error) { return dryrun.Cost(ctx, rules.Rules) }}
 	case policy.KindIndicators:
-		return reconciler.Runner{Builder: book.Indicators(), Worker: book.Worker}
+		return reconciler.Runner{Builder: rules.Indicators(), Worker: rules.Worker}
 	case policy.KindBlocklist:
-		return reconciler.Runner{Builder: &policy.Blocklists{Site: m.Config.Site, Enforcer: wall, Protected: m.tree.Protected}, Worker: wall.Worker}
+		return reconciler.Runner{Builder: &policy.Blocklists{Site: m.Config.Site, Enforcer: firewall, Protected: m.tree.Protected}, Worker: firewall.Worker}
 	}
 	return reconciler.Runner{Builder: m.policy.Applier.Builder(kind)}
 }
