@@ -12,12 +12,12 @@ func Builtin(ctx context.Context, c *api.Client, selector string) (api.Builtin, 
 	return api.Get[api.Builtin](ctx, c, RouteBuiltin, url.Values{"select": {selector}})
 }
 
-// BuiltinDetection returns one of them.
+// BuiltinDetection returns one built-in detection.
 func BuiltinDetection(ctx context.Context, c *api.Client, id string) (api.BuiltinDetection, error) {
 	return api.Get[api.BuiltinDetection](ctx, c, api.Fill(RouteBuiltinDetection, id), nil)
 }
 
-// SwitchBuiltin turns some on or off, and returns them as they are afterwards.
+// SwitchBuiltin turns built-in detections on or off, and returns their new state.
 func SwitchBuiltin(ctx context.Context, c *api.Client, r api.BuiltinSwitch) (api.Builtin, error) {
 	return api.Post[api.Builtin](ctx, c, RouteBuiltin, r)
 }

@@ -52,7 +52,7 @@ func onOff(on bool) string {
 	return "off"
 }
 
-// BuiltinState prints whether built-in detection is on.
+// BuiltinState describes whether built-in detection is on.
 func BuiltinState(state string) string {
 	if state == api.BuiltinOffered {
 		return "not switched on yet; to do so: fengsui builtin on"
@@ -95,12 +95,12 @@ func builtinShowCommand() command.Command {
 	}
 }
 
-// isWholePart tells whether a selector is all, or a part such as every signature.
+// isWholePart reports whether a selector selects all detections, or a whole part such as all signatures.
 func isWholePart(selector string) bool {
 	return selector == builtin.All || slices.Contains([]builtin.Part{builtin.Signatures, builtin.Web, builtin.Scenarios, builtin.Sigma}, builtin.Part(selector))
 }
 
-// builtinSwitchCommand is `builtin on` or `builtin off`.
+// builtinSwitchCommand returns the command `builtin on` or `builtin off`.
 func builtinSwitchCommand(on bool) command.Command {
 	args, minArgs, example := "SELECTOR… [--yes]", 1, "fengsui builtin off port-scan signatures/mining"
 	if on {

@@ -19,15 +19,15 @@ const rulesFlagsHelp = `
 Rules are read as ` + "`fengsui detect`" + ` reads them: --rules FILE, --home-net LIST, --external-net LIST, --var NAME=VALUE, --vars FILE,
 --threshold-file FILE, --reputation-categories FILE, --reputation FILE. --json prints JSON.`
 
-// trafficFlagsHelp goes before it where captures are read.
+// trafficFlagsHelp precedes rulesFlagsHelp for the commands that read captures.
 const trafficFlagsHelp = `
 
 --pcap FILE is repeatable and may be a directory; --checksum-validation=false, --midstream and --async-oneside as in ` + "`fengsui detect`" + `.`
 
-// runFunc is a command that reads its flags and prints its errors itself.
+// runFunc is a command that parses its own flags and prints its own errors.
 type runFunc func(ctx context.Context, args []string, stdout, stderr io.Writer) int
 
-// standalone makes the run function of such a command.
+// standalone adapts a runFunc to the Run function of a command.
 func standalone(run runFunc) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		args, err := command.CommonFlags(e, args, false)
@@ -41,7 +41,8 @@ func standalone(run runFunc) func(context.Context, command.Env, []string) error 
 	}
 }
 
-// runStandalone returns the command's exit code. With -o json, the last line that it has printed on standard error becomes the error object.
+// runStandalone runs the command and converts its exit code to an error. With -o json, the last line that it printed on
+// standard error becomes the error object.
 func runStandalone(ctx context.Context, e command.Env, args []string, run runFunc) error {
 	stderr, last := e.Stderr, &lastLine{}
 	if e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL {
@@ -59,7 +60,7 @@ func runStandalone(ctx context.Context, e command.Env, args []string, run runFun
 	}
 }
 
-// lastLine keeps the last line that is written to it in one piece.
+// lastLine is a writer that keeps the last line of the latest non-empty Write.
 type lastLine struct {
 	mu   sync.Mutex
 	text string

@@ -20,7 +20,7 @@ import (
 	"fengsui/node/siem/offline/sigma"
 )
 
-// repeatListFlags lets several folders and files of rules follow --rules, and several logs --logs, as a pattern of the shell gives them.
+// repeatListFlags inserts --rules or --logs before each further path that follows that flag, so that shell globs work.
 func repeatListFlags(args []string) []string {
 	var out []string
 	current := ""
@@ -81,7 +81,7 @@ Each rule that matched is one line: level, events, files, id, title.
 				return err
 			}
 			c.Rules, c.Logs, c.JSON = rules, files, *f.JSON
-			for _, path := range f.Args { // a pattern of the shell gives many
+			for _, path := range f.Args { // a shell glob yields many
 				if sigma.IsRule(path) {
 					c.Rules = append(c.Rules, path)
 				} else {
@@ -180,7 +180,7 @@ func scenarioTryCommand() command.Command {
 	}
 }
 
-// namesBytesMax bounds a file of names: some three million.
+// namesBytesMax limits a file of domain names, to about three million names.
 const namesBytesMax = 64 << 20
 
 func dnsNamesCommand() command.Command {

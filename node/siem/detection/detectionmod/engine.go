@@ -20,7 +20,7 @@ import (
 	"fengsui/node/site/policy/dryrun"
 )
 
-// openEngine makes the engine, the behaviour detectors and the firewall.
+// openEngine creates the engine, the behaviour detectors and the firewall.
 func (m *Module) openEngine() error {
 	m.Rules, m.Suppressions = detection.NewRules(m.Config), &policy.Suppressions{Site: m.Config.Site}
 	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
@@ -51,12 +51,12 @@ func (m *Module) openEngine() error {
 	return nil
 }
 
-// Worker makes the judge of one pipeline.
+// Worker returns the inspector for one packet pipeline.
 func (m *Module) Worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return m.Rules.Worker(m.Suppressions.Gate(emit))
 }
 
-// close releases what talks to the kernel. A second call does nothing.
+// close releases the firewall's connection to the kernel. A second call does nothing.
 func (m *Module) close() error {
 	var err error
 	m.closeOnce.Do(func() {
@@ -67,7 +67,7 @@ func (m *Module) close() error {
 	return err
 }
 
-// Status tells what judges traffic now.
+// Status returns the detectors and policies that are currently in force.
 func (m *Module) Status() api.Detection {
 	sum := m.policy.Applier.Summary()
 	out := api.Detection{
@@ -86,7 +86,7 @@ func (m *Module) Status() api.Detection {
 	return out
 }
 
-// enforcementStatus tells what the block lists do.
+// enforcementStatus returns the firewall's state and its blocked entries.
 func (m *Module) enforcementStatus() api.Enforcement {
 	st := m.enforcer.Status()
 	out := api.Enforcement{Mode: st.Mode, State: st.State, Reason: st.Reason, Entries: []string{}, Packets: st.Packets, Bytes: st.Bytes, Since: st.Since}
@@ -99,7 +99,7 @@ func (m *Module) enforcementStatus() api.Enforcement {
 	return out
 }
 
-// Enforcement tells what the block lists do on this node.
+// Enforcement returns the state of the block lists on this node.
 func (m *Module) Enforcement(context.Context) (api.Enforcement, error) {
 	return m.enforcementStatus(), nil
 }

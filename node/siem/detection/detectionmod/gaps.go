@@ -8,7 +8,7 @@ import (
 	"fengsui/node/siem/enforce"
 )
 
-// raiseGap raises the alert that keeps the record of a gap in the blocks.
+// raiseGap raises an alert that records a period in which the blocks were not enforced.
 func (m *Module) raiseGap(gap enforce.Gap) {
 	m.Raise(gapAlert(m.Config.Node, gap))
 }

@@ -17,7 +17,8 @@ func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// checkBlockLists is degraded while a block list is refused, unless the firewall refused it and nothing is to be blocked.
+// checkBlockLists reports a degraded state while a block list is refused, unless the firewall refused it and nothing
+// needs to be blocked.
 func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 	for _, v := range m.policy.Applier.Summary().Verdicts {
 		if v.Kind == policy.KindBlocklist && !v.Applied && (m.lists.Wanted() > 0 || v.Reason != m.enforcer.Status().Reason) {
@@ -27,7 +28,7 @@ func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// applyLimits bounds what detectors remember, before any is built.
+// applyLimits sets the memory limits of the detectors. It must run before any detector is built.
 func (m *Module) applyLimits() {
 	m.Watch.SetMaxKeys(m.Limits.Value(limits.ScenarioKeys))
 	m.Limits.Watch(limits.ScenarioKeys, m.Watch.Keys)

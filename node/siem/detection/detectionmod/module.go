@@ -1,4 +1,5 @@
-// Package detectionmod runs the detection engine and the firewall, and builds the policies that feed them.
+// Package detectionmod is the module that runs the detection engine and the firewall, and builds the policies that feed
+// them.
 package detectionmod
 
 import (
@@ -44,7 +45,7 @@ type Module struct {
 
 	enforcer  *enforce.Enforcer
 	lists     *policy.Blocklists
-	dryRunner *dryrun.Runner // tries drafts of rules
+	dryRunner *dryrun.Runner // tests drafts of rules
 	closeOnce sync.Once
 }
 

@@ -16,7 +16,8 @@ import (
 // overridesBuilder builds the local changes to signatures and Sigma rules.
 type overridesBuilder struct{ m *Module }
 
-// Build reads all lists in the order in which they apply. A line that cannot be read refuses its list.
+// Build parses all override lists in the order in which they apply. A line that cannot be parsed causes its list to be
+// refused.
 func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	docs = slices.Clone(docs)
 	edit.SortOverrides(docs, b.m.PolicyStore(), &b.m.Lineage)
@@ -42,17 +43,19 @@ func (b overridesBuilder) Build(docs []policy.Document) (func(context.Context) (
 	}, detection.JoinReasons(reasons)
 }
 
-// enforcementProblem asks the kernel: the firewall is the one place where what was applied can be undone behind the node's back.
+// enforcementProblem returns the reason why policies of a kind are not in effect, or "". Only the kernel's firewall can
+// be changed without the node's knowledge, so only block lists are checked.
 func (m *Module) enforcementProblem(kind string) string {
 	if kind == policy.KindBlocklist {
-		if st := m.enforcer.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 { // else only the last list was refused
+		if st := m.enforcer.Status(); st.State != enforce.StateRefused || len(st.Entries) == 0 { // otherwise only the latest list was refused
 			return st.Reason
 		}
 	}
 	return ""
 }
 
-// dryRunnerFor gives the kinds that judge packets an engine or a firewall of their own.
+// dryRunnerFor returns the runner for dry runs of a policy kind. The kinds that evaluate packets get a separate engine
+// or firewall.
 func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
 	rules, firewall := detection.NewRules(m.Config), &dryrun.Firewall{}
 	rules.HomeNet.Store(m.Rules.HomeNet.Load())

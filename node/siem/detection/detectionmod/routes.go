@@ -31,7 +31,7 @@ func builtinRoutes(s *api.Router, builtins *builtin.Service) {
 		})
 }
 
-// EnforcementRoutes declares the route that shows what is blocked.
+// EnforcementRoutes declares the route that shows the blocked addresses.
 func EnforcementRoutes(s *api.Router, enforcement func(context.Context) (api.Enforcement, error)) {
 	api.Handle(s, "node", api.Operation{Method: "GET", Path: api.RouteEnforcement, ID: "enforcement", Need: user.RightPolicies, Summary: "What the block lists do on this node"}, func(ctx context.Context, _ *api.NoInput) (api.Enforcement, error) {
 		return enforcement(ctx)
