@@ -61,7 +61,7 @@ func queueDeleteTable(conn *nftables.Conn, name string) error {
 	case errors.Is(err, errNoTable):
 		return nil
 	case err != nil:
-		return translate(err)
+		return translateError(err)
 	case hasFlag(t, tableOwned):
 		return fmt.Errorf("another program owns table inet %s: stop that program", name)
 	}
@@ -74,7 +74,7 @@ func deleteTable(conn *nftables.Conn, name string) error {
 	if err := queueDeleteTable(conn, name); err != nil {
 		return err
 	}
-	return translate(conn.Flush())
+	return translateError(conn.Flush())
 }
 
 // queueChains queues chains and their rules. Each rule's comment is the fingerprint of all chains, so that a process which did not write them can

@@ -113,7 +113,7 @@ type Enforcer struct {
 	mu      sync.Mutex
 	kernel  kernel // nil until it could be opened
 	layout  layout
-	written *write          // nil before the first list
+	written *tableWrite     // nil before the first list
 	pending *[]policy.Block // a newer list that the kernel has not taken; Run tries it again
 	refusal error           // of the last Apply
 	since   time.Time
@@ -155,7 +155,7 @@ func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, erro
 		cfg.Reapply = func() {}
 	}
 	e := &Enforcer{cfg: cfg, open: open, layout: layout{mesh: cfg.Mesh, timeouts: true}, since: cfg.Now()}
-	if err := e.readyLocked(); err != nil {
+	if err := e.ensureOpenLocked(); err != nil {
 		e.refusal = err
 		if cfg.Mode != config.EnforceOff {
 			cfg.Logger.Warn("block lists cannot be enforced here", "err", err)
@@ -164,39 +164,39 @@ func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, erro
 	return e, nil
 }
 
-// readyLocked opens the kernel where that has not succeeded yet.
-func (e *Enforcer) readyLocked() error {
+// ensureOpenLocked opens the kernel where that has not succeeded yet.
+func (e *Enforcer) ensureOpenLocked() error {
 	if e.closed {
 		return errors.New("enforcement has been closed")
 	}
 	if e.cfg.Mode == config.EnforceOff {
-		return &Refusal{ErrOff, "enforcement is off at " + e.name() + "; set enforce.mode to nftables"}
+		return &Refusal{ErrOff, "enforcement is off at " + e.nodeName() + "; set enforce.mode to nftables"}
 	}
 	if e.kernel != nil {
 		return nil
 	}
 	k, err := e.open(e.cfg.Namespace)
 	if err != nil {
-		return e.explain(err)
+		return e.addNodeName(err)
 	}
 	e.kernel = k
 	return nil
 }
 
-func (e *Enforcer) name() string {
+func (e *Enforcer) nodeName() string {
 	if e.cfg.Site == "" {
 		return "this node"
 	}
 	return e.cfg.Site + "/" + e.cfg.Node
 }
 
-// explain names the place in a refusal that came from below; other errors pass.
-func (e *Enforcer) explain(err error) error {
+// addNodeName names the place in a refusal that came from below; other errors pass.
+func (e *Enforcer) addNodeName(err error) error {
 	var r *Refusal
 	if errors.As(err, &r) {
-		return &Refusal{r.Kind, r.Reason + " at " + e.name()}
+		return &Refusal{r.Kind, r.Reason + " at " + e.nodeName()}
 	}
-	return fmt.Errorf("nftables at %s: %w", e.name(), err)
+	return fmt.Errorf("nftables at %s: %w", e.nodeName(), err)
 }
 
 // outageError says that the blocks are gone from the kernel and cannot be put back.
@@ -205,8 +205,8 @@ type outageError struct{ error }
 // Unwrap returns the cause, and the mark by which policies learn that no version is in force.
 func (e outageError) Unwrap() []error { return []error{e.error, policy.ErrNoneInForce} }
 
-func notRestored(damage, repair error) error {
-	return outageError{fmt.Errorf("%w; it cannot be restored: %w", damage, repair)}
+func notRestored(damage, repairErr error) error {
+	return outageError{fmt.Errorf("%w; it cannot be restored: %w", damage, repairErr)}
 }
 
 // Apply replaces the list in force by blocks; an empty list blocks nothing. It returns nil only when the kernel, asked
@@ -227,7 +227,7 @@ func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 }
 
 func (e *Enforcer) applyLocked(blocks []policy.Block) error {
-	if err := e.readyLocked(); err != nil {
+	if err := e.ensureOpenLocked(); err != nil {
 		return err
 	}
 	e.pending = nil
@@ -235,7 +235,7 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	for i, b := range blocks {
 		prefixes[i] = b.Prefix
 	}
-	if err := guard(prefixes, e.cfg.Namespace == config.NamespaceHost); err != nil {
+	if err := checkSafe(prefixes, e.cfg.Namespace == config.NamespaceHost); err != nil {
 		return err
 	}
 	if e.written != nil && e.firewallChangedLocked() {
@@ -299,14 +299,14 @@ func (e *Enforcer) Remove(ctx context.Context) error {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if err := e.readyLocked(); err != nil {
+	if err := e.ensureOpenLocked(); err != nil {
 		return err
 	}
 	if before, err := e.kernel.read(); err == nil {
-		e.countLocked(before)
+		e.addCountersLocked(before)
 	}
 	if err := e.kernel.remove(); err != nil {
-		return e.explain(err)
+		return e.addNodeName(err)
 	}
 	e.written, e.pending, e.outage, e.refusal = nil, nil, nil, nil
 	e.since = e.cfg.Now()

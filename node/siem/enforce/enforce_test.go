@@ -62,7 +62,7 @@ func TestMergeLeavesNoOverlaps(t *testing.T) {
 func TestGuardRefusesListsThatHurtTheNode(t *testing.T) {
 	f := func(entry, want string) {
 		t.Helper()
-		err := guard([]netip.Prefix{netip.MustParsePrefix("203.0.113.9/32"), netip.MustParsePrefix(entry)}, true)
+		err := checkSafe([]netip.Prefix{netip.MustParsePrefix("203.0.113.9/32"), netip.MustParsePrefix(entry)}, true)
 		if want == "" {
 			if err != nil {
 				t.Errorf("%s refused: %v", entry, err)
@@ -83,10 +83,10 @@ func TestGuardRefusesListsThatHurtTheNode(t *testing.T) {
 	f("::1/128", "is loopback")
 	f("0.0.0.0/32", "is the unspecified address")
 	f("224.0.0.1/32", "is multicast")
-	if err := guard([]netip.Prefix{{}}, true); !errors.Is(err, ErrGuard) {
+	if err := checkSafe([]netip.Prefix{{}}, true); !errors.Is(err, ErrGuard) {
 		t.Errorf("invalid prefix: %v", err)
 	}
-	if err := guard(make([]netip.Prefix, entriesMax+1), false); !errors.Is(err, ErrGuard) || !strings.Contains(err.Error(), "65537 entries") {
+	if err := checkSafe(make([]netip.Prefix, entriesMax+1), false); !errors.Is(err, ErrGuard) || !strings.Contains(err.Error(), "65537 entries") {
 		t.Errorf("long list: %v", err)
 	}
 }

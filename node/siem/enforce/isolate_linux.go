@@ -31,26 +31,26 @@ type Isolator struct{}
 
 // Isolate drops everything for a time, standing connections too, except: loopback, what keeps an address (DHCP, neighbour discovery), UDP to the nodes
 // and their answers, and anything with the allowed networks.
-func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, lasts time.Duration) error {
+func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration time.Duration) error {
 	conn := &nftables.Conn{}
 	if err := queueDeleteTable(conn, isolationTable); err != nil {
 		return fmt.Errorf("isolate the host: %w", err)
 	}
 	t := conn.AddTable(inetTable(isolationTable))
-	lasts = max(lasts, minTimeout)
+	duration = max(duration, minTimeout)
 	families := &nftables.Set{Table: t, Name: isolationSet, KeyType: nftables.TypeNFProto, HasTimeout: true}
 	callers := &nftables.Set{Table: t, Name: callersSet, KeyType: nftables.TypeInetService, HasTimeout: true}
-	members := []nftables.SetElement{{Key: []byte{unix.NFPROTO_IPV4}, Timeout: lasts}, {Key: []byte{unix.NFPROTO_IPV6}, Timeout: lasts}}
+	members := []nftables.SetElement{{Key: []byte{unix.NFPROTO_IPV4}, Timeout: duration}, {Key: []byte{unix.NFPROTO_IPV6}, Timeout: duration}}
 	if err := errors.Join(conn.AddSet(families, members), conn.AddSet(callers, nil)); err != nil {
 		return fmt.Errorf("isolate the host: %w", err)
 	}
 	queueChains(conn, t, []chain{
-		newChain("input", nftables.ChainHookInput, isolationRules(passes(source, nodes, allow, callers), families)),
-		newChain("output", nftables.ChainHookOutput, isolationRules(passes(destination, nodes, allow, callers), families)),
+		newChain("input", nftables.ChainHookInput, isolationRules(isolationExceptions(source, nodes, allow, callers), families)),
+		newChain("output", nftables.ChainHookOutput, isolationRules(isolationExceptions(destination, nodes, allow, callers), families)),
 		newChain("forward", nftables.ChainHookForward, isolationRules(nil, families)),
 	})
 	if err := conn.Flush(); err != nil {
-		return fmt.Errorf("isolate the host: %w", translate(err))
+		return fmt.Errorf("isolate the host: %w", translateError(err))
 	}
 	return nil
 }
@@ -112,29 +112,29 @@ const (
 	destination
 )
 
-// passes lists what an isolation lets through, where the other machine is at the far side.
-func passes(far side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set) [][]expr.Any {
+// isolationExceptions lists what an isolation lets through, where the other machine is at the far side.
+func isolationExceptions(remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set) [][]expr.Any {
 	const loopback = 1
-	near, device, udp := destination-far, expr.MetaKeyIIF, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
-	if far == destination {
+	local, device, udp := destination-remote, expr.MetaKeyIIF, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
+	if remote == destination {
 		device = expr.MetaKeyOIF
 	}
 	list := [][]expr.Any{
 		metaIs(device, binaryutil.NativeEndian.PutUint32(loopback)...),
-		slices.Concat(udp, near.port(68), far.port(67)),
-		slices.Concat(udp, near.port(546), far.port(547)),
+		slices.Concat(udp, local.matchPort(68), remote.matchPort(67)),
+		slices.Concat(udp, local.matchPort(546), remote.matchPort(547)),
 		icmpv6Types(routerSolicitation, neighbourAdvertisement),
 	}
 	// A node's address and port alone, which are easily forged, must not open the host's other services.
-	caller := []expr.Any{near.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
-	if far == destination {
+	caller := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
+	if remote == destination {
 		caller[1] = &expr.Dynset{SrcRegKey: 1, SetName: callers.Name, SetID: callers.ID, Operation: unix.NFT_DYNSET_OP_UPDATE, Timeout: callerTimeout}
 	}
 	for _, n := range nodes {
-		list = append(list, slices.Concat(far.within(netip.PrefixFrom(n.Addr(), n.Addr().BitLen())), udp, far.port(n.Port()), caller))
+		list = append(list, slices.Concat(remote.matchPrefix(netip.PrefixFrom(n.Addr(), n.Addr().BitLen())), udp, remote.matchPort(n.Port()), caller))
 	}
 	for _, p := range allow {
-		list = append(list, far.within(p.Masked()))
+		list = append(list, remote.matchPrefix(p.Masked()))
 	}
 	return list
 }
@@ -162,14 +162,14 @@ func (s side) loadPort() expr.Any {
 	return &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2 * uint32(s), Len: 2}
 }
 
-func (s side) port(number uint16) []expr.Any {
+func (s side) matchPort(number uint16) []expr.Any {
 	return []expr.Any{
 		s.loadPort(),
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: binaryutil.BigEndian.PutUint16(number)},
 	}
 }
 
-func (s side) within(p netip.Prefix) []expr.Any {
+func (s side) matchPrefix(p netip.Prefix) []expr.Any {
 	family, first, size := byte(unix.NFPROTO_IPV6), uint32(8), uint32(16)
 	if p.Addr().Is4() {
 		family, first, size = unix.NFPROTO_IPV4, 12, 4

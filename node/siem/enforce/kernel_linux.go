@@ -40,27 +40,27 @@ func openKernel(namespace string) (kernel, error) {
 	return k, nil
 }
 
-func (k *netfilter) open() error {
+func (n *netfilter) open() error {
 	conn, err := nftables.New(nftables.AsLasting(), nftables.WithSockOptions(func(c *netlink.Conn) error {
-		k.socket = c
+		n.socket = c
 		// Less than asked for is enough for short lists, and long ones then fail with an error that is told.
 		_ = c.SetWriteBuffer(socketBytes)
 		_ = c.SetReadBuffer(socketBytes)
 		return nil
 	}))
 	if err != nil {
-		return translate(err)
+		return translateError(err)
 	}
-	k.conn = conn
+	n.conn = conn
 	// Listing tables takes the same right as changing them: it tells now whether lists can be enforced at all.
 	if _, err := findTable(conn, TableName); err != nil && !errors.Is(err, errNoTable) {
-		return translate(err)
+		return translateError(err)
 	}
 	return nil
 }
 
-// translate turns the kernel's refusals into ours.
-func translate(err error) error {
+// translateError turns the kernel's refusals into ours.
+func translateError(err error) error {
 	switch {
 	case err == nil:
 		return nil
@@ -73,8 +73,8 @@ func translate(err error) error {
 }
 
 // resetSocket prepares the socket for a request. After some errors the library leaves answers unread, which would be taken for those of the next.
-func (k *netfilter) resetSocket() error {
-	raw, err := k.socket.SyscallConn()
+func (n *netfilter) resetSocket() error {
+	raw, err := n.socket.SyscallConn()
 	if err != nil {
 		return err
 	}
@@ -87,15 +87,15 @@ func (k *netfilter) resetSocket() error {
 			}
 		}
 	})
-	return errors.Join(err, k.socket.SetDeadline(time.Now().Add(requestTimeout)))
+	return errors.Join(err, n.socket.SetDeadline(time.Now().Add(requestTimeout)))
 }
 
-func (k *netfilter) generation() (uint32, error) {
-	if err := k.resetSocket(); err != nil {
+func (n *netfilter) generation() (uint32, error) {
+	if err := n.resetSocket(); err != nil {
 		return 0, err
 	}
 	header := []byte{unix.NFPROTO_UNSPEC, unix.NFNETLINK_V0, 0, 0}
-	answers, err := k.socket.Execute(netlink.Message{
+	answers, err := n.socket.Execute(netlink.Message{
 		Header: netlink.Header{Type: unix.NFNL_SUBSYS_NFTABLES<<8 | unix.NFT_MSG_GETGEN, Flags: netlink.Request},
 		Data:   header,
 	})
@@ -118,18 +118,18 @@ func (k *netfilter) generation() (uint32, error) {
 	return 0, unix.EBADMSG
 }
 
-func (k *netfilter) close() error {
-	if k.conn == nil {
+func (n *netfilter) close() error {
+	if n.conn == nil {
 		return nil
 	}
-	return k.conn.CloseLasting()
+	return n.conn.CloseLasting()
 }
 
-func (k *netfilter) remove() error {
-	if err := k.resetSocket(); err != nil {
+func (n *netfilter) remove() error {
+	if err := n.resetSocket(); err != nil {
 		return err
 	}
-	return deleteTable(k.conn, TableName)
+	return deleteTable(n.conn, TableName)
 }
 
 // sets returns the set of IPv4 ranges and that of IPv6 ranges.
@@ -142,52 +142,52 @@ func (l layout) sets() []*nftables.Set {
 }
 
 // replace queues everything and sends it as one transaction.
-func (k *netfilter) replace(ranges []addrRange, l layout, build bool) error {
-	if err := k.resetSocket(); err != nil {
+func (n *netfilter) replace(ranges []addrRange, l layout, build bool) error {
+	if err := n.resetSocket(); err != nil {
 		return err
 	}
 	sets := l.sets()
 	if build {
-		if err := k.build(sets, l); err != nil {
+		if err := n.queueTable(sets, l); err != nil {
 			return err
 		}
 	}
 	for _, s := range sets {
 		if !build {
-			k.conn.FlushSet(s)
+			n.conn.FlushSet(s)
 		}
-		if err := k.addElements(s, ranges); err != nil {
+		if err := n.addElements(s, ranges); err != nil {
 			return fmt.Errorf("fill set %s: %w", s.Name, err)
 		}
 	}
-	return translate(k.conn.Flush())
+	return translateError(n.conn.Flush())
 }
 
-// build queues the making of the table.
-func (k *netfilter) build(sets []*nftables.Set, l layout) error {
-	if err := queueDeleteTable(k.conn, TableName); err != nil {
+// queueTable queues the making of the table.
+func (n *netfilter) queueTable(sets []*nftables.Set, l layout) error {
+	if err := queueDeleteTable(n.conn, TableName); err != nil {
 		return err
 	}
-	t := k.conn.AddTable(inetTable(TableName))
+	t := n.conn.AddTable(inetTable(TableName))
 	for _, s := range sets {
-		if err := k.conn.AddSet(s, nil); err != nil {
+		if err := n.conn.AddSet(s, nil); err != nil {
 			return fmt.Errorf("build set %s: %w", s.Name, err)
 		}
 	}
-	queueChains(k.conn, t, l.chains(sets))
+	queueChains(n.conn, t, l.chains(sets))
 	return nil
 }
 
 // addElements queues the ranges of the set's family. An interval is a start and, one past its end, an end; a range up to the
 // highest address has no end.
-func (k *netfilter) addElements(s *nftables.Set, ranges []addrRange) error {
+func (n *netfilter) addElements(s *nftables.Set, ranges []addrRange) error {
 	bitLen := int(s.KeyType.Bytes) * 8
 	var batch []nftables.SetElement
 	add := func() error {
 		if len(batch) == 0 {
 			return nil
 		}
-		err := k.conn.SetAddElements(s, batch)
+		err := n.conn.SetAddElements(s, batch)
 		batch = nil
 		return err
 	}
@@ -222,8 +222,8 @@ const (
 // forwarded packet is never the node's.
 func (l layout) chains(sets []*nftables.Set) []chain {
 	v4, v6 := sets[0], sets[1]
-	dropFrom := [][]expr.Any{drop(v4, unix.NFPROTO_IPV4, offsetSaddr4, sizeAddr4), drop(v6, unix.NFPROTO_IPV6, offsetSaddr6, sizeAddr6)}
-	dropTo := [][]expr.Any{drop(v4, unix.NFPROTO_IPV4, offsetDaddr4, sizeAddr4), drop(v6, unix.NFPROTO_IPV6, offsetDaddr6, sizeAddr6)}
+	dropFrom := [][]expr.Any{dropRule(v4, unix.NFPROTO_IPV4, offsetSaddr4, sizeAddr4), dropRule(v6, unix.NFPROTO_IPV6, offsetSaddr6, sizeAddr6)}
+	dropTo := [][]expr.Any{dropRule(v4, unix.NFPROTO_IPV4, offsetDaddr4, sizeAddr4), dropRule(v6, unix.NFPROTO_IPV6, offsetDaddr6, sizeAddr6)}
 	return []chain{
 		newChain("input", nftables.ChainHookInput, slices.Concat(l.acceptMesh(destination), dropFrom, dropTo)),
 		newChain("forward", nftables.ChainHookForward, slices.Concat(dropFrom, dropTo)),
@@ -242,11 +242,11 @@ func (l layout) acceptMesh(own side) [][]expr.Any {
 	addr := l.mesh.Addr().Unmap().WithZone("")
 	switch {
 	case !addr.IsUnspecified(): // another program may have the same port on another address
-		address = own.within(netip.PrefixFrom(addr, addr.BitLen()))
+		address = own.matchPrefix(netip.PrefixFrom(addr, addr.BitLen()))
 	case addr.Is4(): // a socket at [::] takes both families
 		address = metaIs(expr.MetaKeyNFPROTO, unix.NFPROTO_IPV4)
 	}
-	rule := slices.Concat(address, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), own.port(l.mesh.Port()))
+	rule := slices.Concat(address, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), own.matchPort(l.mesh.Port()))
 	accept := &expr.Verdict{Kind: expr.VerdictAccept}
 	rules := [][]expr.Any{append(rule, accept)}
 	if addr.Is6() { // unlike ARP, neighbour discovery passes these chains, and no peer on the link is reached without it
@@ -255,8 +255,8 @@ func (l layout) acceptMesh(own side) [][]expr.Any {
 	return rules
 }
 
-// drop is: meta nfproto FAMILY, ADDRESS @set counter drop.
-func drop(s *nftables.Set, family byte, offset, size uint32) []expr.Any {
+// dropRule is: meta nfproto FAMILY, ADDRESS @set counter drop.
+func dropRule(s *nftables.Set, family byte, offset, size uint32) []expr.Any {
 	return []expr.Any{
 		&expr.Meta{Key: expr.MetaKeyNFPROTO, Register: 1},
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{family}},
@@ -268,21 +268,21 @@ func drop(s *nftables.Set, family byte, offset, size uint32) []expr.Any {
 }
 
 // read asks the kernel for the table's addresses, rules and counters.
-func (k *netfilter) read() (tableState, error) {
-	if err := k.resetSocket(); err != nil {
+func (n *netfilter) read() (tableState, error) {
+	if err := n.resetSocket(); err != nil {
 		return tableState{}, err
 	}
-	out, err := readChains(k.conn, TableName)
+	out, err := readChains(n.conn, TableName)
 	if err != nil || out.fingerprint == "" {
 		return out, err // a table with other rules may lack the sets
 	}
 	for _, s := range (layout{}).sets() {
 		name := s.Name
-		elements, err := k.conn.GetSetElements(s)
+		elements, err := n.conn.GetSetElements(s)
 		if err != nil {
 			return out, fmt.Errorf("read set %s: %w", name, err)
 		}
-		ranges, err := pair(elements)
+		ranges, err := rangesFromElements(elements)
 		if err != nil {
 			return out, fmt.Errorf("read set %s: %w", name, err)
 		}
@@ -291,9 +291,9 @@ func (k *netfilter) read() (tableState, error) {
 	return out, nil
 }
 
-// pair turns starts and ends, in whatever order the kernel keeps them, back into ascending ranges. The end of a range that has timed out stays in
+// rangesFromElements turns starts and ends, in whatever order the kernel keeps them, back into ascending ranges. The end of a range that has timed out stays in
 // the set for a while, without its start.
-func pair(elements []nftables.SetElement) ([]addrRange, error) {
+func rangesFromElements(elements []nftables.SetElement) ([]addrRange, error) {
 	starts := make([]addrRange, 0, len(elements)/2)
 	ends := make([]netip.Addr, 0, len(elements)/2)
 	for _, e := range elements {
@@ -304,9 +304,9 @@ func pair(elements []nftables.SetElement) ([]addrRange, error) {
 		case e.IntervalEnd:
 			ends = append(ends, a)
 		case e.Timeout == 0:
-			starts = append(starts, addrRange{a, highest(a), forever})
+			starts = append(starts, addrRange{a, highestAddr(a), forever})
 		case e.Expires > 0:
-			starts = append(starts, addrRange{a, highest(a), e.Expires})
+			starts = append(starts, addrRange{a, highestAddr(a), e.Expires})
 		}
 	}
 	slices.SortFunc(starts, func(a, b addrRange) int { return a.from.Compare(b.from) })
@@ -326,4 +326,4 @@ func pair(elements []nftables.SetElement) ([]addrRange, error) {
 	return starts, nil
 }
 
-func highest(a netip.Addr) netip.Addr { return lastOf(netip.PrefixFrom(a, 0)) }
+func highestAddr(a netip.Addr) netip.Addr { return lastAddr(netip.PrefixFrom(a, 0)) }

@@ -15,38 +15,38 @@ import (
 
 // Guards: what no list may contain, because it would block the node or half the world.
 const (
-	entriesMax    = 1 << 16 // a kernel transaction of about 5 MB
-	prefixBitsV4  = 8       // shorter prefixes are refused
-	prefixBitsV6  = 16
-	reasonEntries = "; nothing of the list was applied"
+	entriesMax      = 1 << 16 // a kernel transaction of about 5 MB
+	minPrefixBitsV4 = 8       // shorter prefixes are refused
+	minPrefixBitsV6 = 16
+	refusalSuffix   = "; nothing of the list was applied"
 )
 
-// guard refuses lists that would hurt the node itself. own says whether this machine's addresses matter, that is, whether the
+// checkSafe refuses lists that would hurt the node itself. own says whether this machine's addresses matter, that is, whether the
 // list goes to the host's namespace.
-func guard(prefixes []netip.Prefix, own bool) error {
+func checkSafe(prefixes []netip.Prefix, checkOwnAddrs bool) error {
 	if len(prefixes) > entriesMax {
-		return &Refusal{ErrGuard, fmt.Sprintf("the list has %d entries, at most %d are enforced%s", len(prefixes), entriesMax, reasonEntries)}
+		return &Refusal{ErrGuard, fmt.Sprintf("the list has %d entries, at most %d are enforced%s", len(prefixes), entriesMax, refusalSuffix)}
 	}
-	var mine []netip.Addr
-	if own {
-		mine = ownAddresses()
+	var ownAddrs []netip.Addr
+	if checkOwnAddrs {
+		ownAddrs = ownAddresses()
 	}
 	for _, p := range prefixes {
-		if reason := harm(p, mine); reason != "" {
-			return &Refusal{ErrGuard, "entry " + p.String() + " " + reason + reasonEntries}
+		if reason := unsafeReason(p, ownAddrs); reason != "" {
+			return &Refusal{ErrGuard, "entry " + p.String() + " " + reason + refusalSuffix}
 		}
 	}
 	return nil
 }
 
-func harm(p netip.Prefix, mine []netip.Addr) string {
+func unsafeReason(p netip.Prefix, ownAddrs []netip.Addr) string {
 	if !p.IsValid() {
 		return "is not an address or prefix"
 	}
 	p = netip.PrefixFrom(p.Addr().Unmap(), unmappedBits(p)).Masked()
-	shortest := prefixBitsV4
+	shortest := minPrefixBitsV4
 	if p.Addr().Is6() {
-		shortest = prefixBitsV6
+		shortest = minPrefixBitsV6
 	}
 	switch {
 	case p.Addr().Zone() != "" || !p.IsValid():
@@ -60,7 +60,7 @@ func harm(p netip.Prefix, mine []netip.Addr) string {
 	case p.Addr().IsMulticast():
 		return "is multicast"
 	}
-	for _, a := range mine {
+	for _, a := range ownAddrs {
 		if p.Contains(a) {
 			return "holds this machine's own address " + a.String()
 		}
@@ -122,7 +122,7 @@ func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
 			timeout = forever
 		}
 		p := netip.PrefixFrom(b.Prefix.Addr().Unmap(), unmappedBits(b.Prefix)).Masked()
-		all = append(all, addrRange{p.Addr(), lastOf(p), max(timeout, minTimeout)})
+		all = append(all, addrRange{p.Addr(), lastAddr(p), max(timeout, minTimeout)})
 	}
 	slices.SortFunc(all, func(a, b addrRange) int { return cmp.Or(a.from.Compare(b.from), b.to.Compare(a.to)) })
 	return flatten(all)
@@ -172,8 +172,8 @@ func appendRange(list []addrRange, r addrRange) []addrRange {
 	return append(list, r)
 }
 
-// lastOf is the highest address of a masked prefix.
-func lastOf(p netip.Prefix) netip.Addr {
+// lastAddr is the highest address of a masked prefix.
+func lastAddr(p netip.Prefix) netip.Addr {
 	b := p.Addr().AsSlice()
 	for i := p.Bits(); i < len(b)*8; i++ {
 		b[i/8] |= 1 << (7 - i%8)
@@ -188,12 +188,12 @@ func (r addrRange) prefixes() []netip.Prefix {
 	for from := r.from; from.IsValid() && from.Compare(r.to) <= 0; {
 		length := from.BitLen() - trailingZeros(from)
 		p := netip.PrefixFrom(from, length)
-		for lastOf(p).Compare(r.to) > 0 {
+		for lastAddr(p).Compare(r.to) > 0 {
 			length++
 			p = netip.PrefixFrom(from, length)
 		}
 		out = append(out, p)
-		from = lastOf(p).Next()
+		from = lastAddr(p).Next()
 	}
 	return out
 }

@@ -12,7 +12,7 @@ import (
 
 const (
 	checkInterval = time.Second
-	restFactor    = 4               // after a slow check, Run rests this many times as long
+	pauseFactor   = 4               // after a slow check, Run rests this many times as long
 	maxClockDrift = 2 * time.Second // beyond it, the timeouts in the kernel are computed again
 	maxGaps       = 20              // that are remembered
 )
@@ -28,13 +28,13 @@ type Gap struct {
 type outage struct {
 	Gap
 	damage    error
-	repair    error // why the last attempt failed; nil before the first
+	repairErr error // why the last attempt failed; nil before the first
 	hadBlocks bool  // a table without blocks protected nothing, so its loss is no gap
 }
 
 func (o *outage) cause() error {
-	if o.repair != nil {
-		return notRestored(o.damage, o.repair)
+	if o.repairErr != nil {
+		return notRestored(o.damage, o.repairErr)
 	}
 	return o.damage
 }
@@ -45,7 +45,7 @@ func (e *Enforcer) Run(ctx context.Context) error {
 	for task.Sleep(ctx, pause) {
 		began := time.Now()
 		e.check()
-		pause = max(checkInterval, restFactor*time.Since(began))
+		pause = max(checkInterval, pauseFactor*time.Since(began))
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ func (e *Enforcer) repairLocked() (stale bool) {
 		return false
 	}
 	if e.outage != nil {
-		failedBefore := e.outage.repair != nil
+		failedBefore := e.outage.repairErr != nil
 		err := e.writeLocked(e.written.blocks)
 		e.noteFailedRepairLocked(err)
 		return failedBefore != (err != nil)
@@ -112,7 +112,7 @@ func (e *Enforcer) inspectLocked() tableState {
 	if err == nil || e.outage != nil {
 		return got
 	}
-	damage := e.explain(err)
+	damage := e.addNodeName(err)
 	e.outage = &outage{Gap: Gap{From: e.lastIntact, Reason: damage.Error()}, damage: damage, hadBlocks: e.written.hasBlocks()}
 	e.since = e.cfg.Now()
 	if e.outage.hadBlocks {
@@ -126,8 +126,8 @@ func (e *Enforcer) noteFailedRepairLocked(err error) {
 	if err == nil || e.outage == nil {
 		return
 	}
-	first := e.outage.repair == nil
-	e.outage.repair = err
+	first := e.outage.repairErr == nil
+	e.outage.repairErr = err
 	if first && e.outage.hadBlocks {
 		gap := Gap{From: e.outage.From, Reason: e.outage.cause().Error()}
 		e.cfg.Logger.Error("blocks are not in force and cannot be restored; the node keeps trying", "since", gap.From, "error", gap.Reason)
@@ -169,7 +169,7 @@ func appendGap(gaps []Gap, gap Gap) []Gap {
 func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 	before, err := e.kernel.read()
 	if err == nil {
-		e.countLocked(before)
+		e.addCountersLocked(before)
 	}
 	rebuild := err != nil || e.compareRules(before) != nil
 	err = e.replaceLocked(blocks, rebuild)
@@ -180,10 +180,10 @@ func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 		err = e.replaceWithoutTimeoutsLocked(blocks)
 	}
 	if err != nil {
-		return e.explain(err)
+		return e.addNodeName(err)
 	}
 	if _, err := e.verifyLocked(); err != nil {
-		return e.explain(err)
+		return e.addNodeName(err)
 	}
 	e.endOutageLocked()
 	return nil
@@ -201,7 +201,7 @@ func (e *Enforcer) replaceWithoutTimeoutsLocked(blocks []policy.Block) error {
 }
 
 func (e *Enforcer) replaceLocked(blocks []policy.Block, rebuild bool) error {
-	w := newWrite(blocks, e.cfg.Now(), e.layout.timeouts)
+	w := newTableWrite(blocks, e.cfg.Now(), e.layout.timeouts)
 	if err := e.kernel.replace(w.ranges, e.layout, rebuild); err != nil {
 		return err
 	}

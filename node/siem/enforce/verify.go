@@ -15,33 +15,33 @@ const (
 	readAttempts = 3
 )
 
-// write is what was last put into the kernel.
-type write struct {
+// tableWrite is what was last put into the kernel.
+type tableWrite struct {
 	blocks       []policy.Block
 	ranges       []addrRange
 	clock        time.Time // the time of day from which the timeouts were computed
 	began, ended time.Time // monotonic, like the kernel's timeouts, which started between the two
 }
 
-func newWrite(blocks []policy.Block, now time.Time, timeouts bool) *write {
-	w := &write{blocks: blocks, clock: now.Round(0), began: time.Now()}
+func newTableWrite(blocks []policy.Block, now time.Time, timeouts bool) *tableWrite {
+	w := &tableWrite{blocks: blocks, clock: now.Round(0), began: time.Now()}
 	w.ranges = rangesAt(blocks, w.clock, timeouts)
 	return w
 }
 
 // clockDrift returns by how much the clock has been set since the write.
-func (w *write) clockDrift(now time.Time) time.Duration {
+func (w *tableWrite) clockDrift(now time.Time) time.Duration {
 	return now.Round(0).Sub(w.clock.Add(time.Since(w.began)))
 }
 
 // hasBlocks reports whether any range has not timed out yet.
-func (w *write) hasBlocks() bool {
+func (w *tableWrite) hasBlocks() bool {
 	age := time.Since(w.began)
 	return slices.ContainsFunc(w.ranges, func(r addrRange) bool { return r.timeout > age })
 }
 
 // matches reports whether got is what remains of the ranges at an age between minAge and maxAge.
-func (w *write) matches(got []addrRange, minAge, maxAge time.Duration) bool {
+func (w *tableWrite) matches(got []addrRange, minAge, maxAge time.Duration) bool {
 	for _, want := range w.ranges {
 		if len(got) == 0 || got[0].from != want.from || got[0].to != want.to {
 			if want.timeout > maxAge {
@@ -84,7 +84,7 @@ func (e *Enforcer) compareLocked() (tableState, error) {
 		return got, err
 	}
 	maxAge := time.Since(e.written.began) + timeoutSlack
-	e.countLocked(got)
+	e.addCountersLocked(got)
 	if err := e.compareRules(got); err != nil {
 		return got, err
 	}
@@ -106,8 +106,8 @@ func (e *Enforcer) compareRules(got tableState) error {
 	return nil
 }
 
-// countLocked adds what the table has dropped since it was last read. Its counters fall when rules are removed.
-func (e *Enforcer) countLocked(got tableState) {
+// addCountersLocked adds what the table has dropped since it was last read. Its counters fall when rules are removed.
+func (e *Enforcer) addCountersLocked(got tableState) {
 	e.packets += got.packets - min(got.packets, e.tablePackets)
 	e.bytes += got.bytes - min(got.bytes, e.tableBytes)
 	e.tablePackets, e.tableBytes = got.packets, got.bytes
