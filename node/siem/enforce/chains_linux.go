@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	chainPriority = -10 // before the filter chains of the system: what we drop, nobody else needs to judge
+	chainPriority = -10 // before the system's filter chains, which then need not evaluate dropped packets
 	tableOwned    = 0x2 // NFT_TABLE_F_OWNER: only the process that made the table may change it
 )
 
@@ -77,8 +77,8 @@ func deleteTable(conn *nftables.Conn, name string) error {
 	return translateError(conn.Flush())
 }
 
-// queueChains queues chains and their rules. Each rule's comment is the fingerprint of all chains, so that a process which did not write them can
-// tell whether they were changed.
+// queueChains queues chains and their rules. Each rule's comment is the fingerprint of all chains, so that another
+// process can detect whether they were changed.
 func queueChains(conn *nftables.Conn, t *nftables.Table, chains []chain) {
 	comment := userdata.AppendString(nil, userdata.TypeComment, fingerprint(chains))
 	for _, c := range chains {
@@ -90,7 +90,8 @@ func queueChains(conn *nftables.Conn, t *nftables.Table, chains []chain) {
 	}
 }
 
-// readChains reads all of a table but its sets. Its fingerprint is empty when the chains are not those that queueChains wrote.
+// readChains reads a table, except for its sets. The fingerprint is empty if the chains are not those that queueChains
+// wrote.
 func readChains(conn *nftables.Conn, name string) (tableState, error) {
 	var state tableState
 	t, err := findTable(conn, name)
@@ -135,7 +136,7 @@ func (s *tableState) addCounters(rule []expr.Any) {
 	}
 }
 
-// fingerprint is equal for chains as they are written and as they are read back.
+// fingerprint returns a hash of chains that is the same when they are written and when they are read back.
 func fingerprint(chains []chain) string {
 	var described []string
 	for _, c := range chains {
@@ -175,7 +176,8 @@ func describeExpr(e expr.Any) string {
 	}
 }
 
-// RemoveTables takes the block lists and the isolation of this machine out of the kernel. A node or agent that still runs puts its table back.
+// RemoveTables removes this machine's block lists and isolation from the kernel. A node or agent that is still running
+// restores its table.
 func RemoveTables() error {
 	conn := &nftables.Conn{}
 	err := errors.Join(deleteTable(conn, TableName), deleteTable(conn, isolationTable))

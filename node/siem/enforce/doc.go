@@ -1,26 +1,30 @@
-// Package enforce puts block lists into force: what it is given, the kernel drops.
+// Package enforce applies block lists to the kernel's firewall with nftables.
 //
-// It owns one nftables table, `inet fengsui`, and nothing else in the firewall: two interval sets (v4, v6) and, on input and
-// forward, rules that drop packets from and to their members, on output packets to them. The node's own mesh socket is let
-// through first, so that no list from above can cut a site off from whoever would have to take it back. Applying a list
-// exchanges the members in one kernel transaction: a packet meets the old list or the new one, never half of one. (Making the
-// whole table anew would be one transaction too, but the kernel lets packets through between unhooking and hooking chains; it is
-// done only where the table is missing or not as it should be.) Then everything is read back and compared; a list counts as in force only when the kernel says so.
+// It owns one table, `inet fengsui`, and touches nothing else in the firewall. The table has two interval sets (v4 and
+// v6). The input and forward chains drop packets from and to their members, and the output chain drops packets to them.
+// The node's own mesh socket is accepted first, so that a list from a higher site cannot cut this site off from the
+// site that would have to withdraw it.
 //
-// A block with an end is a member with a timeout, so the kernel ends it also while no node runs. [Enforcer.Run] looks every second
-// whether the firewall has changed. If our table has, it writes the table again and records the [Gap]. It also computes the timeouts
-// again when the clock was set.
+// Applying a list replaces the sets' members in one kernel transaction, so a packet sees either the old list or the new
+// one. Recreating the whole table would also be one transaction, but the kernel lets packets through while chains are
+// unhooked and hooked again. The table is therefore recreated only if it is missing or has been altered. Afterwards the
+// table is read back and compared, and a list counts as in force only if they match.
 //
-// Rights decide, not wishes: without CAP_NET_ADMIN, in mode off, on a kernel without nf_tables, or for a list that would hurt
-// the node itself, Apply returns a [Refusal] whose text is the reason the issuer is shown.
+// A temporary block is a set member with a timeout, so the kernel ends it even while no node runs. [Enforcer.Run]
+// checks every second whether the firewall has changed. If our table has, Run rewrites it and records the [Gap]. Run
+// also recomputes the timeouts when the clock has been set.
 //
-// With namespace private the table lives in a fresh network namespace that this process made for itself (which takes
-// CAP_SYS_ADMIN) and that vanishes with it: rehearsals and the demo touch nobody's machine. In namespace host the table
-// outlives the process on purpose, so that a restart is not a moment without protection; Remove takes it away. Two nodes on one
-// machine share that one table and must not both enforce there.
+// Apply returns a [Refusal] if the process lacks CAP_NET_ADMIN, the mode is off, the kernel has no nf_tables, or the
+// list would harm the node itself. Its text is shown to the list's issuer.
 //
-// [Isolator] is for hosts with an agent, and has a second table. Both are written and checked by chains_linux.go.
+// With namespace "private", the table is in a new network namespace that this process creates (which needs
+// CAP_SYS_ADMIN) and that disappears with it. Dry runs and the demo thus leave the machine's firewall alone. With
+// namespace "host", the table deliberately outlives the process, so that a restart leaves no gap in protection. Remove
+// deletes it. Two nodes on one machine would share that table, so only one of them may enforce there.
 //
-// It does not decide what is blocked, and keeps nothing on disk: lists come from node/site/policy after every
-// start. Safe for concurrent use; calls are serialized.
+// [Isolator] is for hosts with an agent, and uses a second table. Both tables are written and checked by
+// chains_linux.go.
+//
+// The package does not decide what is blocked, and stores nothing on disk. Lists come from node/site/policy after every
+// start. All methods are safe for concurrent use, and calls are serialized.
 package enforce

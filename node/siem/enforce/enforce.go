@@ -22,11 +22,11 @@ const (
 	StateOff     = "off"      // mode off
 	StateIdle    = "idle"     // ready, nothing applied yet
 	StateInForce = "in force" // the kernel holds exactly the list applied last
-	StateRefused = "refused"  // the last list was refused, or any would be; what was in force before still is
-	StateFailed  = "failed"   // the kernel does not hold what it should
+	StateRefused = "refused"  // the last list was refused, or any list would be; the previous one stays in force
+	StateFailed  = "failed"   // the kernel's table differs from the applied list
 )
 
-// Reasons a list is refused for, for errors.Is on a Refusal.
+// These are the reasons for refusing a list. Test a Refusal for them with errors.Is.
 var (
 	ErrOff         = errors.New("enforcement is off")
 	ErrCapability  = errors.New("the process lacks a capability")
@@ -34,10 +34,10 @@ var (
 	ErrGuard       = errors.New("the list would hurt the node itself")
 )
 
-// Refusal says why a list was not put into force. The list in force before, if any, still is.
+// Refusal is the error for a list that was not applied. The previous list, if any, stays in force.
 type Refusal struct {
 	Kind   error  // ErrOff, ErrCapability, ErrUnsupported or ErrGuard
-	Reason string // for people: what is missing and what would help
+	Reason string // human-readable cause and remedy
 }
 
 // Error returns the reason.
@@ -46,66 +46,68 @@ func (r *Refusal) Error() string { return r.Reason }
 // Unwrap returns the kind.
 func (r *Refusal) Unwrap() error { return r.Kind }
 
-// Config of an Enforcer.
+// Config configures an Enforcer.
 type Config struct {
 	Mode       string // config.EnforceOff or config.EnforceNftables
 	Namespace  string // config.NamespaceHost or config.NamespacePrivate
-	Site, Node string // who enforces, for the reasons
+	Site, Node string // name this node in error messages
 	Logger     *slog.Logger
 
-	// Mesh is the address of the node's own UDP socket, which is let through whatever the list says. Zero exempts nothing.
+	// Mesh is the address of the node's own UDP socket, which is exempt from all blocks. The zero value exempts
+	// nothing.
 	Mesh netip.AddrPort
-	// Now is the clock by which blocks end, and time.Now when nil. The timeouts in the kernel follow it, so it should be the clock by which
-	// policies expire, and must not follow a jump of the system clock that nobody has confirmed.
+	// Now is the clock by which blocks expire, or time.Now if nil. The kernel's timeouts follow it, so it should be the
+	// clock by which policies expire, and must not follow an unconfirmed jump of the system clock.
 	Now func() time.Time
-	// OnGap is called by Run when blocks are back after a gap, and once before that if they cannot be put back at the first attempt.
+	// OnGap is called by Run when the blocks have been restored after a gap. It is also called once earlier if the
+	// first attempt to restore them fails.
 	OnGap func(Gap)
-	// Reapply is called by Run when the result of the last Apply is out of date: blocks cannot be put back, they are back after that, or the
-	// clock was set.
+	// Reapply is called by Run when the result of the last Apply is out of date: the blocks cannot be restored, they
+	// have been restored after such a failure, or the clock was set.
 	Reapply func()
 }
 
-// Status is what is in force now, as the kernel tells it.
+// Status describes the blocks that are currently in force, as read from the kernel.
 type Status struct {
 	Mode    string
 	State   string
 	Reason  string         // why not in force; "" otherwise
 	Entries []netip.Prefix // in force, sorted, overlapping and adjoining ones merged
-	Packets uint64         // dropped since the Enforcer was made
+	Packets uint64         // dropped since the Enforcer was created
 	Bytes   uint64
-	Since   time.Time // of the state
-	Gaps    []Gap     // the latest since the Enforcer was made, oldest first
+	Since   time.Time // when State last changed
+	Gaps    []Gap     // the most recent gaps since the Enforcer was created, oldest first
 }
 
-// layout is all that decides the table's chains and the kind of its sets.
+// layout holds the settings that determine the table's chains and the type of its sets.
 type layout struct {
 	mesh     netip.AddrPort
 	timeouts bool
 }
 
-// kernel is the part that differs between systems: one table in one namespace.
+// kernel is the platform-specific access to one table in one namespace.
 type kernel interface {
-	// replace puts exactly these ranges into force in one transaction; build says that the table is not there or not as it
-	// should be and must be made anew, which sets its counters to 0.
+	// replace makes the table block exactly these ranges, in one transaction. If build is set, the table is missing or
+	// altered and is recreated, which resets its counters.
 	replace(ranges []addrRange, l layout, build bool) error
-	read() (tableState, error)   // errNoTable when it is not there
+	read() (tableState, error)   // errNoTable if the table does not exist
 	generation() (uint32, error) // changes with every transaction on any table, but not when an element times out
-	remove() error               // nil when it is not there
+	remove() error               // nil if the table does not exist
 	close() error
 }
 
 // tableState is the table as read back.
 type tableState struct {
-	ranges         []addrRange // with the time that each has left
+	ranges         []addrRange // each with its remaining time
 	fingerprint    string      // of its chains and rules
 	dormant        bool
 	packets, bytes uint64 // of the drop rules since the table was built
 }
 
-// errNoTable says that the kernel has no table of ours.
+// errNoTable means that our table does not exist in the kernel.
 var errNoTable = errors.New("table inet " + TableName + " is not there")
 
-// Enforcer puts lists into force, one at a time.
+// Enforcer applies block lists to the kernel, one list at a time.
 type Enforcer struct {
 	cfg  Config
 	open func(namespace string) (kernel, error)
@@ -114,12 +116,12 @@ type Enforcer struct {
 	kernel  kernel // nil until it could be opened
 	layout  layout
 	written *tableWrite     // nil before the first list
-	pending *[]policy.Block // a newer list that the kernel has not taken; Run tries it again
-	refusal error           // of the last Apply
+	pending *[]policy.Block // a newer list that could not be written; Run retries it
+	refusal error           // error of the last Apply
 	since   time.Time
 	closed  bool
 
-	generation uint32 // of the firewall when the table was last found intact
+	generation uint32 // the firewall's generation when the table was last found intact
 	lastIntact time.Time
 	outage     *outage // nil while the table is intact
 	gaps       []Gap
@@ -129,7 +131,7 @@ type Enforcer struct {
 	tablePackets, tableBytes uint64 // the counters of the present table when it was last read
 }
 
-// New returns an Enforcer. Missing rights are no error here: they are told by Status and by every Apply.
+// New returns an Enforcer. Missing privileges are not an error here. They are reported by Status and by every Apply.
 func New(cfg Config) (*Enforcer, error) { return newEnforcer(cfg, openKernel) }
 
 func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, error) {
@@ -164,7 +166,7 @@ func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, erro
 	return e, nil
 }
 
-// ensureOpenLocked opens the kernel where that has not succeeded yet.
+// ensureOpenLocked opens the connection to the kernel, if that has not succeeded yet.
 func (e *Enforcer) ensureOpenLocked() error {
 	if e.closed {
 		return errors.New("enforcement has been closed")
@@ -190,7 +192,7 @@ func (e *Enforcer) nodeName() string {
 	return e.cfg.Site + "/" + e.cfg.Node
 }
 
-// addNodeName names the place in a refusal that came from below; other errors pass.
+// addNodeName adds this node's name to an error from the kernel. A Refusal stays a Refusal.
 func (e *Enforcer) addNodeName(err error) error {
 	var r *Refusal
 	if errors.As(err, &r) {
@@ -199,19 +201,19 @@ func (e *Enforcer) addNodeName(err error) error {
 	return fmt.Errorf("nftables at %s: %w", e.nodeName(), err)
 }
 
-// outageError says that the blocks are gone from the kernel and cannot be put back.
+// outageError means that the blocks are gone from the kernel and cannot be restored.
 type outageError struct{ error }
 
-// Unwrap returns the cause, and the mark by which policies learn that no version is in force.
+// Unwrap returns the cause and policy.ErrNoneInForce, which signals that no version of the policy is in force.
 func (e outageError) Unwrap() []error { return []error{e.error, policy.ErrNoneInForce} }
 
 func notRestored(damage, repairErr error) error {
 	return outageError{fmt.Errorf("%w; it cannot be restored: %w", damage, repairErr)}
 }
 
-// Apply replaces the list in force by blocks; an empty list blocks nothing. It returns nil only when the kernel, asked
-// afterwards, holds exactly this list. Otherwise the error's text says why not, and what was in force before still is, unless
-// the error is [policy.ErrNoneInForce].
+// Apply replaces the list in force with blocks. An empty list blocks nothing. It returns nil only if the table read
+// back from the kernel holds exactly this list. After an error the previous list stays in force, unless the error
+// matches [policy.ErrNoneInForce].
 func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -239,7 +241,7 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 		return err
 	}
 	if e.written != nil && e.firewallChangedLocked() {
-		e.inspectLocked() // a gap is recorded also when a new list ends it
+		e.inspectLocked() // record a gap even if the new list ends it
 	}
 	err := e.writeLocked(blocks)
 	if err == nil {
@@ -256,7 +258,7 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	return e.outage.cause()
 }
 
-// Status asks the kernel what is in force.
+// Status reads the current state from the kernel.
 func (e *Enforcer) Status() Status {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -277,7 +279,7 @@ func (e *Enforcer) Status() Status {
 	return s
 }
 
-// entriesLocked lists the prefixes that a table blocks. Its sets count for nothing without the rules that use them.
+// entriesLocked lists the prefixes that a table blocks. It returns none if the rules that use the sets are not intact.
 func (e *Enforcer) entriesLocked(got tableState) (entries []netip.Prefix) {
 	if e.compareRules(got) != nil {
 		return nil
@@ -292,7 +294,7 @@ func (e *Enforcer) entriesLocked(got tableState) (entries []netip.Prefix) {
 	return entries
 }
 
-// Remove takes the table out of the kernel.
+// Remove deletes the table from the kernel.
 func (e *Enforcer) Remove(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -313,7 +315,8 @@ func (e *Enforcer) Remove(ctx context.Context) error {
 	return nil
 }
 
-// Close releases what talks to the kernel. In namespace host the table stays; a private namespace ends. Closing twice is fine.
+// Close closes the connection to the kernel. A table in the host's namespace stays, and a private namespace disappears.
+// A second call does nothing.
 func (e *Enforcer) Close() error {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -18,19 +18,20 @@ const (
 	isolationTable = "fengsui_isolation"
 	isolationSet   = "isolated"
 
-	// callersSet holds the host's ports that have sent to a node within callerTimeout. Only those may be answered.
+	// callersSet holds the host's ports that have sent to a node within callerTimeout. Only these ports may receive
+	// replies.
 	callersSet    = "callers"
 	callerTimeout = 5 * time.Minute
 )
 
-// Isolator cuts the host off its network, in a table of its own, `inet fengsui_isolation`.
+// Isolator cuts the host off from its network, using a separate table, `inet fengsui_isolation`.
 //
-// The table drops a packet while its family is in a set, and the members of that set time out. So the kernel itself ends an isolation, also when no program
-// of ours runs any more.
+// The table drops a packet while its address family is in a set whose members time out. So the kernel itself ends an
+// isolation, even if no agent is running.
 type Isolator struct{}
 
-// Isolate drops everything for a time, standing connections too, except: loopback, what keeps an address (DHCP, neighbour discovery), UDP to the nodes
-// and their answers, and anything with the allowed networks.
+// Isolate drops all traffic for the given duration, including established connections. The exceptions are loopback,
+// DHCP and neighbour discovery, UDP to the nodes and their replies, and traffic with the allowed networks.
 func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration time.Duration) error {
 	conn := &nftables.Conn{}
 	if err := queueDeleteTable(conn, isolationTable); err != nil {
@@ -68,7 +69,8 @@ func isolationRules(exceptions [][]expr.Any, families *nftables.Set) (rules [][]
 	})
 }
 
-// Isolated asks the kernel whether the table is as Isolate wrote it, and has not timed out. One that cannot be asked isolates nothing.
+// Isolated reports whether the kernel's table is as Isolate wrote it and has not timed out. It returns false if the
+// table cannot be read.
 func (Isolator) Isolated() bool {
 	conn := &nftables.Conn{}
 	state, err := readChains(conn, isolationTable)
@@ -104,7 +106,7 @@ func (Isolator) Release() error {
 	return nil
 }
 
-// side is one end of a packet, in the order in which headers have them.
+// side selects a packet's source or destination. The values follow the order of these fields in the headers.
 type side uint32
 
 const (
@@ -112,7 +114,8 @@ const (
 	destination
 )
 
-// isolationExceptions lists what an isolation lets through, where the other machine is at the far side.
+// isolationExceptions returns the matches for traffic that an isolation allows. remote is the side of the packet that
+// belongs to the other machine.
 func isolationExceptions(remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set) [][]expr.Any {
 	const loopback = 1
 	local, device, udp := destination-remote, expr.MetaKeyIIF, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
@@ -125,7 +128,7 @@ func isolationExceptions(remote side, nodes []netip.AddrPort, allow []netip.Pref
 		slices.Concat(udp, local.matchPort(546), remote.matchPort(547)),
 		icmpv6Types(routerSolicitation, neighbourAdvertisement),
 	}
-	// A node's address and port alone, which are easily forged, must not open the host's other services.
+	// A node's address and port are easy to forge, so they alone must not give access to the host's other services.
 	caller := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
 	if remote == destination {
 		caller[1] = &expr.Dynset{SrcRegKey: 1, SetName: callers.Name, SetID: callers.ID, Operation: unix.NFT_DYNSET_OP_UPDATE, Timeout: callerTimeout}

@@ -19,13 +19,14 @@ import (
 const (
 	rangesPerMessage = 400             // an attribute holds 64 KiB, a range of IPv6 takes under 100 bytes
 	socketBytes      = 8 << 20         // a whole table is one send
-	requestTimeout   = 2 * time.Minute // an answer that never comes must not hold the lock for ever
+	requestTimeout   = 2 * time.Minute // a lost reply must not hold the lock forever
 )
 
-// netfilter is the kernel's table over netlink. The socket belongs to the namespace it was opened in, whoever uses it.
+// netfilter implements kernel over netlink. The socket stays in the namespace in which it was opened, whichever thread
+// uses it.
 type netfilter struct {
 	conn   *nftables.Conn
-	socket *netlink.Conn // conn's own
+	socket *netlink.Conn // the socket underlying conn
 }
 
 func openKernel(namespace string) (kernel, error) {
@@ -43,7 +44,7 @@ func openKernel(namespace string) (kernel, error) {
 func (n *netfilter) open() error {
 	conn, err := nftables.New(nftables.AsLasting(), nftables.WithSockOptions(func(c *netlink.Conn) error {
 		n.socket = c
-		// Less than asked for is enough for short lists, and long ones then fail with an error that is told.
+		// Errors are ignored. Smaller buffers suffice for short lists, and long lists then fail with a reported error.
 		_ = c.SetWriteBuffer(socketBytes)
 		_ = c.SetReadBuffer(socketBytes)
 		return nil
@@ -52,14 +53,14 @@ func (n *netfilter) open() error {
 		return translateError(err)
 	}
 	n.conn = conn
-	// Listing tables takes the same right as changing them: it tells now whether lists can be enforced at all.
+	// Listing tables needs the same privilege as changing them, so this detects early whether lists can be enforced.
 	if _, err := findTable(conn, TableName); err != nil && !errors.Is(err, errNoTable) {
 		return translateError(err)
 	}
 	return nil
 }
 
-// translateError turns the kernel's refusals into ours.
+// translateError converts the kernel's errors for missing privileges or missing support to a Refusal.
 func translateError(err error) error {
 	switch {
 	case err == nil:
@@ -72,7 +73,8 @@ func translateError(err error) error {
 	return err
 }
 
-// resetSocket prepares the socket for a request. After some errors the library leaves answers unread, which would be taken for those of the next.
+// resetSocket discards unread replies and sets the deadline for a request. After some errors the library leaves replies
+// unread, which would be mistaken for replies to the next request.
 func (n *netfilter) resetSocket() error {
 	raw, err := n.socket.SyscallConn()
 	if err != nil {
@@ -163,7 +165,7 @@ func (n *netfilter) replace(ranges []addrRange, l layout, build bool) error {
 	return translateError(n.conn.Flush())
 }
 
-// queueTable queues the making of the table.
+// queueTable queues the creation of the table, replacing any existing one.
 func (n *netfilter) queueTable(sets []*nftables.Set, l layout) error {
 	if err := queueDeleteTable(n.conn, TableName); err != nil {
 		return err
@@ -178,8 +180,8 @@ func (n *netfilter) queueTable(sets []*nftables.Set, l layout) error {
 	return nil
 }
 
-// addElements queues the ranges of the set's family. An interval is a start and, one past its end, an end; a range up to the
-// highest address has no end.
+// addElements queues the ranges of the set's address family. An interval is a start element, and an end element one
+// past its last address. A range up to the highest address has no end element.
 func (n *netfilter) addElements(s *nftables.Set, ranges []addrRange) error {
 	bitLen := int(s.KeyType.Bytes) * 8
 	var batch []nftables.SetElement
@@ -212,14 +214,14 @@ func (n *netfilter) addElements(s *nftables.Set, ranges []addrRange) error {
 	return add()
 }
 
-// Offsets in the network header, and the bytes nft calls "ip saddr" and so on.
+// These are the offsets and sizes of the addresses in the network header, which nft calls "ip saddr" and so on.
 const (
 	offsetSaddr4, offsetDaddr4, sizeAddr4 = 12, 16, 4
 	offsetSaddr6, offsetDaddr6, sizeAddr6 = 8, 24, 16
 )
 
-// chains returns the chains of the table. Only the node's own end of a packet exempts it: the other end's port is chosen by whoever is blocked, and a
-// forwarded packet is never the node's.
+// chains returns the chains of the table. A packet is exempt only by its local end, because a blocked host can choose
+// its own port. Forwarded packets never belong to the node, and are never exempt.
 func (l layout) chains(sets []*nftables.Set) []chain {
 	v4, v6 := sets[0], sets[1]
 	dropFrom := [][]expr.Any{dropRule(v4, unix.NFPROTO_IPV4, offsetSaddr4, sizeAddr4), dropRule(v6, unix.NFPROTO_IPV6, offsetSaddr6, sizeAddr6)}
@@ -243,19 +245,19 @@ func (l layout) acceptMesh(own side) [][]expr.Any {
 	switch {
 	case !addr.IsUnspecified(): // another program may have the same port on another address
 		address = own.matchPrefix(netip.PrefixFrom(addr, addr.BitLen()))
-	case addr.Is4(): // a socket at [::] takes both families
+	case addr.Is4(): // only for IPv4: a socket at [::] accepts both families
 		address = metaIs(expr.MetaKeyNFPROTO, unix.NFPROTO_IPV4)
 	}
 	rule := slices.Concat(address, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), own.matchPort(l.mesh.Port()))
 	accept := &expr.Verdict{Kind: expr.VerdictAccept}
 	rules := [][]expr.Any{append(rule, accept)}
-	if addr.Is6() { // unlike ARP, neighbour discovery passes these chains, and no peer on the link is reached without it
+	if addr.Is6() { // unlike ARP, neighbour discovery passes through these chains, and peers on the link are unreachable without it
 		rules = append(rules, append(icmpv6Types(neighbourSolicitation, neighbourAdvertisement), accept))
 	}
 	return rules
 }
 
-// dropRule is: meta nfproto FAMILY, ADDRESS @set counter drop.
+// dropRule returns the rule "meta nfproto FAMILY, ADDRESS @set counter drop".
 func dropRule(s *nftables.Set, family byte, offset, size uint32) []expr.Any {
 	return []expr.Any{
 		&expr.Meta{Key: expr.MetaKeyNFPROTO, Register: 1},
@@ -291,8 +293,8 @@ func (n *netfilter) read() (tableState, error) {
 	return out, nil
 }
 
-// rangesFromElements turns starts and ends, in whatever order the kernel keeps them, back into ascending ranges. The end of a range that has timed out stays in
-// the set for a while, without its start.
+// rangesFromElements converts a set's start and end elements, in any order, to ascending ranges. The end of a range
+// that has timed out stays in the set for a while, without its start.
 func rangesFromElements(elements []nftables.SetElement) ([]addrRange, error) {
 	starts := make([]addrRange, 0, len(elements)/2)
 	ends := make([]netip.Addr, 0, len(elements)/2)

@@ -8,9 +8,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// inNewNamespace runs f in a fresh network namespace, on an operating system thread that is never used for anything else: the
-// thread is locked, enters the namespace, and ends with the goroutine. What f opens there keeps the namespace alive. Entering and
-// leaving it from ordinary threads would not do: in a user namespace of one's own there is no way back.
+// inNewNamespace runs f in a new network namespace, on a dedicated operating system thread that exits afterwards.
+// Sockets that f opens keep the namespace alive. Ordinary threads cannot enter and leave the namespace instead, because
+// inside a user namespace they could not switch back.
 func inNewNamespace(f func() error) error {
 	done := make(chan error, 1)
 	go func() { // ends at once; the caller waits for it

@@ -13,7 +13,7 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// Guards: what no list may contain, because it would block the node or half the world.
+// These limits refuse lists that are too long, or that would block large parts of the internet.
 const (
 	entriesMax      = 1 << 16 // a kernel transaction of about 5 MB
 	minPrefixBitsV4 = 8       // shorter prefixes are refused
@@ -21,8 +21,8 @@ const (
 	refusalSuffix   = "; nothing of the list was applied"
 )
 
-// checkSafe refuses lists that would hurt the node itself. own says whether this machine's addresses matter, that is, whether the
-// list goes to the host's namespace.
+// checkSafe refuses lists that would harm the node itself. checkOwnAddrs is set for the host's namespace, where this
+// machine's own addresses must not be blocked.
 func checkSafe(prefixes []netip.Prefix, checkOwnAddrs bool) error {
 	if len(prefixes) > entriesMax {
 		return &Refusal{ErrGuard, fmt.Sprintf("the list has %d entries, at most %d are enforced%s", len(prefixes), entriesMax, refusalSuffix)}
@@ -75,7 +75,7 @@ func unmappedBits(p netip.Prefix) int {
 	return p.Bits()
 }
 
-// ownAddresses lists this machine's addresses. Where they cannot be listed there is nothing to guard by.
+// ownAddresses lists this machine's addresses. It returns nil if they cannot be listed, which skips that check.
 func ownAddresses() []netip.Addr {
 	list, err := net.InterfaceAddrs()
 	if err != nil {
@@ -97,17 +97,17 @@ const (
 	forever time.Duration = math.MaxInt64
 
 	minTimeout = 20 * time.Millisecond     // the kernel rounds down to its ticks, and takes zero for no timeout
-	maxTimeout = 10 * 365 * 24 * time.Hour // some kernels overflow on much longer ones, so those are left to the node
+	maxTimeout = 10 * 365 * 24 * time.Hour // some kernels overflow on much longer timeouts, so the node ends such blocks itself
 )
 
-// addrRange is a run of addresses of one family, both ends included, and how long it is blocked.
+// addrRange is an inclusive range of addresses of one family, and the time for which it is blocked.
 type addrRange struct {
 	from, to netip.Addr
 	timeout  time.Duration
 }
 
-// rangesAt turns the blocks that have not ended at now into the fewest ranges, IPv4 first, ascending. Interval sets take no overlaps, so each
-// address gets the longest timeout of the blocks that contain it.
+// rangesAt converts the blocks that are still active at now to the fewest ranges, ascending and with IPv4 first.
+// Interval sets do not allow overlaps, so each address gets the longest timeout of the blocks that contain it.
 func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
 	all := make([]addrRange, 0, len(blocks))
 	for _, b := range blocks {
@@ -128,10 +128,10 @@ func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
 	return flatten(all)
 }
 
-// flatten removes the overlaps of sorted prefixes. Two prefixes are either apart, or the first contains the second.
+// flatten removes the overlaps of sorted prefixes. Two prefixes are either disjoint, or the first contains the second.
 func flatten(sorted []addrRange) []addrRange {
 	var out []addrRange
-	var open []addrRange // each contains the next, and begins at its first address that is not in out yet
+	var open []addrRange // a stack: each contains the next, and starts at its first address that is not in out yet
 	closeInnermost := func() {
 		inner := open[len(open)-1]
 		open = open[:len(open)-1]
@@ -172,7 +172,7 @@ func appendRange(list []addrRange, r addrRange) []addrRange {
 	return append(list, r)
 }
 
-// lastAddr is the highest address of a masked prefix.
+// lastAddr returns the highest address of a masked prefix.
 func lastAddr(p netip.Prefix) netip.Addr {
 	b := p.Addr().AsSlice()
 	for i := p.Bits(); i < len(b)*8; i++ {

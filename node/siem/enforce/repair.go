@@ -12,15 +12,15 @@ import (
 
 const (
 	checkInterval = time.Second
-	pauseFactor   = 4               // after a slow check, Run rests this many times as long
-	maxClockDrift = 2 * time.Second // beyond it, the timeouts in the kernel are computed again
-	maxGaps       = 20              // that are remembered
+	pauseFactor   = 4               // after a slow check, Run pauses this many times as long
+	maxClockDrift = 2 * time.Second // with more drift, the kernel's timeouts are recomputed
+	maxGaps       = 20              // gaps kept in memory
 )
 
-// Gap is a time in which the kernel did not hold the blocks as they were applied.
+// Gap is a period in which the kernel did not hold the blocks as they were applied.
 type Gap struct {
-	From   time.Time // the last moment at which they were seen in force
-	Until  time.Time // when they were back; zero while they are not
+	From   time.Time // when the blocks were last seen in force
+	Until  time.Time // when they were restored; zero until then
 	Reason string
 }
 
@@ -29,7 +29,7 @@ type outage struct {
 	Gap
 	damage    error
 	repairErr error // why the last attempt failed; nil before the first
-	hadBlocks bool  // a table without blocks protected nothing, so its loss is no gap
+	hadBlocks bool  // losing a table without blocks is not a gap
 }
 
 func (o *outage) cause() error {
@@ -65,7 +65,7 @@ func (e *Enforcer) check() {
 	}
 }
 
-// repairLocked reports whether the result of the last Apply has stopped being true.
+// repairLocked rewrites the table if necessary. It reports whether the result of the last Apply is out of date.
 func (e *Enforcer) repairLocked() (stale bool) {
 	if e.kernel == nil {
 		return false
@@ -95,7 +95,8 @@ func (e *Enforcer) repairLocked() (stale bool) {
 	return true // lists that had expired by the wrong clock may be valid again
 }
 
-// firewallChangedLocked reports whether any table has changed since ours was last found intact. Asking costs one message, however long the list is.
+// firewallChangedLocked reports whether any table has changed since ours was last found intact. This costs one netlink
+// message, however long the list is.
 func (e *Enforcer) firewallChangedLocked() bool {
 	now := e.cfg.Now()
 	generation, err := e.kernel.generation()
@@ -121,7 +122,7 @@ func (e *Enforcer) inspectLocked() tableState {
 	return got
 }
 
-// noteFailedRepairLocked records why an outage goes on. Only its first failure is reported.
+// noteFailedRepairLocked records why a repair failed. Only the first failure of an outage is reported.
 func (e *Enforcer) noteFailedRepairLocked(err error) {
 	if err == nil || e.outage == nil {
 		return
@@ -151,7 +152,7 @@ func (e *Enforcer) endOutageLocked() {
 	e.unreported = appendGap(e.unreported, gap)
 }
 
-// gapsLocked lists the remembered gaps, and last the one that is still open.
+// gapsLocked lists the recorded gaps, followed by the current one if there is an outage.
 func (e *Enforcer) gapsLocked() []Gap {
 	gaps := slices.Clone(e.gaps)
 	if e.outage != nil && e.outage.hadBlocks {
@@ -174,7 +175,7 @@ func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 	rebuild := err != nil || e.compareRules(before) != nil
 	err = e.replaceLocked(blocks, rebuild)
 	if err != nil && !rebuild {
-		err = e.replaceLocked(blocks, true) // the sets may have been replaced by sets of another kind
+		err = e.replaceLocked(blocks, true) // the sets may have been replaced by sets of another type
 	}
 	if errors.Is(err, ErrUnsupported) && e.layout.timeouts {
 		err = e.replaceWithoutTimeoutsLocked(blocks)

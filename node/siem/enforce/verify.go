@@ -11,15 +11,16 @@ import (
 const (
 	// timeoutSlack covers the kernel's rounding of timeouts.
 	timeoutSlack = time.Second
-	// readAttempts is above one because the kernel lists a long set in parts, and may skip an element when another times out between two parts.
+	// readAttempts is above one because the kernel lists a long set in several messages, and may skip an element if
+	// another times out in between.
 	readAttempts = 3
 )
 
-// tableWrite is what was last put into the kernel.
+// tableWrite records the last write to the kernel's table.
 type tableWrite struct {
 	blocks       []policy.Block
 	ranges       []addrRange
-	clock        time.Time // the time of day from which the timeouts were computed
+	clock        time.Time // the wall-clock time from which the timeouts were computed
 	began, ended time.Time // monotonic, like the kernel's timeouts, which started between the two
 }
 
@@ -40,7 +41,7 @@ func (w *tableWrite) hasBlocks() bool {
 	return slices.ContainsFunc(w.ranges, func(r addrRange) bool { return r.timeout > age })
 }
 
-// matches reports whether got is what remains of the ranges at an age between minAge and maxAge.
+// matches reports whether got equals the written ranges after they have aged by a time between minAge and maxAge.
 func (w *tableWrite) matches(got []addrRange, minAge, maxAge time.Duration) bool {
 	for _, want := range w.ranges {
 		if len(got) == 0 || got[0].from != want.from || got[0].to != want.to {
@@ -66,7 +67,8 @@ func (w *tableWrite) matches(got []addrRange, minAge, maxAge time.Duration) bool
 func (e *Enforcer) verifyLocked() (got tableState, err error) {
 	for range readAttempts {
 		now := e.cfg.Now()
-		// It is read first, so that a change during the reading is seen at the next check. If this fails, every check reads the table.
+		// Read the generation first, so that the next check sees a change made during the comparison. If this fails,
+		// every check reads the table.
 		generation, _ := e.kernel.generation()
 		got, err = e.compareLocked()
 		if err == nil {
@@ -95,7 +97,7 @@ func (e *Enforcer) compareLocked() (tableState, error) {
 	return got, nil
 }
 
-// compareRules checks all of the table but the members of its sets.
+// compareRules checks the whole table except for the members of its sets.
 func (e *Enforcer) compareRules(got tableState) error {
 	if got.dormant {
 		return fmt.Errorf("table inet %s is dormant: something else switched it off", TableName)
@@ -106,7 +108,8 @@ func (e *Enforcer) compareRules(got tableState) error {
 	return nil
 }
 
-// addCountersLocked adds what the table has dropped since it was last read. Its counters fall when rules are removed.
+// addCountersLocked adds the packets and bytes that the table has dropped since it was last read. The table's counters
+// can decrease when rules are removed.
 func (e *Enforcer) addCountersLocked(got tableState) {
 	e.packets += got.packets - min(got.packets, e.tablePackets)
 	e.bytes += got.bytes - min(got.bytes, e.tableBytes)
