@@ -25,7 +25,7 @@ import (
 func ReadZones(c *config.Config) ([]zone.Zone, error) {
 	zones := c.Zones
 	if c.ZonesFile != "" {
-		text, err := readLines(c.ZonesFile, tidyZone)
+		text, err := readLines(c.ZonesFile, normalizeZoneLine)
 		if err != nil {
 			return nil, fmt.Errorf("read zones_file: %w", err)
 		}
@@ -63,13 +63,13 @@ type Addresses struct {
 }
 
 const (
-	seenFile  = "addresses" // since when each has been seen
-	seenEvery = 15 * time.Minute
+	firstSeenFile         = "addresses" // since when each has been seen
+	firstSeenSaveInterval = 15 * time.Minute
 )
 
 // Open reads the tables of the configuration, and since when addresses have been seen.
 func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
-	k := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, seenFile)}
+	k := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, firstSeenFile)}
 	if cfg.Places != "" {
 		var err error
 		if k.Places, err = openPlaces(cfg.Places); err != nil {
@@ -77,7 +77,7 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 		}
 	}
 	if cfg.Assets != "" {
-		text, err := readLines(cfg.Assets, tidyAsset)
+		text, err := readLines(cfg.Assets, normalizeAssetLine)
 		if err != nil {
 			return nil, fmt.Errorf("read assets_file: %w", err)
 		}
@@ -105,45 +105,45 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 }
 
 // Inside tells whether an address is the site's own: of its home network, or a registered asset's.
-func (k *Addresses) Inside(a netip.Addr) bool {
-	if k.Home(a) {
+func (ad *Addresses) Inside(a netip.Addr) bool {
+	if ad.Home(a) {
 		return true
 	}
-	_, registered := k.Assets.Find(a)
+	_, registered := ad.Assets.Find(a)
 	return registered
 }
 
 // Seen is since when addresses have been seen.
-func (k *Addresses) Seen() *asset.Seen { return k.seen }
+func (ad *Addresses) Seen() *asset.Seen { return ad.seen }
 
 // Tag adds what is known of an event's addresses.
-func (k *Addresses) Tag(e *event.Event) { asset.Tag(e, k.Assets, k.seen) }
+func (ad *Addresses) Tag(e *event.Event) { asset.Tag(e, ad.Assets, ad.seen) }
 
 // Run writes down now and then since when addresses have been seen.
-func (k *Addresses) Run(ctx context.Context) error {
-	tick := time.NewTicker(seenEvery)
+func (ad *Addresses) Run(ctx context.Context) error {
+	tick := time.NewTicker(firstSeenSaveInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
-			return k.save()
+			return ad.save()
 		case <-tick.C:
-			if err := k.save(); err != nil { // the next time, or the end, tries again
+			if err := ad.save(); err != nil { // the next time, or the end, tries again
 				return err
 			}
 		}
 	}
 }
 
-func (k *Addresses) save() error {
-	if err := durable.WriteFile(k.file, k.seen.Encode(), 0o600); err != nil {
+func (ad *Addresses) save() error {
+	if err := durable.WriteFile(ad.file, ad.seen.Encode(), 0o600); err != nil {
 		return fmt.Errorf("write down since when addresses are known: %w", err)
 	}
 	return nil
 }
 
 // SetHome changes which addresses are the site's own.
-func (k *Addresses) SetHome(rule string, vars map[string]string) error {
+func (ad *Addresses) SetHome(rule string, vars map[string]string) error {
 	inside, err := behavior.Inside(rule, vars)
 	if err != nil {
 		return err
@@ -151,15 +151,15 @@ func (k *Addresses) SetHome(rule string, vars map[string]string) error {
 	if inside(netip.IPv4Unspecified()) { // "any" suits rules, and does not say whose an address is
 		inside = netip.Addr.IsPrivate
 	}
-	k.homeNet.Store(&inside)
+	ad.homeNet.Store(&inside)
 	return nil
 }
 
 // Home tells whether an address is of the home network.
-func (k *Addresses) Home(a netip.Addr) bool { return (*k.homeNet.Load())(a) }
+func (ad *Addresses) Home(a netip.Addr) bool { return (*ad.homeNet.Load())(a) }
 
 // TagTraffic adds places and assets to an event of the sensor, which has its zones already.
-func (k *Addresses) TagTraffic(e *event.Event) {
-	k.Places.Tag(e)
-	k.Tag(e)
+func (ad *Addresses) TagTraffic(e *event.Event) {
+	ad.Places.Tag(e)
+	ad.Tag(e)
 }

@@ -35,7 +35,7 @@ func decode(r io.Reader) ([]byte, error) {
 }
 
 // readLines reads a text file as any editor saves it, and passes each line through tidy. Lines keep their numbers.
-func readLines(path string, tidy func(string) string) (string, error) {
+func readLines(path string, normalize func(string) string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", err
@@ -48,7 +48,7 @@ func readLines(path string, tidy func(string) string) (string, error) {
 	var b strings.Builder
 	for line := range strings.Lines(string(text)) {
 		if strings.ContainsFunc(line, func(r rune) bool { return r > unicode.MaxASCII || r == ',' || r == ';' }) {
-			line = tidy(strings.TrimSuffix(line, "\n")) + "\n"
+			line = normalize(strings.TrimSuffix(line, "\n")) + "\n"
 		}
 		b.WriteString(line)
 	}
@@ -66,8 +66,8 @@ func firstWord(line string) (word, rest string) {
 	return line, ""
 }
 
-// tidyZone folds all but the zone's name.
-func tidyZone(line string) string {
+// normalizeZoneLine folds all but the zone's name.
+func normalizeZoneLine(line string) string {
 	name, rest := firstWord(line)
 	if strings.HasPrefix(name, "＃") {
 		return ""
@@ -80,8 +80,8 @@ var (
 	assetQuoted = regexp.MustCompile(`=“([^“”"]*)”(\s|$)`)
 )
 
-// tidyAsset folds the address and what a Chinese keyboard puts around the values, which stay as they are.
-func tidyAsset(line string) string {
+// normalizeAssetLine folds the address and what a Chinese keyboard puts around the values, which stay as they are.
+func normalizeAssetLine(line string) string {
 	address, rest := firstWord(line)
 	return foldAddress(address) + " " + assetQuoted.ReplaceAllString(strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1=")), `="$1"$2`)
 }
