@@ -1,4 +1,5 @@
-// Package enrich knows the zones, places and assets of addresses, and which of them are the site's own.
+// Package enrich adds the zone, geographic location and asset of an address to events, and determines which addresses
+// belong to the site.
 package enrich
 
 import (
@@ -38,7 +39,7 @@ func ReadZones(c *config.Config) ([]zone.Zone, error) {
 	return zones, nil
 }
 
-// OpenZones makes the table of zones. Clouds add theirs later.
+// OpenZones builds the table of zones. The zones of clouds are added later.
 func OpenZones(c *config.Config) (*zone.Table, error) {
 	zones, err := ReadZones(c)
 	if err != nil {
@@ -51,23 +52,23 @@ func OpenZones(c *config.Config) (*zone.Table, error) {
 	return t, nil
 }
 
-// Addresses is what this site knows of addresses. Zones are added where packets are read.
+// Addresses holds the site's information about IP addresses. Zones are added to events where packets are read.
 type Addresses struct {
 	Places *place.Table
 	Zones  *zone.Table
-	Assets *asset.Live // assets_file, and the directory
+	Assets *asset.Live // from assets_file and the directory
 	seen   *asset.Seen
 	file   string
 
-	homeNet atomic.Pointer[func(netip.Addr) bool] // see home
+	homeNet atomic.Pointer[func(netip.Addr) bool] // see Home and SetHome
 }
 
 const (
-	firstSeenFile         = "addresses" // since when each has been seen
+	firstSeenFile         = "addresses" // the time at which each address was first seen
 	firstSeenSaveInterval = 15 * time.Minute
 )
 
-// Open reads the tables of the configuration, and since when addresses have been seen.
+// Open loads the tables that the configuration names, and the saved first-seen times of addresses.
 func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 	k := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, firstSeenFile)}
 	if cfg.Places != "" {
@@ -104,7 +105,7 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 	return k, err
 }
 
-// Inside tells whether an address is the site's own: of its home network, or a registered asset's.
+// Inside reports whether an address belongs to the site: it is in the home network, or is that of a registered asset.
 func (ad *Addresses) Inside(a netip.Addr) bool {
 	if ad.Home(a) {
 		return true
@@ -113,13 +114,13 @@ func (ad *Addresses) Inside(a netip.Addr) bool {
 	return registered
 }
 
-// Seen is since when addresses have been seen.
+// Seen returns the table of the times at which addresses were first seen.
 func (ad *Addresses) Seen() *asset.Seen { return ad.seen }
 
-// Tag adds what is known of an event's addresses.
+// Tag adds the asset and first-seen information of an event's addresses.
 func (ad *Addresses) Tag(e *event.Event) { asset.Tag(e, ad.Assets, ad.seen) }
 
-// Run writes down now and then since when addresses have been seen.
+// Run saves the first-seen times periodically, and when ctx ends.
 func (ad *Addresses) Run(ctx context.Context) error {
 	tick := time.NewTicker(firstSeenSaveInterval)
 	defer tick.Stop()
@@ -128,7 +129,7 @@ func (ad *Addresses) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return ad.save()
 		case <-tick.C:
-			if err := ad.save(); err != nil { // the next time, or the end, tries again
+			if err := ad.save(); err != nil { // the next tick or the shutdown tries again
 				return err
 			}
 		}
@@ -148,17 +149,17 @@ func (ad *Addresses) SetHome(rule string, vars map[string]string) error {
 	if err != nil {
 		return err
 	}
-	if inside(netip.IPv4Unspecified()) { // "any" suits rules, and does not say whose an address is
+	if inside(netip.IPv4Unspecified()) { // "any" is fine for rules, but does not identify the site's addresses
 		inside = netip.Addr.IsPrivate
 	}
 	ad.homeNet.Store(&inside)
 	return nil
 }
 
-// Home tells whether an address is of the home network.
+// Home reports whether an address is in the home network.
 func (ad *Addresses) Home(a netip.Addr) bool { return (*ad.homeNet.Load())(a) }
 
-// TagTraffic adds places and assets to an event of the sensor, which has its zones already.
+// TagTraffic adds locations and assets to an event from the sensor, which already has its zones.
 func (ad *Addresses) TagTraffic(e *event.Event) {
 	ad.Places.Tag(e)
 	ad.Tag(e)

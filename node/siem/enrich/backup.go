@@ -1,4 +1,4 @@
 package enrich
 
-// BackupFiles writes down now since when addresses have been seen, and returns that file.
+// BackupFiles saves the first-seen times of addresses, and returns the path of their file.
 func (ad *Addresses) BackupFiles() ([]string, error) { return []string{ad.file}, ad.save() }

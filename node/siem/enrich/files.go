@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	decodedBytesMax = 256 << 20 // of a file that has to be in memory to be decoded
+	decodedBytesMax = 256 << 20 // limit for a file that must be decoded in memory
 	sniffBytes      = 1 << 20
 )
 
@@ -34,13 +34,14 @@ func decode(r io.Reader) ([]byte, error) {
 	return text, err
 }
 
-// readLines reads a text file as any editor saves it, and passes each line through tidy. Lines keep their numbers.
+// readLines reads a text file in any common encoding. It passes each line that has non-ASCII characters, commas or
+// semicolons through normalize. Line numbers are preserved.
 func readLines(path string, normalize func(string) string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = file.Close() }() // only read
+	defer func() { _ = file.Close() }() // read-only file
 	text, err := decode(file)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", path, err)
@@ -57,7 +58,7 @@ func readLines(path string, normalize func(string) string) (string, error) {
 
 func foldAddress(s string) string { return strings.ReplaceAll(document.Fold(s), "。", ".") }
 
-// firstWord splits a line behind its first word, at a space of any width.
+// firstWord splits a line after its first word, at any Unicode space.
 func firstWord(line string) (word, rest string) {
 	line = strings.TrimLeftFunc(line, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 	if at := strings.IndexFunc(line, unicode.IsSpace); at >= 0 {
@@ -66,7 +67,7 @@ func firstWord(line string) (word, rest string) {
 	return line, ""
 }
 
-// normalizeZoneLine folds all but the zone's name.
+// normalizeZoneLine converts full-width characters to ASCII, except in the zone's name.
 func normalizeZoneLine(line string) string {
 	name, rest := firstWord(line)
 	if strings.HasPrefix(name, "＃") {
@@ -80,7 +81,8 @@ var (
 	assetQuoted = regexp.MustCompile(`=“([^“”"]*)”(\s|$)`)
 )
 
-// normalizeAssetLine folds the address and what a Chinese keyboard puts around the values, which stay as they are.
+// normalizeAssetLine converts the full-width characters of a Chinese keyboard to ASCII, in the address and in the
+// punctuation around the values. The values are unchanged.
 func normalizeAssetLine(line string) string {
 	address, rest := firstWord(line)
 	return foldAddress(address) + " " + assetQuoted.ReplaceAllString(strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1=")), `="$1"$2`)
@@ -92,7 +94,7 @@ func openPlaces(path string) (*place.Table, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read places: %w", err)
 	}
-	defer func() { _ = file.Close() }() // only read
+	defer func() { _ = file.Close() }() // read-only file
 	in := bufio.NewReaderSize(file, sniffBytes)
 	if magic, _ := in.Peek(2); bytes.Equal(magic, []byte{0x1f, 0x8b}) {
 		unpacked, err := gzip.NewReader(in)
@@ -101,7 +103,7 @@ func openPlaces(path string) (*place.Table, error) {
 		}
 		in = bufio.NewReaderSize(unpacked, sniffBytes)
 	}
-	head, _ := in.Peek(sniffBytes) // whoever reads on meets the error again
+	head, _ := in.Peek(sniffBytes) // a read error recurs at the next read
 	if len(head) == sniffBytes {
 		if head = head[:bytes.LastIndexByte(head, '\n')+1]; len(head) > 0 && utf8.Valid(head) && bytes.IndexByte(head, 0) < 0 {
 			return place.Open(path)
