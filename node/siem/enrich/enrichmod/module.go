@@ -1,4 +1,4 @@
-// Package enrichmod loads what the site knows of addresses.
+// Package enrichmod is the module that loads the site's zones, locations and assets of addresses.
 package enrichmod
 
 import (
