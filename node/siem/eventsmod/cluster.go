@@ -67,15 +67,15 @@ func (m *Module) isCopyComplete(copyIndex int) bool {
 	return true
 }
 
-func (n StorageNode) used() float64 { return float64(n.Size-n.Free) / float64(max(n.Size, 1)) }
+func (n StorageNode) usedFraction() float64 { return float64(n.Size-n.Free) / float64(max(n.Size, 1)) }
 
 func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 	var problems []string
 	for _, n := range m.storageNodes() {
 		if !n.Up {
 			problems = append(problems, fmt.Sprintf("storage node %s is down: %s", n.Address, n.Error))
-		} else if n.used() >= victorialogs.DiskAlarm {
-			problems = append(problems, fmt.Sprintf("storage node %s is %.0f %% full: add another", n.Address, 100*n.used()))
+		} else if n.usedFraction() >= victorialogs.DiskAlarm {
+			problems = append(problems, fmt.Sprintf("storage node %s is %.0f %% full: add another", n.Address, 100*n.usedFraction()))
 		}
 	}
 	problems = append(problems, m.copyProblems()...)
@@ -126,7 +126,7 @@ and it has no events to catch up on.
 				return err
 			}
 			return command.PrintAll(f, all, []string{"address", "answers", "disk used", "copy", "complete", "error…"}, func(n StorageNode) []any {
-				return []any{n.Address, command.YesNo(n.Up), fmt.Sprintf("%.0f %%", 100*n.used()), n.Copy, command.YesNo(n.Complete), f.Env.Message(n.Error)}
+				return []any{n.Address, command.YesNo(n.Up), fmt.Sprintf("%.0f %%", 100*n.usedFraction()), n.Copy, command.YesNo(n.Complete), f.Env.Message(n.Error)}
 			})
 		}
 	})
@@ -219,16 +219,16 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	watching := task.Group{Stop: cancel}
-	var gone error
+	var dirErr error
 	watching.Go(func() {
 		defer cancel()
-		gone = watchStorageDirectory(ctx, *dir)
+		dirErr = watchStorageDirectory(ctx, *dir)
 	})
 	watching.Go(func() { _ = cfg.Clock.Run(ctx) }) // it ends only with ctx
 	err = store.Serve(ctx, listener, key)
 	cancel()
 	watching.Wait()
-	return errors.Join(err, gone)
+	return errors.Join(err, dirErr)
 }
 
 // FullVolumes returns the share in use of each volume above the threshold, by this node's name or a storage node's address.
@@ -243,8 +243,8 @@ func (m *Module) FullVolumes() map[string]float64 {
 		}
 	}
 	for _, n := range m.storageNodes() {
-		if n.used() >= victorialogs.DiskAlarm {
-			full[n.Address] = n.used()
+		if n.usedFraction() >= victorialogs.DiskAlarm {
+			full[n.Address] = n.usedFraction()
 		}
 	}
 	return full

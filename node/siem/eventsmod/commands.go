@@ -42,7 +42,7 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 		return err
 	}
-	dir, cfg, cred, err := dataOwner(f) // the journal is sealed
+	dir, cfg, cred, err := loadNodeIdentity(f) // the journal is sealed
 	if err != nil {
 		return err
 	}
@@ -119,7 +119,7 @@ always with store.url. --local checks only this node's own files.
 
 func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	mend := f.Bool("mend", false, "set damaged parts of the store aside")
+	repair := f.Bool("mend", false, "set damaged parts of the store aside")
 	local := f.Bool("local", false, "leave out storage nodes and store.url")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
@@ -128,7 +128,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	if *mend {
+	if *repair {
 		if err := f.Confirm("Damaged parts of the store will be set aside, and missing events will be accepted as lost and not be reported again."); err != nil {
 			return err
 		}
@@ -151,17 +151,17 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	progress.Show("%d events of the journal are verified; verifying the store …", found.Events)
-	store, about, err := verifyStore(ctx, e, dir, chain[0].PublicKey(), *mend)
+	store, storeLines, err := verifyStore(ctx, e, dir, chain[0].PublicKey(), *repair)
 	if err != nil {
 		return err
 	}
-	missing, counted, err := verifyCounts(ctx, e, dir, *mend)
+	missing, countLines, err := verifyCounts(ctx, e, dir, *repair)
 	if err != nil {
 		return err
 	}
 	var external externalFindings
 	if !*local {
-		external, err = verifyExternal(ctx, e, dir, *mend)
+		external, err = verifyExternal(ctx, e, dir, *repair)
 		if err != nil {
 			return err
 		}
@@ -170,7 +170,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 		missing[class] = append(missing[class], gaps...)
 	}
 	progress.Done()
-	about = slices.Concat(about, counted, external.lines)
+	storeLines = slices.Concat(storeLines, countLines, external.lines)
 	if *f.JSON {
 		err = command.PrintJSON(e.Stdout, struct {
 			wal.Findings
@@ -186,7 +186,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 		for _, c := range found.Changed {
 			lines = append(lines, "changed", e.Message(c))
 		}
-		err = command.PrintPairs(e.Stdout, append(lines, about...)...)
+		err = command.PrintPairs(e.Stdout, append(lines, storeLines...)...)
 	}
 	bad := len(found.Damaged) + len(found.Changed) + len(missing) + len(external.unchecked)
 	for _, s := range store {

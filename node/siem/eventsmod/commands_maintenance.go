@@ -28,16 +28,16 @@ func storeClasses() map[event.Class]string {
 	return map[event.Class]string{event.ClassTraffic: "events", event.ClassLog: "logs", event.ClassAlert: "alerts"}
 }
 
-// storage is one of them, with its engine if that runs.
-type storage struct {
+// classStorage is one of them, with its engine if that runs.
+type classStorage struct {
 	class, dir string
 	engine     maintenance.Engine
 }
 
 // eachStorage calls f for each storage of a node.
-func eachStorage(data string, f func(s storage) error) error {
+func eachStorage(data string, f func(s classStorage) error) error {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
-		s := storage{class: storeClasses()[class]}
+		s := classStorage{class: storeClasses()[class]}
 		s.dir = filepath.Join(data, format.StoreDir, s.class)
 		days, err := victorialogs.OpenDays(s.dir)
 		if err != nil {
@@ -57,8 +57,8 @@ func eachStorage(data string, f func(s storage) error) error {
 	return nil
 }
 
-// dataOwner reads who a node is, from its data directory.
-func dataOwner(f *command.Flags) (dir string, cfg *config.Config, cred *enrol.Credentials, err error) {
+// loadNodeIdentity reads who a node is, from its data directory.
+func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *enrol.Credentials, err error) {
 	if dir, err = f.DataDir(); err != nil {
 		return dir, nil, nil, err
 	}
@@ -79,9 +79,9 @@ func dataOwner(f *command.Flags) (dir string, cfg *config.Config, cred *enrol.Cr
 }
 
 // verifyStore checks the storages; with mend it puts aside what is damaged. It returns lines for people.
-func verifyStore(ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, mend bool) (all map[string]maintenance.Findings, lines []any, err error) {
+func verifyStore(ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, repair bool) (all map[string]maintenance.Findings, lines []any, err error) {
 	all = map[string]maintenance.Findings{}
-	err = eachStorage(dir, func(s storage) error {
+	err = eachStorage(dir, func(s classStorage) error {
 		found, err := maintenance.Verify(ctx, s.dir, func(text, signature []byte) error { return key.Verify(maintenance.Label, text, signature) })
 		if err != nil {
 			return err
@@ -92,12 +92,12 @@ func verifyStore(ctx context.Context, e command.Env, dir string, key *gmcrypto.P
 			lines = append(lines, "changed", e.Sprintf("what was signed of %s is not the node's", day))
 		}
 		for _, d := range found.Damaged {
-			what := fmt.Sprintf("%s %s: %s", d.Day, d.Part, e.Message(d.Why))
+			description := fmt.Sprintf("%s %s: %s", d.Day, d.Part, e.Message(d.Why))
 			if d.Rows > 0 {
-				what = e.Sprintf("%d events between %s and %s: %s of %s: %s", d.Rows, command.FormatTime(d.From), command.FormatTime(d.To), d.Part, d.Day, e.Message(d.Why))
+				description = e.Sprintf("%d events between %s and %s: %s of %s: %s", d.Rows, command.FormatTime(d.From), command.FormatTime(d.To), d.Part, d.Day, e.Message(d.Why))
 			}
-			lines = append(lines, "damaged", what)
-			if mend {
+			lines = append(lines, "damaged", description)
+			if repair {
 				where, err := maintenance.Quarantine(ctx, s.dir, s.engine, d)
 				if err != nil {
 					return err
@@ -119,8 +119,8 @@ Events on storage nodes or at store.url are not copied: the exit code is then 1.
 
     fengsui store backup --to /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
-			return copyStore(ctx, e, args, "to", func(s storage, other string, vault sealfile.Vault) (maintenance.Copied, error) {
-				return maintenance.Backup(ctx, s.dir, other, s.class, s.engine, vault)
+			return copyStore(ctx, e, args, "to", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error) {
+				return maintenance.Backup(ctx, s.dir, backupDir, s.class, s.engine, vault)
 			})
 		},
 	}
@@ -135,32 +135,32 @@ in too, without duplicates. The node must belong to the site that made the backu
 
     fengsui store restore --from /mnt/backup/440106-n1` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
-			return copyStore(ctx, e, args, "from", func(s storage, other string, vault sealfile.Vault) (maintenance.Copied, error) {
-				if _, err := os.Stat(other); errors.Is(err, os.ErrNotExist) {
+			return copyStore(ctx, e, args, "from", func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error) {
+				if _, err := os.Stat(backupDir); errors.Is(err, os.ErrNotExist) {
 					return maintenance.Copied{}, nil
 				}
-				return maintenance.Restore(ctx, other, s.dir, s.class, s.engine, vault)
+				return maintenance.Restore(ctx, backupDir, s.dir, s.class, s.engine, vault)
 			})
 		},
 	}
 }
 
-func copyStore(_ context.Context, e command.Env, args []string, way string, f func(s storage, other string, vault sealfile.Vault) (maintenance.Copied, error)) error {
+func copyStore(_ context.Context, e command.Env, args []string, flagName string, f func(s classStorage, backupDir string, vault sealfile.Vault) (maintenance.Copied, error)) error {
 	fl := command.NewFlags(e).ForNode()
-	other := fl.String(way, "", "directory of the backup")
+	other := fl.String(flagName, "", "directory of the backup")
 	if err := fl.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
 	if *other == "" {
-		return command.Usagef("want --%s DIR", way)
+		return command.Usagef("want --%s DIR", flagName)
 	}
-	if way == "to" {
+	if flagName == "to" {
 		_ = os.Mkdir(*other, 0o700) // what is wrong with it shows below
 	}
 	if _, err := os.Stat(*other); err != nil {
 		return fmt.Errorf("find the backup: %w", err)
 	}
-	dir, cfg, cred, err := dataOwner(fl)
+	dir, cfg, cred, err := loadNodeIdentity(fl)
 	if err != nil {
 		return err
 	}
@@ -168,7 +168,7 @@ func copyStore(_ context.Context, e command.Env, args []string, way string, f fu
 	var damage error
 	progress := e.Progress()
 	t := terminal.NewTable("class", "days>", "parts copied>", "there already>", "MB>", "left as they are…")
-	err = eachStorage(dir, func(s storage) error {
+	err = eachStorage(dir, func(s classStorage) error {
 		progress.Show("copying %s (%d of %d) …", e.T(s.class), len(all)+1, len(storeClasses()))
 		done, err := f(s, filepath.Join(*other, s.class), sealfile.Vault{Sealer: cred.Sealer})
 		progress.Done()
@@ -188,7 +188,7 @@ func copyStore(_ context.Context, e command.Env, args []string, way string, f fu
 	if err != nil {
 		return err
 	}
-	if way == "to" {
+	if flagName == "to" {
 		damage = errors.Join(damage, checkBackupCoverage(cfg.Store))
 	} else if cfg.Store.IsExternal() {
 		e.Notef("the restored events are in this node's own directory, which is not searched: run fengsui store move\n")
@@ -216,14 +216,14 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	dir, cfg, _, err := dataOwner(f)
+	dir, cfg, _, err := loadNodeIdentity(f)
 	if err != nil {
 		return err
 	}
 	if !cfg.Store.IsExternal() {
 		return command.Usagef("store.url in the configuration names no cluster")
 	}
-	if err := eachStorage(dir, func(s storage) error {
+	if err := eachStorage(dir, func(s classStorage) error {
 		if s.engine != nil {
 			return errors.New("the node still keeps its events here: start it again, so that it takes up store.url")
 		}

@@ -17,8 +17,8 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// clusterCopyKeep is how long copies last where the store is a cluster of its own: only what waits in the journal depends on this node's disk.
-const clusterCopyKeep = 8 * 24 * time.Hour
+// externalStoreCopyTTL is how long copies last where the store is a cluster of its own: only what waits in the journal depends on this node's disk.
+const externalStoreCopyTTL = 8 * 24 * time.Hour
 
 // LogJournal is the journal for whoever acknowledges logs.
 type LogJournal struct {
@@ -69,7 +69,7 @@ func (m *Module) openCopies() (err error) {
 		Wait: m.Config.Store.CopyWait, Off: m.Config.Store.CopyOff, Adopt: m.Config.Store.Adopt, Logger: m.Log.With("part", "log copies"),
 	}
 	if m.Config.Store.IsExternal() {
-		cfg.Keep = clusterCopyKeep
+		cfg.Keep = externalStoreCopyTTL
 	}
 	if m.copies, err = logcopy.Open(cfg); err != nil {
 		return err

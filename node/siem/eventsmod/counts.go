@@ -21,24 +21,24 @@ import (
 
 // New events are counted every hour, and all of them every day.
 const (
-	countEvery   = time.Hour
-	recountEvery = 24 * time.Hour
-	retryCount   = 5 * time.Minute
-	droppedEvery = time.Minute // how often the engines' warnings are looked at
+	countInterval        = time.Hour
+	recountInterval      = 24 * time.Hour
+	countRetryDelay      = 5 * time.Minute
+	droppedCheckInterval = time.Minute // how often the engines' warnings are looked at
 )
 
-// counted is what the node knows of one storage's counts.
-type counted struct {
-	class     event.Class
-	name, dir string
-	engine    counts.Counter
-	dropped   uint64    // by the engine's warnings, as far as reported
-	tried     time.Time // the last count
+// classCounts is what the node knows of one storage's counts.
+type classCounts struct {
+	class       event.Class
+	name, dir   string
+	engine      counts.Counter
+	dropped     uint64    // by the engine's warnings, as far as reported
+	lastAttempt time.Time // the last count
 
 	mu        sync.Mutex // for health, which reads what follows
 	record    counts.Record
 	droppedAt time.Time
-	fault     error
+	err       error
 }
 
 // openCounts reads the records of the embedded storages. It runs before the pump does.
@@ -47,35 +47,35 @@ func (m *Module) openCounts() {
 		return
 	}
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
-		c := &counted{class: class, name: storeClasses()[class]}
+		c := &classCounts{class: class, name: storeClasses()[class]}
 		c.dir = filepath.Join(m.Config.Data, format.StoreDir, c.name)
-		c.engine = embedded(c.dir)
+		c.engine = embeddedCounter(c.dir)
 		var err error
 		if c.record, err = counts.Load(c.dir); err != nil {
 			m.Log.Error("the counts of stored events are damaged and begin anew", "error", err)
 		}
 		if node := m.Site.String() + "/" + m.Config.Node; c.record.Node != node {
-			c.record = counts.Record{Node: node, Mark: m.mark(class)}
+			c.record = counts.Record{Node: node, Mark: m.currentMark(class)}
 		}
 		c.record.Retention = m.Store.Kept(class)
-		m.counted = append(m.counted, c)
+		m.eventCounts = append(m.eventCounts, c)
 	}
 }
 
-// embedded counts in the storage that lies in a directory.
-type embedded string
+// embeddedCounter counts in the storage that lies in a directory.
+type embeddedCounter string
 
 // Count implements counts.Counter.
-func (dir embedded) Count(ctx context.Context, node string, first, next uint64) (map[string]uint64, error) {
-	days, err := victorialogs.OpenDays(string(dir))
+func (c embeddedCounter) Count(ctx context.Context, node string, first, next uint64) (map[string]uint64, error) {
+	days, err := victorialogs.OpenDays(string(c))
 	if days == nil {
 		return nil, cmp.Or(err, errors.New("the store's engine does not run"))
 	}
-	found, fault := days.Count(ctx, node, first, next)
-	return found, errors.Join(err, fault, days.Close())
+	found, countErr := days.Count(ctx, node, first, next)
+	return found, errors.Join(err, countErr, days.Close())
 }
 
-func (m *Module) mark(class event.Class) counts.Mark {
+func (m *Module) currentMark(class event.Class) counts.Mark {
 	next, stored := m.Pump.Settled(class)
 	return counts.Mark{Next: next, Stored: stored, At: m.Clock.Now()}
 }
@@ -86,7 +86,7 @@ func (m *Module) watchStore(ctx context.Context) error {
 	all := task.Group{Stop: cancel}
 	defer all.Wait()
 	defer cancel()
-	all.Go(func() { m.watchCounts(ctx, m.Store.States, m.mark) })
+	all.Go(func() { m.watchCounts(ctx, m.Store.States, m.currentMark) })
 	if m.refill != nil {
 		all.Go(func() { m.refill.Run(ctx) })
 	}
@@ -95,9 +95,9 @@ func (m *Module) watchStore(ctx context.Context) error {
 
 // watchCounts raises an alert when the store has lost events.
 func (m *Module) watchCounts(ctx context.Context, storages func() []victorialogs.State, mark func(event.Class) counts.Mark) {
-	for len(m.counted) > 0 && task.Sleep(ctx, droppedEvery) {
+	for len(m.eventCounts) > 0 && task.Sleep(ctx, droppedCheckInterval) {
 		states := storages()
-		for _, c := range m.counted {
+		for _, c := range m.eventCounts {
 			if n := states[c.class].Dropped; n > c.dropped {
 				m.raiseLoss(c, "store-dropped-events", n-c.dropped)
 				c.mu.Lock()
@@ -105,7 +105,7 @@ func (m *Module) watchCounts(ctx context.Context, storages func() []victorialogs
 				c.mu.Unlock()
 			}
 			// Alerts come from the ledger, which keeps them, and not through the journal.
-			if c.class == event.ClassAlert || !c.due(m.Clock.Now()) || !states[c.class].Up {
+			if c.class == event.ClassAlert || !c.isDue(m.Clock.Now()) || !states[c.class].Up {
 				continue
 			}
 			missing, err := c.count(ctx, mark(c.class))
@@ -116,31 +116,31 @@ func (m *Module) watchCounts(ctx context.Context, storages func() []victorialogs
 				return
 			}
 			c.mu.Lock()
-			c.fault, c.tried = err, m.Clock.Now()
+			c.err, c.lastAttempt = err, m.Clock.Now()
 			c.mu.Unlock()
 		}
 	}
 }
 
-// due goes by the record, so that a node which restarts often is counted too.
-func (c *counted) due(now time.Time) bool {
-	if c.fault != nil {
-		return elapsed(c.tried, now, retryCount)
+// isDue goes by the record, so that a node which restarts often is counted too.
+func (c *classCounts) isDue(now time.Time) bool {
+	if c.err != nil {
+		return hasElapsed(c.lastAttempt, now, countRetryDelay)
 	}
-	return c.record.Days == nil || elapsed(c.record.Mark.At, now, countEvery)
+	return c.record.Days == nil || hasElapsed(c.record.Mark.At, now, countInterval)
 }
 
-// elapsed is also true when the clock was set back: waiting for it would suspend the check.
-func elapsed(since, now time.Time, d time.Duration) bool { return now.Sub(since).Abs() >= d }
+// hasElapsed is also true when the clock was set back: waiting for it would suspend the check.
+func hasElapsed(since, now time.Time, d time.Duration) bool { return now.Sub(since).Abs() >= d }
 
 // count brings the record up to a mark, and returns how many more events are missing than before.
-func (c *counted) count(ctx context.Context, to counts.Mark) (missing uint64, err error) {
+func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64, err error) {
 	before, r := c.record, c.record
 	if err := r.Advance(ctx, c.engine, to); err != nil { // it gives r a map of its own
 		return 0, err
 	}
 	gaps, _ := r.Gaps(c.dir, to.At) // health reports the error
-	if len(gaps) > 0 || elapsed(r.Recounted, to.At, recountEvery) || c.droppedAt.After(r.Recounted) {
+	if len(gaps) > 0 || hasElapsed(r.Recounted, to.At, recountInterval) || c.droppedAt.After(r.Recounted) {
 		err = r.Recount(ctx, c.engine, to.At)
 		gaps, _ = r.Gaps(c.dir, to.At)
 	}
@@ -148,8 +148,8 @@ func (c *counted) count(ctx context.Context, to counts.Mark) (missing uint64, er
 		return 0, err
 	}
 	for _, g := range gaps {
-		was, is := before.Days[g.Day], r.Days[g.Day]
-		if lacked, lacks := was.Acknowledged-was.Found, is.Acknowledged-is.Found; lacks > lacked {
+		oldDay, newDay := before.Days[g.Day], r.Days[g.Day]
+		if lacked, lacks := oldDay.Acknowledged-oldDay.Found, newDay.Acknowledged-newDay.Found; lacks > lacked {
 			missing += lacks - lacked
 		}
 	}
@@ -160,7 +160,7 @@ func (c *counted) count(ctx context.Context, to counts.Mark) (missing uint64, er
 }
 
 // raiseLoss raises an alert. Each of hours, where they are known, is the start of an hour and how many events it has lost.
-func (m *Module) raiseLoss(c *counted, rule string, n uint64, hours ...string) {
+func (m *Module) raiseLoss(c *classCounts, rule string, n uint64, hours ...string) {
 	m.Log.Error("the event store has lost events: run fengsui store verify", "class", c.name, "events", n)
 	if m.Raise == nil {
 		return
@@ -179,16 +179,16 @@ func (m *Module) raiseLoss(c *counted, rule string, n uint64, hours ...string) {
 
 // checkCounts says whether the store holds what it has acknowledged.
 func (m *Module) checkCounts() (telemetry.State, string) {
-	for _, c := range m.counted {
+	for _, c := range m.eventCounts {
 		c.mu.Lock()
-		r, dropped, droppedAt, fault := c.record, c.dropped, c.droppedAt, c.fault
+		r, dropped, droppedAt, countErr := c.record, c.dropped, c.droppedAt, c.err
 		c.mu.Unlock()
 		gaps, err := r.Gaps(c.dir, m.Clock.Now())
 		missing := sumMissing(gaps)
-		switch err = errors.Join(fault, err); {
+		switch err = errors.Join(countErr, err); {
 		case missing > 0:
 			return telemetry.Degraded, fmt.Sprintf("%d acknowledged %s are missing from the store: run fengsui store verify", missing, c.name)
-		case time.Since(droppedAt) < recountEvery:
+		case time.Since(droppedAt) < recountInterval:
 			return telemetry.Degraded, fmt.Sprintf("the store's engine has dropped at least %d %s: see the node's log", dropped, c.name)
 		case err != nil:
 			return telemetry.Degraded, fmt.Sprintf("the stored %s could not be counted: %v", c.name, err)
@@ -200,7 +200,7 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 // verifyCounts compares each storage with its record; with accept, what is missing is not reported again. It returns lines for people.
 func verifyCounts(ctx context.Context, e command.Env, data string, accept bool) (missing map[string][]counts.Gap, lines []any, err error) {
 	missing = map[string][]counts.Gap{}
-	err = eachStorage(data, func(s storage) error {
+	err = eachStorage(data, func(s classStorage) error {
 		r, err := counts.Load(s.dir)
 		if err != nil {
 			lines = append(lines, "not counted", e.Sprintf("%v; the node writes it anew", err))

@@ -48,9 +48,9 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 	must(err)
 	m.Pump, err = eventstore.New(eventstore.Config{Journal: m.Journal, Engine: m.Store, Hold: time.Nanosecond})
 	must(err)
-	c := &counted{class: event.ClassLog, name: "logs", dir: filepath.Join(data, format.StoreDir, "logs")}
-	c.engine = embedded(c.dir)
-	c.record, m.counted = counts.Record{Node: node, Retention: victorialogs.RetentionMin, Mark: m.mark(c.class)}, []*counted{c}
+	c := &classCounts{class: event.ClassLog, name: "logs", dir: filepath.Join(data, format.StoreDir, "logs")}
+	c.engine = embeddedCounter(c.dir)
+	c.record, m.eventCounts = counts.Record{Node: node, Retention: victorialogs.RetentionMin, Mark: m.currentMark(c.class)}, []*classCounts{c}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	all := task.Group{Stop: cancel}
 	defer func() {
@@ -74,13 +74,13 @@ func TestMissingLogsDegradeHealthAndFailVerify(t *testing.T) {
 	}
 	must(m.Journal.Append(ctx, &b))
 	must(m.Journal.Commit(ctx))
-	for m.mark(c.class).Stored < 3 && task.Sleep(ctx, 5*time.Millisecond) {
+	for m.currentMark(c.class).Stored < 3 && task.Sleep(ctx, 5*time.Millisecond) {
 		continue
 	}
 	check := func(what string, alerted uint64, days int, health telemetry.State) {
 		t.Helper()
 		c.record.Recounted = time.Time{} // a day later
-		missing, err := c.count(ctx, m.mark(c.class))
+		missing, err := c.count(ctx, m.currentMark(c.class))
 		must(err)
 		gaps, lines, err := verifyCounts(ctx, command.Env{}, data, false)
 		must(err)

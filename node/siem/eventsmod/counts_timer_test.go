@@ -46,7 +46,7 @@ func withCounts(t *testing.T, f func(n *countedNode)) {
 
 func (n *countedNode) restart() {
 	n.stop()
-	c := &counted{class: event.ClassLog, name: "logs", dir: n.dir, engine: n}
+	c := &classCounts{class: event.ClassLog, name: "logs", dir: n.dir, engine: n}
 	var err error
 	if c.record, err = counts.Load(n.dir); err != nil {
 		n.t.Fatal(err)
@@ -54,7 +54,7 @@ func (n *countedNode) restart() {
 	if c.record.Node == "" {
 		c.record = counts.Record{Node: "440106/n1", Retention: victorialogs.RetentionMin, Mark: n.mark(c.class)}
 	}
-	m := &Module{Host: &module.Host{Log: slog.New(slog.DiscardHandler)}, counted: []*counted{c}}
+	m := &Module{Host: &module.Host{Log: slog.New(slog.DiscardHandler)}, eventCounts: []*classCounts{c}}
 	ctx, cancel := context.WithCancel(n.t.Context())
 	m.Raise = func(a *alert.Alert) {
 		if ctx.Err() == nil { // the sensor stops first
@@ -184,7 +184,7 @@ func TestCountsGoOnAfterTheClockWasSetBack(t *testing.T) {
 		n.store(10)
 		n.after(2*time.Hour, "")
 		n.stop()
-		r := n.m.counted[0].record
+		r := n.m.eventCounts[0].record
 		r.Mark.At, r.Recounted = r.Mark.At.AddDate(0, 1, 0), r.Recounted.AddDate(0, 1, 0)
 		if err := r.Save(n.dir); err != nil {
 			n.t.Fatal(err)
@@ -202,7 +202,7 @@ func TestAFailedCountIsShownAndRepeated(t *testing.T) {
 		n.change(func() { n.state.Up = true })
 		n.after(time.Minute, "could not be counted: count new events: too busy")
 		n.change(func() { n.fault = nil })
-		n.after(retryCount, "")
+		n.after(countRetryDelay, "")
 	})
 }
 

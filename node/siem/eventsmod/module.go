@@ -35,8 +35,8 @@ type Module struct {
 	nodes  *victorialogs.Replicated // nil without storage nodes
 	refill *refill.Service          // likewise
 
-	Raise   func(*alert.Alert) // set by the node: the sensor opens later
-	counted []*counted
+	Raise       func(*alert.Alert) // set by the node: the sensor opens later
+	eventCounts []*classCounts
 }
 
 // New returns the module, not yet open.
@@ -61,7 +61,7 @@ func (m *Module) open(h *module.Host) error {
 	if err != nil {
 		return err
 	}
-	m.countEvents()
+	m.registerEventMetrics()
 	m.openCounts()
 	m.Health.Add("events", m.checkEvents)
 	if m.Store != nil {

@@ -29,11 +29,11 @@ type AlertIndex struct {
 }
 
 // Run copies alerts until ctx ends.
-func (x *AlertIndex) Run(ctx context.Context) error {
+func (a *AlertIndex) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := task.Group{Stop: cancel}
-	for _, mirror := range x.mirrors {
+	for _, mirror := range a.mirrors {
 		all.Go(func() { _ = mirror.Run(ctx) }) // it ends only with ctx
 	}
 	all.Wait()
@@ -41,9 +41,9 @@ func (x *AlertIndex) Run(ctx context.Context) error {
 }
 
 // Current reports whether the store has every alert, whichever copy answers. If not, a search reads the ledger.
-func (x *AlertIndex) Current(ctx context.Context) bool {
-	for i, mirror := range x.mirrors {
-		if x.nodes != nil && x.nodes.Router(event.ClassAlert).Lacking(i) != nil {
+func (a *AlertIndex) Current(ctx context.Context) bool {
+	for i, mirror := range a.mirrors {
+		if a.nodes != nil && a.nodes.Router(event.ClassAlert).Lacking(i) != nil {
 			return false
 		}
 		if !mirror.Current(ctx) {
@@ -128,7 +128,7 @@ func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Ga
 	for _, g := range gaps[:min(len(gaps), maxAlertHours)] {
 		hours = append(hours, fmt.Sprintf("%s %d", beijing.Stamp(startOfHour(g)), g.Acknowledged-g.Found))
 	}
-	lost := &counted{class: class, name: storeClasses()[class], record: counts.Record{Node: node}}
+	lost := &classCounts{class: class, name: storeClasses()[class], record: counts.Record{Node: node}}
 	m.raiseLoss(lost, "store-lost-events", sumMissing(gaps), hours...)
 }
 
@@ -152,7 +152,7 @@ func hourRange(gaps ...counts.Gap) (from, to string) {
 
 // lostEvents returns how many acknowledged events of a class the store has lost. It also describes the losses that no operator has accepted.
 func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
-	for _, c := range m.counted {
+	for _, c := range m.eventCounts {
 		if c.class == class {
 			c.mu.Lock()
 			defer c.mu.Unlock()

@@ -14,8 +14,8 @@ import (
 )
 
 // repairStore puts the damaged parts of one storage aside before its engine starts, and reports them. A storage that is gone is filled from the copies of logs.
-func (m *Module) repairStore(ctx context.Context, dir, lastWords string) {
-	done, err := maintenance.Repair(ctx, dir, lastWords, func(text, signature []byte) error {
+func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) {
+	done, err := maintenance.Repair(ctx, dir, lastEngineOutput, func(text, signature []byte) error {
 		return m.Cred.NodeKey.Public().Verify(maintenance.Label, text, signature)
 	})
 	if err != nil {

@@ -22,7 +22,7 @@ import (
 // openEvents opens the journal that everything observed goes through on its way to the store, and the store where there is one.
 func (m *Module) openEvents() (err error) {
 	log := m.Log.With("part", "events")
-	if m.Journal, err = wal.Open(wal.Config{Dir: filepath.Join(m.Config.Data, format.EventsDir), BytesMax: m.Config.Limits.EventBytes, Sign: m.signEvents, Sealer: m.Cred.Sealer, Logger: log}); err != nil {
+	if m.Journal, err = wal.Open(wal.Config{Dir: filepath.Join(m.Config.Data, format.EventsDir), BytesMax: m.Config.Limits.EventBytes, Sign: m.signJournalManifest, Sealer: m.Cred.Sealer, Logger: log}); err != nil {
 		return err
 	}
 	if m.Config.Store.Off || len(m.Engine) == 0 && m.Config.Store.URL == "" {
@@ -64,13 +64,13 @@ func isRefusal(err error) bool {
 	return errors.As(err, &refusal)
 }
 
-// signEvents signs what the journal says of its finished files.
-func (m *Module) signEvents(text []byte) ([]byte, error) {
+// signJournalManifest signs what the journal says of its finished files.
+func (m *Module) signJournalManifest(text []byte) ([]byte, error) {
 	return m.Cred.NodeKey.Sign(wal.ManifestLabel, text)
 }
 
-// attestEvery is how often days that are over are looked for.
-const attestEvery = time.Hour
+// attestInterval is how often days that are over are looked for.
+const attestInterval = time.Hour
 
 // attestStore signs the files of days that are over, so that `fengsui store verify` finds what has changed since.
 func (m *Module) attestStore(ctx context.Context) error {
@@ -79,17 +79,17 @@ func (m *Module) attestStore(ctx context.Context) error {
 		return nil
 	}
 	sign := func(text []byte) ([]byte, error) { return m.Cred.NodeKey.Sign(maintenance.Label, text) }
-	signed := func(text, signature []byte) error {
+	verify := func(text, signature []byte) error {
 		return m.Cred.NodeKey.Public().Verify(maintenance.Label, text, signature)
 	}
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(attestEvery):
+		case <-time.After(attestInterval):
 		}
 		for _, s := range m.Store.States() {
-			if err := maintenance.Attest(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), m.Clock.Now(), sign, signed); err != nil && ctx.Err() == nil {
+			if err := maintenance.Attest(ctx, filepath.Join(m.Config.Data, format.StoreDir, s.Class), m.Clock.Now(), sign, verify); err != nil && ctx.Err() == nil {
 				m.Log.Error("events could not be signed", "class", s.Class, "error", err)
 			}
 		}
@@ -123,8 +123,8 @@ func (m *Module) EventsStatus() api.EventsStatus {
 	return out
 }
 
-// countEvents publishes the books of events.
-func (m *Module) countEvents() {
+// registerEventMetrics publishes the books of events.
+func (m *Module) registerEventMetrics() {
 	m.Gauge("fengsui_event_journal_bytes", "Size of what waits for the store in the event journal.", func() uint64 { return uint64(m.Journal.Stats().Held) })
 	m.AddFamily(telemetry.Family{
 		Name: "fengsui_events_shed_total", Help: "Events given up because the journal had no room for them.", Kind: telemetry.Counter, Labels: []string{"kind"},

@@ -73,9 +73,9 @@ type externalFindings struct {
 // verifyExternal has the running node count its events on the storage nodes. With accept, what is missing is not reported again.
 func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool) (externalFindings, error) {
 	found := externalFindings{missing: map[string][]counts.Gap{}}
-	skip := func(why string) {
-		found.unchecked = append(found.unchecked, why)
-		found.lines = append(found.lines, "not counted", e.Message(why))
+	skip := func(reason string) {
+		found.unchecked = append(found.unchecked, reason)
+		found.lines = append(found.lines, "not counted", e.Message(reason))
 	}
 	settings := storeSettings(dir)
 	if settings.URL != "" {
