@@ -27,7 +27,7 @@ import (
 // RouteStorageNodes lists the storage nodes.
 const RouteStorageNodes = api.Prefix + "/storage-nodes"
 
-// StorageNode is a machine that keeps a share of the site's events.
+// StorageNode is a machine that stores a share of the site's events.
 type StorageNode struct {
 	Address string `json:"address"`
 	Up      bool   `json:"up"`
@@ -81,7 +81,7 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 	problems = append(problems, m.copyProblems()...)
 	problems = append(problems, m.listClockProblems()...)
 	for _, check := range m.storageChecks() {
-		if check.Error != "" && len(problems) == 0 { // a storage node that is down fails the count too
+		if check.Error != "" && len(problems) == 0 { // a storage node that is down also fails the count, and is already reported
 			problems = append(problems, fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
 		}
 	}
@@ -91,7 +91,8 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// listClockProblems names the storage nodes whose clocks disagree with this node's. While this node doubts its own clock, it cannot tell which is wrong.
+// listClockProblems lists the storage nodes whose clocks disagree with this node's. It returns none while this node's
+// own clock is untrusted, because either could be wrong.
 func (m *Module) listClockProblems() (problems []string) {
 	if !m.Clock.Trusted() {
 		return nil
@@ -231,7 +232,8 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	return errors.Join(err, dirErr)
 }
 
-// FullVolumes returns the share in use of each volume above the threshold, by this node's name or a storage node's address.
+// FullVolumes returns the used fraction of each volume that is above the alarm threshold, keyed by this node's name or
+// a storage node's address.
 func (m *Module) FullVolumes() map[string]float64 {
 	full := map[string]float64{}
 	if m.Store == nil {

@@ -42,7 +42,7 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 		return err
 	}
-	dir, cfg, cred, err := loadNodeIdentity(f) // the journal is sealed
+	dir, cfg, cred, err := loadNodeIdentity(f) // the journal is encrypted, so the node's keys are needed
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// appendEvent writes an event as one line for people.
+// appendEvent appends an event as one human-readable line.
 func appendEvent(dst []byte, e *event.Event) []byte {
 	dst = append(dst, beijing.Format(e.When(), "15:04:05.000")...)
 	dst = fmt.Appendf(dst, "  %-8s", terminal.Clean(e.Kind))
@@ -198,10 +198,12 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// EngineWord, as the first argument, makes this program the engine of an event store. It is no command: the node starts it, nobody else.
+// EngineWord, as the first argument, makes this program run as the engine of an event store. It is not a user command:
+// only the node starts it.
 const EngineWord = "engine-of-event-store"
 
-// runEngine ends when standard input does. Signals are the parent's: it ends its engines in order.
+// runEngine runs the engine until standard input is closed. Signals are left to the parent process, which stops its
+// engines in order.
 func runEngine(_ context.Context, e command.Env, args []string) error {
 	return child.Serve(args, e.Stdin, e.Stdout)
 }

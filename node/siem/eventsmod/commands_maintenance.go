@@ -23,18 +23,18 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// storeClasses are the storages in it.
+// storeClasses returns the directory name of each event class's storage in the event store.
 func storeClasses() map[event.Class]string {
 	return map[event.Class]string{event.ClassTraffic: "events", event.ClassLog: "logs", event.ClassAlert: "alerts"}
 }
 
-// classStorage is one of them, with its engine if that runs.
+// classStorage is the storage of one event class, with its engine if that is running.
 type classStorage struct {
 	class, dir string
 	engine     maintenance.Engine
 }
 
-// eachStorage calls f for each storage of a node.
+// eachStorage calls f for the storage of each event class of a node.
 func eachStorage(data string, f func(s classStorage) error) error {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		s := classStorage{class: storeClasses()[class]}
@@ -57,7 +57,7 @@ func eachStorage(data string, f func(s classStorage) error) error {
 	return nil
 }
 
-// loadNodeIdentity reads who a node is, from its data directory.
+// loadNodeIdentity loads a node's configuration and credentials from its data directory.
 func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *enrol.Credentials, err error) {
 	if dir, err = f.DataDir(); err != nil {
 		return dir, nil, nil, err
@@ -78,7 +78,7 @@ func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *e
 	return dir, cfg, cred, err
 }
 
-// verifyStore checks the storages; with mend it puts aside what is damaged. It returns lines for people.
+// verifyStore checks the storages, and quarantines damaged parts if repair is set. It also returns lines for display.
 func verifyStore(ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, repair bool) (all map[string]maintenance.Findings, lines []any, err error) {
 	all = map[string]maintenance.Findings{}
 	err = eachStorage(dir, func(s classStorage) error {
@@ -155,7 +155,7 @@ func copyStore(_ context.Context, e command.Env, args []string, flagName string,
 		return command.Usagef("want --%s DIR", flagName)
 	}
 	if flagName == "to" {
-		_ = os.Mkdir(*other, 0o700) // what is wrong with it shows below
+		_ = os.Mkdir(*other, 0o700) // a failure is reported by the Stat below
 	}
 	if _, err := os.Stat(*other); err != nil {
 		return fmt.Errorf("find the backup: %w", err)
@@ -243,7 +243,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	cluster := own
 	if cfg.Store.URL != "" {
 		cluster.Dir, cluster.Command, cluster.URL = "", nil, cfg.Store.URL
-	} else { // beside the running node, with engines and an outbox of its own
+	} else { // run alongside the node, with separate engines and outboxes
 		cluster.Dir, cluster.Purpose = filepath.Join(own.Dir, "move"), " move"
 		cluster.KeyFile, cluster.Nodes = cfg.Store.KeyFile, func() []string { return cfg.Store.Nodes }
 	}
@@ -282,7 +282,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	if err != nil {
 		return err
 	}
-	if cfg.Store.URL == "" { // the directory also holds what is on its way to the storage nodes
+	if cfg.Store.URL == "" { // the directory also holds the outboxes for the storage nodes, which must stay
 		own.Dir = filepath.Join(own.Dir, "{events,logs,alerts,move}")
 	}
 	if *f.JSON {

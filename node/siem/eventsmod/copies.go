@@ -17,16 +17,17 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// externalStoreCopyTTL is how long copies last where the store is a cluster of its own: only what waits in the journal depends on this node's disk.
+// externalStoreCopyTTL is how long copies of logs are kept when the store is an external cluster. In that case only the
+// logs still waiting in the journal depend on this node's disk.
 const externalStoreCopyTTL = 8 * 24 * time.Hour
 
-// LogJournal is the journal for whoever acknowledges logs.
+// LogJournal is the journal for inputs that acknowledge logs to their senders.
 type LogJournal struct {
 	*wal.Journal
-	copies *logcopy.Service // nil: this node keeps no events
+	copies *logcopy.Service // nil if this node stores no events
 }
 
-// Commit also waits, in a site of several nodes, until a second node has the logs on disk.
+// Commit commits the journal. In a site of several nodes, it also waits until a second node has the logs on disk.
 func (j LogJournal) Commit(ctx context.Context) error {
 	if j.copies == nil {
 		return j.Journal.Commit(ctx)
@@ -34,10 +35,10 @@ func (j LogJournal) Commit(ctx context.Context) error {
 	return j.copies.Commit(ctx)
 }
 
-// Logs returns the journal for whoever acknowledges logs.
+// Logs returns the journal for inputs that acknowledge logs to their senders.
 func (m *Module) Logs() LogJournal { return LogJournal{m.Journal, m.copies} }
 
-// MissingLogs says why a search lacks logs that exist as copies; "" when it does not.
+// MissingLogs returns the reason why searches lack logs that exist as copies, or "" if none are missing.
 func (m *Module) MissingLogs() string {
 	if m.copies == nil {
 		return ""
@@ -45,7 +46,7 @@ func (m *Module) MissingLogs() string {
 	return m.copies.Missing()
 }
 
-// openCopies needs the store and the pump.
+// openCopies opens the service that copies logs to other nodes. The store and the pump must be open.
 func (m *Module) openCopies() (err error) {
 	cfg := logcopy.Config{
 		Dir: filepath.Join(m.Config.Data, format.CopiesDir), Node: m.Config.Node, Journal: m.Journal, Sealer: m.Cred.Sealer, Peers: m.otherNodes,

@@ -24,24 +24,24 @@ const (
 	countInterval        = time.Hour
 	recountInterval      = 24 * time.Hour
 	countRetryDelay      = 5 * time.Minute
-	droppedCheckInterval = time.Minute // how often the engines' warnings are looked at
+	droppedCheckInterval = time.Minute // how often the engines' warnings are checked
 )
 
-// classCounts is what the node knows of one storage's counts.
+// classCounts tracks the event counts of one class's storage, in order to detect lost events.
 type classCounts struct {
 	class       event.Class
 	name, dir   string
 	engine      counts.Counter
-	dropped     uint64    // by the engine's warnings, as far as reported
-	lastAttempt time.Time // the last count
+	dropped     uint64    // events dropped according to the engine's warnings, as last reported
+	lastAttempt time.Time // time of the last count
 
-	mu        sync.Mutex // for health, which reads what follows
+	mu        sync.Mutex // guards the fields below, which the health check reads
 	record    counts.Record
 	droppedAt time.Time
 	err       error
 }
 
-// openCounts reads the records of the embedded storages. It runs before the pump does.
+// openCounts loads the count records of the embedded storages. It runs before the pump starts.
 func (m *Module) openCounts() {
 	if m.Store == nil || m.Config.Store.IsExternal() {
 		return
@@ -62,7 +62,7 @@ func (m *Module) openCounts() {
 	}
 }
 
-// embeddedCounter counts in the storage that lies in a directory.
+// embeddedCounter counts events in the embedded storage in this directory.
 type embeddedCounter string
 
 // Count implements counts.Counter.
@@ -80,7 +80,7 @@ func (m *Module) currentMark(class event.Class) counts.Mark {
 	return counts.Mark{Next: next, Stored: stored, At: m.Clock.Now()}
 }
 
-// watchStore signs and counts what the store holds.
+// watchStore runs the background tasks that sign and count the store's content.
 func (m *Module) watchStore(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	all := task.Group{Stop: cancel}
@@ -122,7 +122,7 @@ func (m *Module) watchCounts(ctx context.Context, storages func() []victorialogs
 	}
 }
 
-// isDue goes by the record, so that a node which restarts often is counted too.
+// isDue reports whether a count is due. It uses the stored record, so that a node that restarts often is counted too.
 func (c *classCounts) isDue(now time.Time) bool {
 	if c.err != nil {
 		return hasElapsed(c.lastAttempt, now, countRetryDelay)
@@ -130,21 +130,22 @@ func (c *classCounts) isDue(now time.Time) bool {
 	return c.record.Days == nil || hasElapsed(c.record.Mark.At, now, countInterval)
 }
 
-// hasElapsed is also true when the clock was set back: waiting for it would suspend the check.
+// hasElapsed reports whether d has passed since the given time. It is also true if the clock was set back by d, because
+// waiting for the clock to catch up would suspend the check.
 func hasElapsed(since, now time.Time, d time.Duration) bool { return now.Sub(since).Abs() >= d }
 
-// count brings the record up to a mark, and returns how many more events are missing than before.
+// count advances the record to a mark, and returns how many more events are missing than before.
 func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64, err error) {
 	before, r := c.record, c.record
-	if err := r.Advance(ctx, c.engine, to); err != nil { // it gives r a map of its own
+	if err := r.Advance(ctx, c.engine, to); err != nil { // gives r its own map, so before is unchanged
 		return 0, err
 	}
-	gaps, _ := r.Gaps(c.dir, to.At) // health reports the error
+	gaps, _ := r.Gaps(c.dir, to.At) // the health check reports the error
 	if len(gaps) > 0 || hasElapsed(r.Recounted, to.At, recountInterval) || c.droppedAt.After(r.Recounted) {
 		err = r.Recount(ctx, c.engine, to.At)
 		gaps, _ = r.Gaps(c.dir, to.At)
 	}
-	if err := ctx.Err(); err != nil { // a node that stops raises no alert, and a loss in the record would not be raised later
+	if err := ctx.Err(); err != nil { // a stopping node raises no alert, and a loss saved in the record would never be raised later
 		return 0, err
 	}
 	for _, g := range gaps {
@@ -159,7 +160,8 @@ func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64
 	return missing, errors.Join(err, r.Save(c.dir))
 }
 
-// raiseLoss raises an alert. Each of hours, where they are known, is the start of an hour and how many events it has lost.
+// raiseLoss raises an alert for n lost events. Each of hours, if known, is the start of an hour and the number of
+// events lost in it.
 func (m *Module) raiseLoss(c *classCounts, rule string, n uint64, hours ...string) {
 	m.Log.Error("the event store has lost events: run fengsui store verify", "class", c.name, "events", n)
 	if m.Raise == nil {
@@ -177,7 +179,7 @@ func (m *Module) raiseLoss(c *classCounts, rule string, n uint64, hours ...strin
 	})
 }
 
-// checkCounts says whether the store holds what it has acknowledged.
+// checkCounts is the health check that the store still holds the events that it has acknowledged.
 func (m *Module) checkCounts() (telemetry.State, string) {
 	for _, c := range m.eventCounts {
 		c.mu.Lock()
@@ -197,7 +199,8 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// verifyCounts compares each storage with its record; with accept, what is missing is not reported again. It returns lines for people.
+// verifyCounts compares each storage with its count record. With accept, the missing events are not reported again. It
+// also returns lines for display.
 func verifyCounts(ctx context.Context, e command.Env, data string, accept bool) (missing map[string][]counts.Gap, lines []any, err error) {
 	missing = map[string][]counts.Gap{}
 	err = eachStorage(data, func(s classStorage) error {

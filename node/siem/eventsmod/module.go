@@ -1,4 +1,5 @@
-// Package eventsmod brings events and logs through their journal into the event store, and copies the ledger's alerts there.
+// Package eventsmod is the module that moves events and logs through the journal into the event store. It also copies
+// the ledger's alerts there.
 package eventsmod
 
 import (
@@ -28,14 +29,14 @@ type Module struct {
 	records *recordsmod.Module
 
 	Journal *wal.Journal
-	Store   *victorialogs.Store // nil = this node keeps no events
+	Store   *victorialogs.Store // nil if this node stores no events
 	Pump    *eventstore.Pump
 	Index   *AlertIndex
 
 	nodes  *victorialogs.Replicated // nil without storage nodes
-	refill *refill.Service          // likewise
+	refill *refill.Service          // nil without storage nodes
 
-	Raise       func(*alert.Alert) // set by the node: the sensor opens later
+	Raise       func(*alert.Alert) // set by the node, because the sensor module opens later
 	eventCounts []*classCounts
 }
 

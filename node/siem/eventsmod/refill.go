@@ -19,7 +19,7 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// maxAlertHours is how many hours an alert about lost events lists. store verify lists all.
+// maxAlertHours is the maximum number of hours listed in an alert about lost events. `store verify` lists all of them.
 const maxAlertHours = 48
 
 // AlertIndex keeps the ledger's alerts in every copy of the store.
@@ -40,7 +40,7 @@ func (a *AlertIndex) Run(ctx context.Context) error {
 	return nil
 }
 
-// Current reports whether the store has every alert, whichever copy answers. If not, a search reads the ledger.
+// Current reports whether every copy of the store has all alerts. If not, a search reads the ledger.
 func (a *AlertIndex) Current(ctx context.Context) bool {
 	for i, mirror := range a.mirrors {
 		if a.nodes != nil && a.nodes.Router(event.ClassAlert).Lacking(i) != nil {
@@ -77,7 +77,8 @@ func (m *Module) openStore(cfg victorialogs.Config) (copies []*victorialogs.Stor
 	return m.nodes.Copies, nil
 }
 
-// forgetStorageNodeCounts keeps events that now go to another store from being missed if the node returns to storage nodes.
+// forgetStorageNodeCounts deletes the counts kept for storage nodes. Otherwise, events that go to another store would
+// be reported as missing if the node later returned to storage nodes.
 func (m *Module) forgetStorageNodeCounts() error {
 	for _, class := range storeClasses() {
 		dir := victorialogs.ClusterDir(filepath.Join(m.Config.Data, format.StoreDir), class)
@@ -133,7 +134,7 @@ func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Ga
 }
 
 func startOfHour(g counts.Gap) time.Time {
-	start, _ := time.Parse(victorialogs.HourLayout, g.Day) // the node wrote it
+	start, _ := time.Parse(victorialogs.HourLayout, g.Day) // cannot fail, because the node formatted it
 	return start
 }
 
@@ -171,7 +172,7 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 	return state.Record.Lost(), problem
 }
 
-// copyProblems says which copies would not give a complete answer although their storage nodes are up.
+// copyProblems lists the copies that would give incomplete results although their storage nodes are up.
 func (m *Module) copyProblems() (problems []string) {
 	for i, key := range []string{"store.nodes", "store.mirror_nodes"}[:len(m.nodes.Copies)] {
 		var classes []string

@@ -13,7 +13,8 @@ import (
 	"fengsui/node/storage/eventstore/maintenance"
 )
 
-// repairStore puts the damaged parts of one storage aside before its engine starts, and reports them. A storage that is gone is filled from the copies of logs.
+// repairStore quarantines and reports the damaged parts of one storage before its engine starts. A storage that is lost
+// entirely is refilled from the copies of logs.
 func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) {
 	done, err := maintenance.Repair(ctx, dir, lastEngineOutput, func(text, signature []byte) error {
 		return m.Cred.NodeKey.Public().Verify(maintenance.Label, text, signature)
@@ -24,7 +25,7 @@ func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) 
 	for _, r := range done {
 		m.Log.Error("the event store is damaged", "path", r.Path, "why", r.Why)
 		loss := datadir.Loss{Kind: "store", Problem: datadir.Unreadable, Aside: r.Aside}
-		loss.File, _ = filepath.Rel(m.Config.Data, r.Path) // it lies below
+		loss.File, _ = filepath.Rel(m.Config.Data, r.Path) // cannot fail: the path is inside the data directory
 		if r.Aside == "" {
 			loss.Refilled = time.Now()
 		}
@@ -35,7 +36,8 @@ func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) 
 	}
 }
 
-// logsLost tells that a storage of which there may be copies is new, or has none of the days that it was given.
+// logsLost reports whether dir is the storage of logs or alerts, which may have copies, and is either new or has lost
+// all its days.
 func (m *Module) logsLost(dir string) bool {
 	for _, class := range []event.Class{event.ClassLog, event.ClassAlert} {
 		if filepath.Base(dir) != storeClasses()[class] {

@@ -19,7 +19,8 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// openEvents opens the journal that everything observed goes through on its way to the store, and the store where there is one.
+// openEvents opens the journal, through which all events pass on their way to the store. It also opens the store, if
+// there is one.
 func (m *Module) openEvents() (err error) {
 	log := m.Log.With("part", "events")
 	if m.Journal, err = wal.Open(wal.Config{Dir: filepath.Join(m.Config.Data, format.EventsDir), BytesMax: m.Config.Limits.EventBytes, Sign: m.signJournalManifest, Sealer: m.Cred.Sealer, Logger: log}); err != nil {
@@ -64,15 +65,15 @@ func isRefusal(err error) bool {
 	return errors.As(err, &refusal)
 }
 
-// signJournalManifest signs what the journal says of its finished files.
+// signJournalManifest signs the journal's manifest of its finished files.
 func (m *Module) signJournalManifest(text []byte) ([]byte, error) {
 	return m.Cred.NodeKey.Sign(wal.ManifestLabel, text)
 }
 
-// attestInterval is how often days that are over are looked for.
+// attestInterval is how often the store is checked for completed days to sign.
 const attestInterval = time.Hour
 
-// attestStore signs the files of days that are over, so that `fengsui store verify` finds what has changed since.
+// attestStore signs the files of completed days, so that `fengsui store verify` can detect later changes.
 func (m *Module) attestStore(ctx context.Context) error {
 	if m.Config.Store.IsExternal() {
 		<-ctx.Done()
@@ -123,7 +124,7 @@ func (m *Module) EventsStatus() api.EventsStatus {
 	return out
 }
 
-// registerEventMetrics publishes the books of events.
+// registerEventMetrics registers the metrics that account for events.
 func (m *Module) registerEventMetrics() {
 	m.Gauge("fengsui_event_journal_bytes", "Size of what waits for the store in the event journal.", func() uint64 { return uint64(m.Journal.Stats().Held) })
 	m.AddFamily(telemetry.Family{
@@ -152,7 +153,7 @@ func (m *Module) registerEventMetrics() {
 	account(telemetry.Counter, "fengsui_events_missed_total", "Events lost in the journal by a damaged disk.", func(a api.EventAccount) uint64 { return a.Missed })
 }
 
-// checkEvents says whether events find their way.
+// checkEvents is the health check that events are reaching the store.
 func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 	s := m.EventsStatus()
 	if s.Error != "" {

@@ -12,8 +12,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// watchStorageDirectory returns an error once the files of a running storage node are deleted or replaced, and nil when ctx ends. Its engines would otherwise
-// go on answering from files that are gone.
+// watchStorageDirectory returns an error once the files of a running storage node are deleted or replaced, and nil when
+// ctx ends. Without it, the engines would keep serving from deleted files.
 func watchStorageDirectory(ctx context.Context, dir string) error {
 	known := map[string]fs.FileInfo{}
 	for {

@@ -21,7 +21,7 @@ import (
 // RouteStorageCheck starts and shows a count of this node's events on the storage nodes.
 const RouteStorageCheck = RouteStorageNodes + "/check"
 
-// StorageCheck is the state of that count for one class of events.
+// StorageCheck is the state of the count of one class of events on the storage nodes.
 type StorageCheck struct {
 	Class   string `json:"class"`
 	Pending bool   `json:"pending" doc:"a count that was asked for has not ended"`
@@ -58,19 +58,21 @@ func (m *Module) storageCheckRoutes(r *api.Router) {
 	})
 }
 
-// storeSettings reads where the node in dir keeps its events. It does not insist on a valid file, so that a damaged node can be verified.
+// storeSettings reads the store settings of the node in dir. It does not require a valid configuration, so that a
+// damaged node can be verified.
 func storeSettings(dir string) config.Store {
 	return config.Peek(filepath.Join(dir, config.FileName), config.Overrides{}).Store
 }
 
-// externalFindings is what store verify learns about events that are kept on other machines.
+// externalFindings holds the results of `store verify` for events stored on other machines.
 type externalFindings struct {
 	missing   map[string][]counts.Gap // by class; each gap is an hour
 	unchecked []string                // why some events could not be checked
-	lines     []any                   // for people
+	lines     []any                   // lines for display
 }
 
-// verifyExternal has the running node count its events on the storage nodes. With accept, what is missing is not reported again.
+// verifyExternal makes the running node count its events on the storage nodes. With accept, the missing events are not
+// reported again.
 func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool) (externalFindings, error) {
 	found := externalFindings{missing: map[string][]counts.Gap{}}
 	skip := func(reason string) {
