@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	store    = "evidence"
-	patience = 25 * time.Second // a megabyte over a county's slowest line
+	evidenceStore = "evidence"
+	fetchTimeout  = 25 * time.Second // a megabyte over a county's slowest line
 )
 
 // request is the expression of a question for evidence. It travels between sites: fields are only ever added.
@@ -28,38 +28,38 @@ type request struct {
 	Rule    RuleID    `json:"rule"`
 }
 
-// Asker is who wants evidence, and why.
-type Asker struct{ Site, User, Why string }
+// Requester is who wants evidence, and why.
+type Requester struct{ Site, User, Why string }
 
 // Fetch asks the site that raised an alert for its evidence. What keeps it from answering is an *api.Problem.
-func Fetch(ctx context.Context, hub *query.Hub, who Asker, a *api.Alert) (out api.AlertEvidence, err error) {
+func Fetch(ctx context.Context, hub *query.Hub, requester Requester, a *api.Alert) (out api.AlertEvidence, err error) {
 	expr, err := json.Marshal(request{Alert: a.ID, Node: a.Sensor, Packets: strings.Join(a.Metadata[api.LabelEvidence], ""), Events: a.Events, Time: a.Time, Rule: RuleOf(a)})
 	if err != nil {
 		return out, fmt.Errorf("write a request for evidence: %w", err)
 	}
 	q := &wire.Query{
-		Id: make([]byte, wire.IDBytes), Asker: who.Site, User: who.User, Why: who.Why, Scope: a.Origin, Store: store, Expr: string(expr),
-		Limit: wire.QueryRowsMax, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(patience.Milliseconds()),
+		Id: make([]byte, wire.IDBytes), Asker: requester.Site, User: requester.User, Why: requester.Why, Scope: a.Origin, Store: evidenceStore, Expr: string(expr),
+		Limit: wire.QueryRowsMax, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(fetchTimeout.Milliseconds()),
 	}
 	_, _ = rand.Read(q.Id) // never fails
 	answer, err := hub.Ask(ctx, q)
 	if err != nil {
 		return out, err
 	}
-	var whole []byte
+	var payload []byte
 	for _, r := range answer.Rows {
 		if r.GetOrigin() == a.Origin {
-			whole = append(whole, r.GetPayload()...)
+			payload = append(payload, r.GetPayload()...)
 		}
 	}
-	if json.Unmarshal(whole, &out) == nil {
+	if json.Unmarshal(payload, &out) == nil {
 		return out, nil
 	}
-	return api.AlertEvidence{}, missing(answer, a)
+	return api.AlertEvidence{}, missingEvidenceError(answer, a)
 }
 
-// missing says why an answer holds no evidence.
-func missing(answer *query.Answer, a *api.Alert) error {
+// missingEvidenceError says why an answer holds no evidence.
+func missingEvidenceError(answer *query.Answer, a *api.Alert) error {
 	for _, s := range answer.Sites {
 		switch s.GetCompleteness() {
 		case wire.Offline:

@@ -21,32 +21,32 @@ type Evidence struct {
 }
 
 // Read adds the digest and the transcript to evidence that has packets.
-func Read(ctx context.Context, a *api.Alert, kept api.AlertEvidence) (e Evidence, err error) {
-	if e.AlertEvidence = kept; len(kept.Capture) == 0 {
+func Read(ctx context.Context, a *api.Alert, stored api.AlertEvidence) (e Evidence, err error) {
+	if e.AlertEvidence = stored; len(stored.Capture) == 0 {
 		return e, nil
 	}
-	end := func(ip string, port uint16) netip.AddrPort {
+	endpoint := func(ip string, port uint16) netip.AddrPort {
 		addr, _ := netip.ParseAddr(ip) // without it the largest flow is taken
 		return netip.AddrPortFrom(addr, port)
 	}
-	raised := transcript.Alert{Source: end(a.SrcIP, a.SrcPort), Destination: end(a.DestIP, a.DestPort), Time: a.Time}
-	for _, h := range kept.Hits {
+	raised := transcript.Alert{Source: endpoint(a.SrcIP, a.SrcPort), Destination: endpoint(a.DestIP, a.DestPort), Time: a.Time}
+	for _, h := range stored.Hits {
 		raised.Hits = append(raised.Hits, transcript.Hit{Buffer: h.Buffer, Data: h.Data, From: h.From, To: h.To})
 	}
-	if payload := quoted(a); payload != "" {
+	if payload := quotedPayload(a); payload != "" {
 		raised.Hits = append(raised.Hits, transcript.Hit{Buffer: "url_decode", Data: []byte(payload), To: len(payload)})
 	}
-	e.SM3 = fmt.Sprintf("%x", gmcrypto.SM3(kept.Capture))
-	e.Transcript, err = transcript.Build(ctx, kept.Capture, raised)
+	e.SM3 = fmt.Sprintf("%x", gmcrypto.SM3(stored.Capture))
+	e.Transcript, err = transcript.Build(ctx, stored.Capture, raised)
 	return e, err
 }
 
-// quoted is the payload that the detector of web attacks quotes in place of a match, up to where it may have been masked or cut.
-func quoted(a *api.Alert) string {
-	for _, why := range a.Metadata["why"] {
-		if payload, found := strings.CutPrefix(why, alert.PayloadPrefix); found && a.Detector == webattack.Name {
-			for _, changed := range [...]string{"…", "**", "·"} {
-				payload, _, _ = strings.Cut(payload, changed)
+// quotedPayload is the payload that the detector of web attacks quotes in place of a match, up to where it may have been masked or cut.
+func quotedPayload(a *api.Alert) string {
+	for _, explanation := range a.Metadata["why"] {
+		if payload, found := strings.CutPrefix(explanation, alert.PayloadPrefix); found && a.Detector == webattack.Name {
+			for _, marker := range [...]string{"…", "**", "·"} {
+				payload, _, _ = strings.Cut(payload, marker)
 			}
 			return payload
 		}

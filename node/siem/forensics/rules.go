@@ -36,8 +36,8 @@ type RuleID struct {
 // RuleOf names the rule of an alert.
 func RuleOf(a *api.Alert) RuleID { return RuleID{a.Detector, cmp.Or(a.GID, 1), a.SID, a.Rule} }
 
-// textsMax is how many rules are remembered: somebody who walks down a list meets the same few, and a rule set is tens of megabytes to read.
-const textsMax = 1024
+// maxCachedRules is how many rules are remembered: somebody who walks down a list meets the same few, and a rule set is tens of megabytes to read.
+const maxCachedRules = 1024
 
 // Rules finds rules in the policies of a site.
 type Rules struct {
@@ -61,7 +61,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.texts == nil || r.versions != string(versions) || len(r.texts) >= textsMax {
+	if r.texts == nil || r.versions != string(versions) || len(r.texts) >= maxCachedRules {
 		r.versions, r.texts = string(versions), map[RuleID]string{}
 	}
 	if text, known := r.texts[id]; known {
@@ -69,7 +69,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	}
 	switch id.Detector {
 	case alert.Signature:
-		err = r.signatures(ctx, func(one *rule.Rule) {
+		err = r.eachSignature(ctx, func(one *rule.Rule) {
 			sid, _ := one.First("sid")
 			gid, _ := one.First("gid")
 			if sid == strconv.Itoa(int(id.SID)) && cmp.Or(gid, "1") == strconv.Itoa(int(id.GID)) {
@@ -77,9 +77,9 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 			}
 		})
 	case scenario.Name:
-		err = r.bodies(ctx, policy.KindScenario, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
+		err = r.eachBody(ctx, policy.KindScenario, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
 	case alert.Sigma:
-		err = r.bodies(ctx, policy.KindSigma, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
+		err = r.eachBody(ctx, policy.KindSigma, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
 	}
 	if err == nil {
 		r.texts[id] = text
@@ -87,7 +87,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	return text, err
 }
 
-func (r *Rules) bodies(ctx context.Context, kind string, each func(string)) error {
+func (r *Rules) eachBody(ctx context.Context, kind string, each func(string)) error {
 	heads, err := r.Heads()
 	for _, h := range heads {
 		if h.Kind != kind || len(h.Versions) == 0 {
@@ -116,8 +116,8 @@ func builtinText(kind string) string {
 	return catalog.Select(nil).Signatures
 }
 
-func (r *Rules) signatures(ctx context.Context, each func(*rule.Rule)) error {
-	return r.bodies(ctx, policy.KindRuleset, func(body string) { rule.Read("", body, each, func(*rule.Problem) {}) })
+func (r *Rules) eachSignature(ctx context.Context, each func(*rule.Rule)) error {
+	return r.eachBody(ctx, policy.KindRuleset, func(body string) { rule.Read("", body, each, func(*rule.Problem) {}) })
 }
 
 // sigmaText returns the YAML document that has key as its id, name or title. Scenarios are bundled the same way.
@@ -138,7 +138,7 @@ func sigmaText(bundle, key string) string {
 // flowbits lists the marks to which a rule does something: "set" or "isset".
 func flowbits(r *rule.Rule, verb string) (names []string) {
 	for _, o := range r.Options {
-		if does, name, _ := strings.Cut(o.Value, ","); o.Name == "flowbits" && strings.TrimSpace(does) == verb {
+		if action, name, _ := strings.Cut(o.Value, ","); o.Name == "flowbits" && strings.TrimSpace(action) == verb {
 			names = append(names, strings.FieldsFunc(name, func(c rune) bool { return c == '|' || c == ' ' })...)
 		}
 	}
@@ -153,7 +153,7 @@ func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 		return text, nil
 	}
 	all := []string{text}
-	err := r.signatures(ctx, func(one *rule.Rule) {
+	err := r.eachSignature(ctx, func(one *rule.Rule) {
 		if one.Text != text && slices.ContainsFunc(flowbits(one, "set"), func(name string) bool { return slices.Contains(needs, name) }) {
 			all = append(all, one.Text)
 		}
@@ -161,9 +161,9 @@ func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 	return strings.Join(all, "\n"), err
 }
 
-// try reads the capture again: it counts the packets, and finds where a signature matches them.
-func (r *Rules) try(ctx context.Context, req *request, e *api.AlertEvidence) error {
-	inspectors := []pipeline.Inspector{counter{e}}
+// replayCapture reads the capture again: it counts the packets, and finds where a signature matches them.
+func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvidence) error {
+	inspectors := []pipeline.Inspector{captureCounter{e}}
 	var explainer *signature.Explainer
 	if req.Rule.Detector == alert.Signature {
 		text, err := r.withSetters(ctx, e.Rule)
@@ -200,15 +200,15 @@ func (r *Rules) try(ctx context.Context, req *request, e *api.AlertEvidence) err
 	return nil
 }
 
-// counter is a pipeline.Inspector that adds up a capture.
-type counter struct{ *api.AlertEvidence }
+// captureCounter is a pipeline.Inspector that adds up a capture.
+type captureCounter struct{ *api.AlertEvidence }
 
-func (counter) Packet(*packet.Packet, *flow.Flow, flow.Direction)                         {}
-func (counter) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk)          {}
-func (counter) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
+func (captureCounter) Packet(*packet.Packet, *flow.Flow, flow.Direction)                         {}
+func (captureCounter) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk)          {}
+func (captureCounter) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
 
 // FlowEnd takes the largest flow: in a tunnel the same packets are of two.
-func (c counter) FlowEnd(f *flow.Flow) {
+func (c captureCounter) FlowEnd(f *flow.Flow) {
 	if f.Count[0].Packets+f.Count[1].Packets > c.Packets[0]+c.Packets[1] {
 		c.Packets, c.Bytes, c.Span = [2]uint64{f.Count[0].Packets, f.Count[1].Packets}, [2]uint64{f.Count[0].Bytes, f.Count[1].Bytes}, f.Last.Sub(f.First)
 	}

@@ -22,9 +22,9 @@ import (
 )
 
 const (
-	captureBytesMax = 8 << 20 // fits into one answer as base64, beside the events
-	pieceBytes      = 128 << 10
-	eventsAround    = 31 * 24 * time.Hour // how far from its alert an event is looked for: more than rules count over
+	captureBytesMax   = 8 << 20 // fits into one answer as base64, beside the events
+	rowBytes          = 128 << 10
+	eventSearchWindow = 31 * 24 * time.Hour // how far from its alert an event is looked for: more than rules count over
 )
 
 // Searcher answers questions for the evidence that one node keeps, and hands all other questions on. Every node looks: a restored store lies with a node
@@ -39,60 +39,60 @@ type Searcher struct {
 }
 
 // Search implements query.Searcher. The rows are the pieces of one api.AlertEvidence.
-func (k *Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
-	if q.GetStore() != store {
-		return k.Next.Search(ctx, q, found)
+func (s *Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
+	if q.GetStore() != evidenceStore {
+		return s.Next.Search(ctx, q, found)
 	}
 	var r request
 	if err := json.Unmarshal([]byte(q.GetExpr()), &r); err != nil || q.GetWhy() == "" || q.GetUser() == "" || len(r.Alert) != 2*wire.IDBytes {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "evidence is asked for by its alert, with a name and a reason")
 	}
-	e, err := k.collect(ctx, q, &r)
+	e, err := s.collect(ctx, q, &r)
 	if err != nil || e.Capture == nil && e.Events == nil {
 		return 0, nil, err
 	}
-	whole, err := json.Marshal(e)
+	payload, err := json.Marshal(e)
 	if err != nil {
 		return 0, nil, fmt.Errorf("write evidence: %w", err)
 	}
 	if e.Capture != nil && !strings.HasPrefix(r.Packets, r.Alert) { // the audit names what was read, whatever it was asked for as
 		r.Alert += " " + r.Packets
 	}
-	if q.GetAsker() != k.Site || !asksHere(ctx) {
-		if err := k.Disclose(ctx, r.Alert, q.GetUser(), q.GetWhy()); err != nil {
+	if q.GetAsker() != s.Site || !isLocalCaller(ctx) {
+		if err := s.Disclose(ctx, r.Alert, q.GetUser(), q.GetWhy()); err != nil {
 			return 0, nil, wire.Refuse(wire.CodeUnavailable, "its audit cannot be written now")
 		}
 	}
 	n := uint64(0)
-	for piece := range slices.Chunk(whole, pieceBytes) {
-		if n++; !found(&wire.Row{Origin: k.Site, Type: store, Id: binary.BigEndian.AppendUint64(make([]byte, 8), n), Payload: piece}) {
+	for piece := range slices.Chunk(payload, rowBytes) {
+		if n++; !found(&wire.Row{Origin: s.Site, Type: evidenceStore, Id: binary.BigEndian.AppendUint64(make([]byte, 8), n), Payload: piece}) {
 			break
 		}
 	}
 	return n, nil, nil
 }
 
-// asksHere tells that the question comes straight from a caller of this node, whose line in the audit is written by who called Fetch.
-func asksHere(ctx context.Context) bool { return api.CallerOf(ctx) != nil }
+// isLocalCaller tells that the question comes straight from a caller of this node, whose line in the audit is written by who called Fetch.
+func isLocalCaller(ctx context.Context) bool { return api.CallerOf(ctx) != nil }
 
-func (k *Searcher) collect(ctx context.Context, q *wire.Query, r *request) (e api.AlertEvidence, err error) {
-	if e.Capture, err = k.capture(r.Packets); err != nil {
+func (s *Searcher) collect(ctx context.Context, q *wire.Query, r *request) (e api.AlertEvidence, err error) {
+	if e.Capture, err = s.readCapture(r.Packets); err != nil {
 		return e, err
 	}
-	if e.Events, err = k.events(ctx, q, r); err != nil || e.Capture == nil && e.Events == nil {
+	if e.Events, err = s.findEvents(ctx, q, r); err != nil || e.Capture == nil && e.Events == nil {
 		return e, err
 	}
-	if e.Rule, err = k.Rules.Text(ctx, r.Rule); err != nil || e.Capture == nil {
+	if e.Rule, err = s.Rules.Text(ctx, r.Rule); err != nil || e.Capture == nil {
 		return e, err
 	}
-	return e, k.Rules.try(ctx, r, &e)
+	return e, s.Rules.replayCapture(ctx, r, &e)
 }
 
-func (k *Searcher) capture(name string) ([]byte, error) {
-	if k.Packets == nil {
+func (s *Searcher) readCapture(name string) ([]byte, error) {
+	if s.Packets == nil {
 		return nil, nil
 	}
-	f, err := k.Packets.Open(name)
+	f, err := s.Packets.Open(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -106,19 +106,19 @@ func (k *Searcher) capture(name string) ([]byte, error) {
 	return data, errors.Join(err, f.Close())
 }
 
-// events asks the store in the asker's name, so that what must not leave the site is masked as ever.
-func (k *Searcher) events(ctx context.Context, q *wire.Query, r *request) (list []api.Event, err error) {
+// findEvents asks the store in the asker's name, so that what must not leave the site is masked as ever.
+func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, r *request) (list []api.Event, err error) {
 	var numbers []string
 	for _, n := range r.Events[:min(len(r.Events), wire.AlertEventsMax)] {
 		numbers = append(numbers, strconv.FormatUint(n, 10))
 	}
-	expr := fmt.Sprintf("%s:=%q event.sequence:in(%s)", event.Node, k.Site+"/"+r.Node, strings.Join(numbers, ","))
-	for _, in := range []string{search.Logs, search.Events} {
+	expr := fmt.Sprintf("%s:=%q event.sequence:in(%s)", event.Node, s.Site+"/"+r.Node, strings.Join(numbers, ","))
+	for _, storeName := range []string{search.Logs, search.Events} {
 		if len(list) >= len(numbers) {
 			break
 		}
-		question := &wire.Query{Asker: q.GetAsker(), Store: in, Expr: expr, Limit: wire.AlertEventsMax + 1, Since: r.Time.Add(-eventsAround).UnixNano()}
-		if _, _, err := k.Next.Search(ctx, question, func(row *wire.Row) bool {
+		eventQuery := &wire.Query{Asker: q.GetAsker(), Store: storeName, Expr: expr, Limit: wire.AlertEventsMax + 1, Since: r.Time.Add(-eventSearchWindow).UnixNano()}
+		if _, _, err := s.Next.Search(ctx, eventQuery, func(row *wire.Row) bool {
 			var e api.Event
 			if json.Unmarshal(row.GetPayload(), &e) == nil {
 				list = append(list, e)

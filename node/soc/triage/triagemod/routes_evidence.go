@@ -34,7 +34,7 @@ func (p *Adapter) Exhibit(ctx context.Context, id, why string) (forensics.Eviden
 	if err != nil {
 		return forensics.Evidence{}, err
 	}
-	e, err := forensics.Fetch(ctx, p.m.tree.Hub, forensics.Asker{Site: p.m.Site.String(), User: p.m.ActorName(ctx), Why: strings.TrimSpace(why)}, a)
+	e, err := forensics.Fetch(ctx, p.m.tree.Hub, forensics.Requester{Site: p.m.Site.String(), User: p.m.ActorName(ctx), Why: strings.TrimSpace(why)}, a)
 	if err == nil {
 		err = p.m.Disclose(ctx, a.ID, "evidence from "+a.Origin, why)
 	}
