@@ -1,10 +1,11 @@
-// Package forensics brings an alert's evidence from the node that raised it to whoever asks, at that site or above: the packets, the rule with the bytes it
-// matched, and the stored events that a Sigma alert rests on.
+// Package forensics fetches an alert's evidence from the node that raised it, for a user at that site or above. The
+// evidence is the packets, the rule with the bytes that it matched, and the stored events behind a Sigma alert.
 //
-// The request goes down the tree as a question of cascade/query, to a store of its own. The node writes who asks and why into its site's audit before it
-// answers. Sites in between pass the answer on and keep nothing.
+// The request travels down the tree as a cascade/query query, addressed to the store "evidence". Before answering, the
+// node records the user and the reason in its site's audit log. Sites in between relay the answer and store nothing.
 //
-// Where a rule matched is not recorded when an alert is raised: the rule is tried on the kept packets again, when somebody wants to know.
+// The position of a match is not recorded when an alert is raised. Instead, the rule is run again on the stored packets
+// when the evidence is requested.
 //
-// The asking site checks its person's rights and writes its own audit; this package does neither.
+// The requesting site must check its user's rights and write its own audit entry. This package does neither.
 package forensics

@@ -15,10 +15,10 @@ import (
 
 const (
 	evidenceStore = "evidence"
-	fetchTimeout  = 25 * time.Second // a megabyte over a county's slowest line
+	fetchTimeout  = 25 * time.Second // enough for a megabyte over a county's slowest link
 )
 
-// request is the expression of a question for evidence. It travels between sites: fields are only ever added.
+// request is the expression of a query for evidence. It is sent between sites, so fields may only be added.
 type request struct {
 	Alert   string    `json:"alert"`
 	Node    string    `json:"node"`
@@ -28,10 +28,11 @@ type request struct {
 	Rule    RuleID    `json:"rule"`
 }
 
-// Requester is who wants evidence, and why.
+// Requester identifies the user who requests evidence, and gives the reason.
 type Requester struct{ Site, User, Why string }
 
-// Fetch asks the site that raised an alert for its evidence. What keeps it from answering is an *api.Problem.
+// Fetch gets an alert's evidence from the site that raised it. If that site cannot provide it, the error is an
+// *api.Problem.
 func Fetch(ctx context.Context, hub *query.Hub, requester Requester, a *api.Alert) (out api.AlertEvidence, err error) {
 	expr, err := json.Marshal(request{Alert: a.ID, Node: a.Sensor, Packets: strings.Join(a.Metadata[api.LabelEvidence], ""), Events: a.Events, Time: a.Time, Rule: RuleOf(a)})
 	if err != nil {
@@ -58,7 +59,7 @@ func Fetch(ctx context.Context, hub *query.Hub, requester Requester, a *api.Aler
 	return api.AlertEvidence{}, missingEvidenceError(answer, a)
 }
 
-// missingEvidenceError says why an answer holds no evidence.
+// missingEvidenceError returns the error that explains why an answer holds no evidence.
 func missingEvidenceError(answer *query.Answer, a *api.Alert) error {
 	for _, s := range answer.Sites {
 		switch s.GetCompleteness() {

@@ -13,7 +13,8 @@ import (
 	"fengsui/node/siem/forensics/transcript"
 )
 
-// Evidence is what the origin has kept of an alert, and what the asking site reads in it.
+// Evidence is the data that the origin stored for an alert, with the digest and transcript that the requesting site
+// derives from it.
 type Evidence struct {
 	api.AlertEvidence
 	SM3        string                 `json:"sm3,omitempty" doc:"of the capture"`
@@ -26,7 +27,7 @@ func Read(ctx context.Context, a *api.Alert, stored api.AlertEvidence) (e Eviden
 		return e, nil
 	}
 	endpoint := func(ip string, port uint16) netip.AddrPort {
-		addr, _ := netip.ParseAddr(ip) // without it the largest flow is taken
+		addr, _ := netip.ParseAddr(ip) // without an address, the largest flow is used
 		return netip.AddrPortFrom(addr, port)
 	}
 	raised := transcript.Alert{Source: endpoint(a.SrcIP, a.SrcPort), Destination: endpoint(a.DestIP, a.DestPort), Time: a.Time}
@@ -41,7 +42,8 @@ func Read(ctx context.Context, a *api.Alert, stored api.AlertEvidence) (e Eviden
 	return e, err
 }
 
-// quotedPayload is the payload that the detector of web attacks quotes in place of a match, up to where it may have been masked or cut.
+// quotedPayload returns the payload that the web attack detector quotes instead of a match position, up to the first
+// point where it may have been masked or truncated.
 func quotedPayload(a *api.Alert) string {
 	for _, explanation := range a.Metadata["why"] {
 		if payload, found := strings.CutPrefix(explanation, alert.PayloadPrefix); found && a.Detector == webattack.Name {

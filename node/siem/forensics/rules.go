@@ -25,7 +25,7 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// RuleID names what raised an alert.
+// RuleID identifies the rule that raised an alert.
 type RuleID struct {
 	Detector string `json:"detector"`
 	GID      uint32 `json:"gid,omitempty"`
@@ -33,23 +33,24 @@ type RuleID struct {
 	Key      string `json:"key,omitempty"` // of a Sigma rule
 }
 
-// RuleOf names the rule of an alert.
+// RuleOf returns the id of an alert's rule.
 func RuleOf(a *api.Alert) RuleID { return RuleID{a.Detector, cmp.Or(a.GID, 1), a.SID, a.Rule} }
 
-// maxCachedRules is how many rules are remembered: somebody who walks down a list meets the same few, and a rule set is tens of megabytes to read.
+// maxCachedRules limits the cache of rule texts. A user going through a list of alerts sees the same few rules, and
+// reading a rule set means tens of megabytes.
 const maxCachedRules = 1024
 
 // Rules finds rules in the policies of a site.
 type Rules struct {
 	Heads   func() ([]policy.Head, error)
-	Options func() signature.Options // as the node compiles; nil: the defaults
+	Options func() signature.Options // the options with which the node compiles rules; nil = the defaults
 
 	mu       sync.Mutex
-	versions string // of the documents that texts are from
+	versions string // versions of the policies that texts came from
 	texts    map[RuleID]string
 }
 
-// Text returns a rule as it is written, "" when no policy has it.
+// Text returns the source text of a rule, or "" if no policy has it.
 func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	heads, err := r.Heads()
 	if err != nil {
@@ -97,15 +98,15 @@ func (r *Rules) eachBody(ctx context.Context, kind string, each func(string)) er
 		if err != nil {
 			return fmt.Errorf("open %s: %w", h.Key, err)
 		}
-		if text, err := policy.Text(body); err == nil { // else it was refused, and has raised nothing
+		if text, err := policy.Text(body); err == nil { // otherwise the policy was refused, and raised no alerts
 			each(text)
 		}
 	}
-	each(builtinText(kind)) // last: an issued rule replaces the built-in one of its name
+	each(builtinText(kind)) // last, because an issued rule replaces the built-in rule of the same name
 	return err
 }
 
-// builtinText is the built-in rules that would be a document of a kind.
+// builtinText returns the built-in rules for a kind of policy, in the format of a policy's body.
 func builtinText(kind string) string {
 	switch kind {
 	case policy.KindScenario:
@@ -135,7 +136,7 @@ func sigmaText(bundle, key string) string {
 	return ""
 }
 
-// flowbits lists the marks to which a rule does something: "set" or "isset".
+// flowbits lists the flowbit names that a rule uses with the given verb, "set" or "isset".
 func flowbits(r *rule.Rule, verb string) (names []string) {
 	for _, o := range r.Options {
 		if action, name, _ := strings.Cut(o.Value, ","); o.Name == "flowbits" && strings.TrimSpace(action) == verb {
@@ -145,7 +146,7 @@ func flowbits(r *rule.Rule, verb string) (names []string) {
 	return names
 }
 
-// withSetters adds to a rule those that set the marks it asks for.
+// withSetters appends to a rule's text the rules that set the flowbits that it tests.
 func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 	var needs []string
 	rule.Read("", text, func(one *rule.Rule) { needs = flowbits(one, "isset") }, func(*rule.Problem) {})
@@ -161,7 +162,7 @@ func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 	return strings.Join(all, "\n"), err
 }
 
-// replayCapture reads the capture again: it counts the packets, and finds where a signature matches them.
+// replayCapture runs the capture through a pipeline, to count the packets and find where a signature matches them.
 func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvidence) error {
 	inspectors := []pipeline.Inspector{captureCounter{e}}
 	var explainer *signature.Explainer
@@ -174,8 +175,8 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 		if r.Options != nil {
 			options = r.Options()
 		}
-		options.Names = &signature.Names{} // those of the running engine hold its data sets
-		// A rule that is gone explains nothing; the packets are given all the same.
+		options.Names = &signature.Names{} // a fresh registry, because the running engine's holds its data sets
+		// If the rule no longer exists, the packets are returned without match positions.
 		if explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID, req.Rule.SID); err == nil {
 			inspectors = append(inspectors, explainer)
 		}
@@ -200,14 +201,14 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 	return nil
 }
 
-// captureCounter is a pipeline.Inspector that adds up a capture.
+// captureCounter is a pipeline.Inspector that records the packet and byte counts of a capture.
 type captureCounter struct{ *api.AlertEvidence }
 
 func (captureCounter) Packet(*packet.Packet, *flow.Flow, flow.Direction)                         {}
 func (captureCounter) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk)          {}
 func (captureCounter) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
 
-// FlowEnd takes the largest flow: in a tunnel the same packets are of two.
+// FlowEnd keeps the counts of the largest flow. In a tunnel, the same packets belong to two flows.
 func (c captureCounter) FlowEnd(f *flow.Flow) {
 	if f.Count[0].Packets+f.Count[1].Packets > c.Packets[0]+c.Packets[1] {
 		c.Packets, c.Bytes, c.Span = [2]uint64{f.Count[0].Packets, f.Count[1].Packets}, [2]uint64{f.Count[0].Bytes, f.Count[1].Bytes}, f.Last.Sub(f.First)

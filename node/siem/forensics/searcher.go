@@ -22,23 +22,23 @@ import (
 )
 
 const (
-	captureBytesMax   = 8 << 20 // fits into one answer as base64, beside the events
+	captureBytesMax   = 8 << 20 // fits into one answer as base64, together with the events
 	rowBytes          = 128 << 10
-	eventSearchWindow = 31 * 24 * time.Hour // how far from its alert an event is looked for: more than rules count over
+	eventSearchWindow = 31 * 24 * time.Hour // how far before its alert an event is searched for; longer than any rule's window
 )
 
-// Searcher answers questions for the evidence that one node keeps, and hands all other questions on. Every node looks: a restored store lies with a node
-// of another name.
+// Searcher answers queries for the evidence that one node stores, and passes all other queries to Next. Every node of
+// the site searches, because a restored store may be on a node with a different name.
 type Searcher struct {
 	Site    string
 	Next    query.Searcher
-	Packets *evidence.Store // nil: none are kept
+	Packets *evidence.Store // nil if no packets are stored
 	Rules   *Rules
-	// Disclose writes a line into the audit. Nothing is given when it fails.
+	// Disclose writes an audit entry. If it fails, no evidence is returned.
 	Disclose func(ctx context.Context, alert, user, why string) error
 }
 
-// Search implements query.Searcher. The rows are the pieces of one api.AlertEvidence.
+// Search implements query.Searcher. The rows are chunks of one JSON-encoded api.AlertEvidence.
 func (s *Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
 	if q.GetStore() != evidenceStore {
 		return s.Next.Search(ctx, q, found)
@@ -55,7 +55,7 @@ func (s *Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.R
 	if err != nil {
 		return 0, nil, fmt.Errorf("write evidence: %w", err)
 	}
-	if e.Capture != nil && !strings.HasPrefix(r.Packets, r.Alert) { // the audit names what was read, whatever it was asked for as
+	if e.Capture != nil && !strings.HasPrefix(r.Packets, r.Alert) { // audit the capture that was actually read, whichever alert the request named
 		r.Alert += " " + r.Packets
 	}
 	if q.GetAsker() != s.Site || !isLocalCaller(ctx) {
@@ -72,7 +72,8 @@ func (s *Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.R
 	return n, nil, nil
 }
 
-// isLocalCaller tells that the question comes straight from a caller of this node, whose line in the audit is written by who called Fetch.
+// isLocalCaller reports whether the query comes directly from an API caller of this node. In that case the caller of
+// Fetch writes the audit entry.
 func isLocalCaller(ctx context.Context) bool { return api.CallerOf(ctx) != nil }
 
 func (s *Searcher) collect(ctx context.Context, q *wire.Query, r *request) (e api.AlertEvidence, err error) {
@@ -106,7 +107,8 @@ func (s *Searcher) readCapture(name string) ([]byte, error) {
 	return data, errors.Join(err, f.Close())
 }
 
-// findEvents asks the store in the asker's name, so that what must not leave the site is masked as ever.
+// findEvents queries the event store on behalf of the requesting site, so that data that must not leave this site is
+// masked as usual.
 func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, r *request) (list []api.Event, err error) {
 	var numbers []string
 	for _, n := range r.Events[:min(len(r.Events), wire.AlertEventsMax)] {
