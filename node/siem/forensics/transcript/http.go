@@ -34,12 +34,12 @@ type message struct {
 	encoding            string
 	total               uint64
 	notes               []Note
-	judged              time.Time // when the rules last saw it before the alert, or at it
+	inspectedAt         time.Time // when the rules last saw it before the alert, or at it
 }
 
 type exchange struct {
 	Exchange
-	of                *http.Transaction
+	tx                *http.Transaction
 	sides             [2]*message
 	method, url, host []byte // decoded only when shown: a slow request advances with each of its packets
 }
@@ -51,32 +51,32 @@ type exchanges struct {
 	seen  int
 }
 
-// take copies what is new of a side.
-func (x *exchanges) take(t *http.Transaction, dir flow.Direction, now time.Time) {
+// record copies what is new of a side.
+func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Time) {
 	if t.Ext == nil {
-		x.seen++
-		e := &exchange{Exchange: Exchange{Number: x.seen}, of: t}
+		ex.seen++
+		e := &exchange{Exchange: Exchange{Number: ex.seen}, tx: t}
 		t.Ext = e
-		if len(x.list) == exchangesMax && !t.Begun.After(x.alert) { // the alert's own may still be to come
-			*x.list[0] = exchange{}
-			x.list = slices.Delete(x.list, 0, 1)
+		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alert) { // the alert's own may still be to come
+			*ex.list[0] = exchange{}
+			ex.list = slices.Delete(ex.list, 0, 1)
 		}
-		if len(x.list) < exchangesMax {
-			x.list = append(x.list, e)
+		if len(ex.list) < exchangesMax {
+			ex.list = append(ex.list, e)
 		} else {
-			e.of = nil
+			e.tx = nil
 		}
 	}
 	e := t.Ext.(*exchange)
-	if e.of == nil || dir == flow.ToServer && !t.RequestSeen || dir == flow.ToClient && !t.ResponseSeen {
+	if e.tx == nil || dir == flow.ToServer && !t.RequestSeen || dir == flow.ToClient && !t.ResponseSeen {
 		return
 	}
 	if e.sides[dir] == nil {
 		e.sides[dir] = &message{}
 	}
 	m := e.sides[dir]
-	if m.copy(t, dir); !now.After(x.alert) {
-		m.judged = now
+	if m.copy(t, dir); !now.After(ex.alert) {
+		m.inspectedAt = now
 	}
 	if dir == flow.ToServer {
 		r := &t.Request
@@ -94,26 +94,26 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	m.body.data = append(m.body.data[:have], from.Body.Data[have:]...)
 	m.contentType, m.total, m.encoding, m.notes = string(from.Get("content-type")), from.Body.Total, "", nil
 
-	encoding, undone := from.Get("content-encoding"), true
+	encoding, decodable := from.Get("content-encoding"), true
 	for word := range bytes.SplitSeq(encoding, []byte{','}) {
 		kind, known := coding.Parse(word)
-		undone = undone && (len(encoding) == 0 || known && kind != coding.Other)
+		decodable = decodable && (len(encoding) == 0 || known && kind != coding.Other)
 	}
 	failed := slices.Contains(t.Anomalies, "gzip_decompression_failed") || slices.Contains(t.Anomalies, "too_many_encoding_layers")
 	switch {
 	case len(encoding) == 0 || from.Body.Wire == 0:
-	case !undone || failed || from.Body.Total == 0 && from.Body.Wire > emptyArchiveMax:
+	case !decodable || failed || from.Body.Total == 0 && from.Body.Wire > emptyCompressedBytesMax:
 		m.notes = append(m.notes, Note{Code: "not_unpacked"})
 	case !bytes.EqualFold(encoding, []byte("identity")):
-		m.encoding = strings.ToLower(plain(encoding))
+		m.encoding = strings.ToLower(decodeText(encoding))
 	}
 	limited := from.Body.Total > bodyMax || m.encoding != "" && slices.Contains(t.Anomalies, "compression_bomb")
-	short := from.ContentLength - int64(from.Body.Wire)
+	missing := from.ContentLength - int64(from.Body.Wire)
 	switch {
 	case from.Gap:
 		m.notes = append(m.notes, Note{Code: "gap"})
-	case !from.Chunked && short > 0 && expectsBody(t, dir):
-		m.notes = append(m.notes, Note{"incomplete", short})
+	case !from.Chunked && missing > 0 && expectsBody(t, dir):
+		m.notes = append(m.notes, Note{"incomplete", missing})
 	case !t.Complete(dir), from.Body.Truncated && !limited:
 		m.notes = append(m.notes, Note{Code: "incomplete"})
 	}
@@ -122,8 +122,8 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	}
 }
 
-// emptyArchiveMax is how many bytes it takes at most to compress nothing.
-const emptyArchiveMax = 32
+// emptyCompressedBytesMax is how many bytes it takes at most to compress nothing.
+const emptyCompressedBytesMax = 32
 
 // expectsBody tells whether Content-Length announces a body (RFC 9112 6.3).
 func expectsBody(t *http.Transaction, dir flow.Direction) bool {
@@ -149,64 +149,64 @@ func (m *message) fields(buffer string) []*field {
 	return []*field{&m.line, &m.headers, &m.body}
 }
 
-// own returns the transaction that holds most of the match; among equals, the one that the rules saw last before the alert.
-func (x *exchanges) own(side flow.Direction, hits []Hit) (best *exchange, places []place) {
+// findAlertExchange returns the transaction that holds most of the match; among equals, the one that the rules saw last before the alert.
+func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *exchange, places []location) {
 	var top int
 	var latest time.Time
-	for _, e := range x.list {
+	for _, e := range ex.list {
 		m, score := e.sides[side], 0
-		var found []place
+		var found []location
 		for _, h := range hits {
-			if p := locate(h, m.fields(h.Buffer)); p.in != nil {
+			if p := locate(h, m.fields(h.Buffer)); p.field != nil {
 				found, score = append(found, p), score+p.score
 			}
 		}
-		var judged time.Time
+		var inspectedAt time.Time
 		if m != nil {
-			judged = m.judged
+			inspectedAt = m.inspectedAt
 		}
-		if best == nil || score > top || score == top && judged.After(latest) {
-			best, places, top, latest = e, found, score, judged
+		if best == nil || score > top || score == top && inspectedAt.After(latest) {
+			best, places, top, latest = e, found, score, inspectedAt
 		}
 	}
 	return best, places
 }
 
 // write adds the transactions to t, and tells whether it has marked a match.
-func (x *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool {
-	own, places := x.own(side, hits)
+func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool {
+	own, places := ex.findAlertExchange(side, hits)
 	if own == nil {
 		return false
 	}
 	for _, p := range places {
 		p.mark()
 	}
-	left := budget(shownMax)
-	for _, e := range append([]*exchange{own}, slices.DeleteFunc(x.list, func(e *exchange) bool { return e == own })...) {
-		e.Request, e.Response = e.sides[flow.ToServer].show(&left), e.sides[flow.ToClient].show(&left)
-		e.URL, e.Host, e.Method = clip(plain(e.url)), clip(plain(e.host)), clip(plain(e.method))
+	remaining := budget(shownMax)
+	for _, e := range append([]*exchange{own}, slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == own })...) {
+		e.Request, e.Response = e.sides[flow.ToServer].render(&remaining), e.sides[flow.ToClient].render(&remaining)
+		e.URL, e.Host, e.Method = clip(decodeText(e.url)), clip(decodeText(e.host)), clip(decodeText(e.method))
 		t.Exchanges = append(t.Exchanges, e.Exchange)
 	}
-	if x.seen > exchangesMax {
-		t.note("exchanges_limit", int64(x.seen-exchangesMax))
+	if ex.seen > exchangesMax {
+		t.note("exchanges_limit", int64(ex.seen-exchangesMax))
 	}
 	return len(places) > 0
 }
 
-func (m *message) show(left *budget) *Message {
+func (m *message) render(remaining *budget) *Message {
 	if m == nil {
 		return nil
 	}
-	out := &Message{Line: m.line.text(left), Headers: m.headers.text(left), Body: m.body.show(m.contentType, left), Encoding: clip(m.encoding), Notes: m.notes}
+	out := &Message{Line: m.line.renderText(remaining), Headers: m.headers.renderText(remaining), Body: m.body.render(m.contentType, remaining), Encoding: clip(m.encoding), Notes: m.notes}
 	out.Body.Bytes = max(out.Body.Bytes, int64(m.total))
 	return out
 }
 
 // clip bounds a value that is repeated from a message's head.
 func clip(s string) string {
-	const most = 2048
-	if len(s) <= most {
+	const maxBytes = 2048
+	if len(s) <= maxBytes {
 		return s
 	}
-	return strings.ToValidUTF8(s[:most], "") + "…"
+	return strings.ToValidUTF8(s[:maxBytes], "") + "…"
 }

@@ -13,17 +13,17 @@ type field struct {
 	marks [][2]int
 }
 
-// place is where a hit lies. Its score is how many bytes agree, of the match and around it.
-type place struct {
-	in       *field
+// location is where a hit lies. Its score is how many bytes agree, of the match and around it.
+type location struct {
+	field    *field
 	from, to int
 	score    int
 }
 
-func (p place) mark() { p.in.marks = append(p.in.marks, [2]int{p.from, p.to}) }
+func (l location) mark() { l.field.marks = append(l.field.marks, [2]int{l.from, l.to}) }
 
-// usable leaves out hits that point at nothing: they come from another site.
-func usable(hits []Hit) []Hit {
+// validHits leaves out hits that point at nothing: they come from another site.
+func validHits(hits []Hit) []Hit {
 	hits = slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool { return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > 1024 })
 	return hits[:min(len(hits), hitsMax)]
 }
@@ -33,8 +33,8 @@ const triesMax = 4096
 
 // locate finds a hit in bytes as they were sent. A rule sees normalised buffers, so offsets do not carry over: the match is sought by its bytes, and
 // told from equal bytes elsewhere by those around it.
-func locate(h Hit, fields []*field) (best place) {
-	around := lower(h.Data)
+func locate(h Hit, fields []*field) (best location) {
+	around := lowerASCII(h.Data)
 	match := around[h.From:h.To]
 	for _, f := range fields {
 		for _, v := range views(f.data, h.Buffer) {
@@ -46,7 +46,7 @@ func locate(h Hit, fields []*field) (best place) {
 				at += i
 				end := at + len(match)
 				if score := len(match) + commonSuffix(v.data[:at], around[:h.From]) + commonPrefix(v.data[end:], around[h.To:]); score > best.score {
-					best = place{f, v.sent(at), v.sent(end), score}
+					best = location{f, v.wireOffset(at), v.wireOffset(end), score}
 				}
 				if best.score == len(around) {
 					return best
@@ -63,17 +63,17 @@ type view struct {
 	escapes []int // positions in data of the bytes that were sent as %XX
 }
 
-// sent turns a position in the view into one in the bytes as they were sent.
-func (v view) sent(at int) int {
+// wireOffset turns a position in the view into one in the bytes as they were sent.
+func (v view) wireOffset(at int) int {
 	n, _ := slices.BinarySearch(v.escapes, at)
 	return at + 2*n
 }
 
 func views(data []byte, buffer string) []view {
-	list := []view{{data: lower(data)}}
+	list := []view{{data: lowerASCII(data)}}
 	switch {
 	case strings.HasPrefix(buffer, "dns"): // on the wire a name has lengths in place of its dots
-		dotted := lower(data)
+		dotted := lowerASCII(data)
 		for i, c := range dotted {
 			if c < '-' {
 				dotted[i] = '.'
@@ -98,12 +98,12 @@ func unescaped(data []byte) (v view) {
 		}
 		v.data = append(v.data, c[0])
 	}
-	v.data = lower(v.data)
+	v.data = lowerASCII(v.data)
 	return v
 }
 
-// lower returns a copy with ASCII in lower case; bytes.ToLower would change the length of what is not UTF-8.
-func lower(data []byte) []byte {
+// lowerASCII returns a copy with ASCII in lower case; bytes.ToLower would change the length of what is not UTF-8.
+func lowerASCII(data []byte) []byte {
 	out := bytes.Clone(data)
 	for i, c := range out {
 		if 'A' <= c && c <= 'Z' {

@@ -23,7 +23,7 @@ type session struct {
 	count          [2]flow.Counters
 	flags          [2]uint8
 	encrypted      bool
-	fit            int
+	matchScore     int
 }
 
 // finder chooses the alert's flow: in a tunnel the same packets are of two.
@@ -39,35 +39,35 @@ func newFinder(a Alert) *finder { return &finder{alert: a, open: map[*http.Messa
 func (*finder) frame(*source.Frame)                                              {}
 func (*finder) Packet(*packet.Packet, *flow.Flow, flow.Direction)                {}
 func (*finder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
-func (n *finder) unpacked() uint64                                               { return n.bytes }
+func (fi *finder) unpacked() uint64                                              { return fi.bytes }
 
 // Transaction implements pipeline.Inspector. A body counts as it grows: HTTP/2 can keep hundreds open, and end none.
-func (n *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
+func (fi *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	t := httpOf(tx)
 	if t == nil {
 		return
 	}
 	m := t.Side(dir)
-	n.bytes += m.Body.Total - min(n.open[m], m.Body.Total)
+	fi.bytes += m.Body.Total - min(fi.open[m], m.Body.Total)
 	if t.Complete(dir) {
-		delete(n.open, m)
+		delete(fi.open, m)
 	} else if m.Body.Total > 0 {
-		n.open[m] = m.Body.Total
+		fi.open[m] = m.Body.Total
 	}
 }
 
 // FlowEnd implements pipeline.Inspector.
-func (n *finder) FlowEnd(f *flow.Flow) {
+func (fi *finder) FlowEnd(f *flow.Flow) {
 	s := session{f.ID, f.Client, f.Server, f.Kind, f.App, f.CommunityID(0), f.Count, f.TCPFlags, f.NoPayload, 1}
-	for _, end := range [...]netip.AddrPort{n.alert.Source, n.alert.Destination} {
+	for _, end := range [...]netip.AddrPort{fi.alert.Source, fi.alert.Destination} {
 		if end == f.Client || end == f.Server {
-			s.fit += 2
+			s.matchScore += 2
 		} else if end.Addr() == f.Client.Addr() || end.Addr() == f.Server.Addr() {
-			s.fit++
+			s.matchScore++
 		}
 	}
-	if s.fit > n.best.fit || s.fit == n.best.fit && s.packets() > n.best.packets() {
-		n.best = s
+	if s.matchScore > fi.best.matchScore || s.matchScore == fi.best.matchScore && s.packets() > fi.best.packets() {
+		fi.best = s
 	}
 }
 
@@ -76,13 +76,13 @@ func (s *session) packets() uint64 { return s.count[0].Packets + s.count[1].Pack
 // reader gathers what is shown of one session.
 type reader struct {
 	finder
-	session session
-	side    flow.Direction // that raised the alert
-	packets []Packet
-	frames  int
-	snapped int
-	http    exchanges
-	stream  chunks
+	session         session
+	side            flow.Direction // that raised the alert
+	packets         []Packet
+	frames          int
+	truncatedFrames int
+	http            exchanges
+	stream          chunks
 }
 
 func newReader(a Alert, s session) *reader {
@@ -96,10 +96,10 @@ func newReader(a Alert, s session) *reader {
 
 func (r *reader) frame(f *source.Frame) {
 	if len(f.Data) < f.OrigLen {
-		r.snapped++
+		r.truncatedFrames++
 	}
 	if r.frames++; r.frames <= packetsMax {
-		r.packets = append(r.packets, Packet{Time: showable(f.Time), Bytes: max(f.OrigLen, len(f.Data)), Alert: f.Time.Equal(r.alert.Time)})
+		r.packets = append(r.packets, Packet{Time: jsonSafeTime(f.Time), Bytes: max(f.OrigLen, len(f.Data)), Alert: f.Time.Equal(r.alert.Time)})
 	}
 }
 
@@ -130,7 +130,7 @@ func (r *reader) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 func (r *reader) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	r.finder.Transaction(p, f, dir, tx)
 	if t := httpOf(tx); t != nil && f.ID == r.session.id {
-		r.http.take(t, dir, p.Time)
+		r.http.record(t, dir, p.Time)
 	}
 }
 
@@ -140,7 +140,7 @@ func (*reader) FlowEnd(*flow.Flow) {}
 // describe names the session, and says what the capture lacks of it.
 func (r *reader) describe(t *Transcript) {
 	s := &r.session
-	if s.fit > 0 {
+	if s.matchScore > 0 {
 		t.Client, t.Server, t.CommunityID = endpoint(s.client.Addr(), s.client.Port()), endpoint(s.server.Addr(), s.server.Port()), s.community
 	}
 	if s.app.Known() {
@@ -153,9 +153,9 @@ func (r *reader) describe(t *Transcript) {
 	}{
 		{tcp && flags&packet.SYN == 0, Note{Code: "no_start"}},
 		{tcp && flags&(packet.FIN|packet.RST) == 0, Note{Code: "no_end"}},
-		{s.fit > 0 && min(s.count[0].Packets, s.count[1].Packets) == 0, Note{Code: "one_sided"}},
+		{s.matchScore > 0 && min(s.count[0].Packets, s.count[1].Packets) == 0, Note{Code: "one_sided"}},
 		{s.encrypted || s.app == flow.AppTLS || s.app == flow.AppSSH, Note{Code: "encrypted"}},
-		{r.snapped > 0, Note{"snapped", int64(r.snapped)}},
+		{r.truncatedFrames > 0, Note{"snapped", int64(r.truncatedFrames)}},
 		{r.frames > packetsMax, Note{"packets_limit", int64(r.frames - packetsMax)}},
 	} {
 		if n.holds {
@@ -181,5 +181,5 @@ func flagNames(flags uint8) string {
 	return strings.Join(set, " ")
 }
 
-// showable keeps a time within the years that JSON can hold.
-func showable(t time.Time) time.Time { return time.Unix(0, t.UnixNano()).UTC() }
+// jsonSafeTime keeps a time within the years that JSON can hold.
+func jsonSafeTime(t time.Time) time.Time { return time.Unix(0, t.UnixNano()).UTC() }

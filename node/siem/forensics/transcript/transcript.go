@@ -125,21 +125,21 @@ type Note struct {
 func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
 	// Which end is the client is certain only when its flow has ended, so the capture is read twice.
 	find := newFinder(a)
-	_ = read(ctx, capture, find) // the second reading meets the same error
+	_ = replay(ctx, capture, find) // the second reading meets the same error
 	r := newReader(a, find.best)
-	err := read(ctx, capture, r)
+	err := replay(ctx, capture, r)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
 	t := &Transcript{Packets: r.packets}
 	switch {
-	case errors.Is(err, errUnpacked):
+	case errors.Is(err, errUnpackLimit):
 		t.note("unpacked_limit", unpackedMax)
 	case err != nil:
 		t.note("damaged", 0)
 	}
 	r.describe(t)
-	hits := usable(a.Hits)
+	hits := validHits(a.Hits)
 	inHTTP := r.http.write(t, r.side, hits)
 	if inStream := r.stream.write(t, a.Time, r.side, hits); len(hits) > 0 && !inHTTP && !inStream {
 		t.note("match_not_shown", 0)
@@ -150,8 +150,8 @@ func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
 func (t *Transcript) note(code string, n int64) { t.Notes = append(t.Notes, Note{code, n}) }
 
 var (
-	errUnpacked = errors.New("too much was unpacked")
-	errDamaged  = errors.New("the capture is damaged")
+	errUnpackLimit = errors.New("too much was unpacked")
+	errDamaged     = errors.New("the capture is damaged")
 )
 
 // inspector is told of each frame before the pipeline takes it, and adds up the bodies that it is shown.
@@ -161,8 +161,8 @@ type inspector interface {
 	unpacked() uint64
 }
 
-// read runs a capture through a pipeline that takes whatever a sensor may have been told to take.
-func read(ctx context.Context, capture []byte, in inspector) error {
+// replay runs a capture through a pipeline that takes whatever a sensor may have been told to take.
+func replay(ctx context.Context, capture []byte, in inspector) error {
 	p := pipeline.New(pipeline.Config{
 		IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Files: &file.Config{Keep: bodyMax},
 		Limits: registry.Limits{HTTP: http.Limits{BodyBytesMax: bodyMax, DecodedBytesMax: 2 * bodyMax}},
@@ -172,7 +172,7 @@ func read(ctx context.Context, capture []byte, in inspector) error {
 	src := source.PcapBytes("evidence", capture)
 	err := src.Run(ctx, func(f *source.Frame) error {
 		if in.unpacked() > unpackedMax {
-			return errUnpacked
+			return errUnpackLimit
 		}
 		in.frame(f)
 		p.Frame(f)

@@ -136,7 +136,7 @@ func TestCharacterSets(t *testing.T) {
 		{"", "\xff\xfe\x01\x00\xff\xfb\x03\x00", "fffe0100fffb0300", ""},
 		{"", "\x89PNG\r\n\x1a\n\x00\x00", "89504e470d0a1a0a0000", ""},
 	} {
-		got := (&field{data: []byte(c[1])}).show(c[0], new(budget(shownMax)))
+		got := (&field{data: []byte(c[1])}).render(c[0], new(budget(shownMax)))
 		same(t, c[0], marked(got)+" "+got.Charset, c[2]+" "+c[3])
 	}
 }
@@ -144,7 +144,7 @@ func TestCharacterSets(t *testing.T) {
 func TestAMarkTakesInWholeCharacters(t *testing.T) {
 	for _, data := range []string{"管理员", adminGBK} {
 		middle := len(data) / 2
-		same(t, data, marked((&field{[]byte(data), [][2]int{{middle, middle + 1}}}).text(new(budget(shownMax)))), "管[理]员")
+		same(t, data, marked((&field{[]byte(data), [][2]int{{middle, middle + 1}}}).renderText(new(budget(shownMax)))), "管[理]员")
 	}
 }
 
