@@ -14,10 +14,10 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// budget is how many bytes may still be shown.
+// budget is the number of bytes that may still be shown.
 type budget int
 
-// charset is a way to read bytes as text. Without an encoding it is UTF-8.
+// charset is a character set. A nil encoding means UTF-8.
 type charset struct {
 	name     string
 	encoding encoding.Encoding
@@ -28,7 +28,7 @@ func gb18030() charset { return charset{"gb18030", simplifiedchinese.GB18030} }
 // declaration finds the character set in a Content-Type, an HTML meta element or an XML declaration.
 var declaration = regexp.MustCompile(`(?i)(?:charset|<\?xml[^>]*encoding)\s*=\s*["']?([\w.:-]+)`)
 
-// declaredCharsets lists the character sets that a body claims, in the order in which a browser believes them.
+// declaredCharsets lists the character sets that a body declares, in a browser's order of precedence.
 func declaredCharsets(data []byte, contentType string) (list []charset) {
 	var names []string
 	for mark, name := range map[string]string{"\xef\xbb\xbf": "utf-8", "\xff\xfe": "utf-16le", "\xfe\xff": "utf-16be"} {
@@ -51,8 +51,8 @@ func declaredCharsets(data []byte, contentType string) (list []charset) {
 			list = append(list, charset{name: name})
 		case name == "gbk":
 			list = append(list, charset{name, simplifiedchinese.GB18030})
-		case strings.HasPrefix(name, "utf-16") && !isUTF16(data, charset{name, e}), name == "replacement": // would hide ASCII from the reader
-		case name == "windows-1252" && (utf8.Valid(data) || looksLikeGB2312(data)): // servers say ISO-8859-1 by default, whatever they send
+		case strings.HasPrefix(name, "utf-16") && !isUTF16(data, charset{name, e}), name == "replacement": // ignored: it would hide ASCII from the reader
+		case name == "windows-1252" && (utf8.Valid(data) || looksLikeGB2312(data)): // ignored: servers declare ISO-8859-1 by default, regardless of the content
 		default:
 			list = append(list, charset{name, e})
 		}
@@ -60,13 +60,14 @@ func declaredCharsets(data []byte, contentType string) (list []charset) {
 	return list
 }
 
-// isUTF16 tells that data is UTF-16. Nearly all bytes can be read as that, and Telnet begins like its byte order mark.
+// isUTF16 reports whether data really is UTF-16. Almost any bytes decode as UTF-16, and Telnet traffic begins like its
+// byte order mark.
 func isUTF16(data []byte, c charset) bool {
 	invalid, controls := c.countNonText(data)
 	return invalid+controls == 0 && bytes.Contains(data, []byte{0})
 }
 
-// looksLikeGB2312 tells that all bytes beyond ASCII pair up as in GB 2312, which accented letters hardly do.
+// looksLikeGB2312 reports whether all non-ASCII bytes form pairs as in GB 2312, which accented Latin letters rarely do.
 func looksLikeGB2312(data []byte) bool {
 	for i := 0; i < len(data); i++ {
 		if data[i] >= 0x80 {
@@ -79,10 +80,10 @@ func looksLikeGB2312(data []byte) bool {
 	return true
 }
 
-// countNonText counts what text does not have: bytes that are no character, and control characters.
+// countNonText counts the invalid sequences and the control characters in data.
 func (c charset) countNonText(data []byte) (invalid, controls int) {
 	if c.encoding != nil {
-		data, _ = c.encoding.NewDecoder().Bytes(data) // these decoders replace, and do not fail
+		data, _ = c.encoding.NewDecoder().Bytes(data) // these decoders substitute U+FFFD instead of failing
 		data = bytes.TrimSuffix(data, []byte("\ufffd"))
 		invalid = bytes.Count(data, []byte("\ufffd"))
 	}
@@ -98,12 +99,13 @@ func (c charset) countNonText(data []byte) (invalid, controls int) {
 	return invalid, controls
 }
 
-// detectCharset chooses the character set: the declared one, else UTF-8, else GB 18030, as far as the bytes fit it. It also tells whether they are text.
+// detectCharset chooses the character set that fits data best, preferring the declared one, then UTF-8, then GB 18030.
+// It also reports whether data is text.
 func detectCharset(data []byte, contentType string) (best charset, text bool) {
 	fewestInvalid, controls := 0, 0
 	for i, c := range append(declaredCharsets(data, contentType), charset{name: "utf-8"}, gb18030()) {
 		invalid, n := c.countNonText(data)
-		if c.name == "gb18030" && invalid > 0 { // nearly any two bytes are a character of it
+		if c.name == "gb18030" && invalid > 0 { // penalize it, because almost any two bytes are valid GB 18030
 			invalid *= 4
 		}
 		if i == 0 || invalid < fewestInvalid {
@@ -113,10 +115,10 @@ func detectCharset(data []byte, contentType string) (best charset, text bool) {
 			break
 		}
 	}
-	return best, (fewestInvalid+controls)*20 <= len(data) // a stray byte in twenty: an exploit's null byte, an old page's bad character
+	return best, (fewestInvalid+controls)*20 <= len(data) // tolerate one stray byte in twenty, such as an exploit's null byte or an old page's bad character
 }
 
-// spans decodes data, and cuts it at the marks. A mark takes in whole characters.
+// spans decodes data and splits it at the marks. A mark is extended to whole characters.
 func (c charset) spans(data []byte, marks [][2]int) []Span {
 	var decoder *encoding.Decoder
 	if c.encoding != nil {
@@ -130,7 +132,7 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 			if decoder != nil {
 				out := make([]byte, 3*(end-at)+8)
 				var written int
-				written, n, _ = decoder.Transform(out, data[at:end], end == len(data)) // the error is that of a character that goes on
+				written, n, _ = decoder.Transform(out, data[at:end], end == len(data)) // the only error is an incomplete character
 				text = append(text, out[:written]...)
 			} else {
 				text, n = appendUTF8(text, data[at:end], end == len(data))
@@ -143,7 +145,8 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 	})
 }
 
-// appendUTF8 writes bytes that are no character as \xNN. Unless last is set, it leaves a character that goes on.
+// appendUTF8 appends data to text, with invalid bytes written as \xNN. Unless last is set, it stops before an
+// incomplete character.
 func appendUTF8(text, data []byte, last bool) (_ []byte, read int) {
 	for read < len(data) && (last || utf8.FullRune(data[read:])) {
 		r, n := utf8.DecodeRune(data[read:])
@@ -157,7 +160,8 @@ func appendUTF8(text, data []byte, last bool) (_ []byte, read int) {
 	return text, read
 }
 
-// splitSpans makes the spans of size bytes. upTo returns the text from where it last ended to a position. The marks are sorted.
+// splitSpans splits size bytes into spans at the sorted marks. upTo returns the text from the end of its previous
+// result to the given position.
 func splitSpans(size int, marks [][2]int, upTo func(to int, match bool) string) []Span {
 	spans, at := []Span{}, 0
 	add := func(to int, match bool) {
@@ -181,7 +185,7 @@ func splitSpans(size int, marks [][2]int, upTo func(to int, match bool) string) 
 	return spans
 }
 
-// decodeText is a short value as text.
+// decodeText converts a short value to text.
 func decodeText(data []byte) string {
 	c, _ := detectCharset(data, "")
 	var text strings.Builder
@@ -191,7 +195,8 @@ func decodeText(data []byte) string {
 	return text.String()
 }
 
-// window returns at most so many bytes, from the beginning or else around the first mark, with the marks in them.
+// window returns at most limit bytes of the field, from the beginning or else around the first mark, with the marks
+// relative to that window.
 func (f *field) window(limit int, remaining *budget) (data []byte, offset int, marks [][2]int) {
 	limit = max(min(limit, int(*remaining)), shownMin)
 	slices.SortFunc(f.marks, func(a, b [2]int) int { return a[0] - b[0] })
@@ -206,7 +211,7 @@ func (f *field) window(limit int, remaining *budget) (data []byte, offset int, m
 	return data, offset, marks
 }
 
-// renderText shows a field as text, whatever it holds.
+// renderText renders a field as text, even if it is binary.
 func (f *field) renderText(remaining *budget) Content {
 	c, _ := detectCharset(f.data, "")
 	return f.decodeAs(c, remaining)
@@ -221,13 +226,13 @@ func (f *field) decodeAs(c charset, remaining *budget) Content {
 	return out
 }
 
-// render shows a field as text, or as hex when it is none.
+// render renders a field as text, or as hex if it is binary.
 func (f *field) render(contentType string, remaining *budget) Content {
 	if c, text := detectCharset(f.data, contentType); text {
 		return f.decodeAs(c, remaining)
 	}
 	data, offset, marks := f.window(binaryMax, remaining)
-	*remaining -= budget(3 * len(data)) // a dump takes four characters for a byte
+	*remaining -= budget(3 * len(data)) // a hex dump takes four characters per byte
 	at := 0
 	spans := splitSpans(len(data), marks, func(to int, _ bool) string {
 		from := at

@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/proto/http2"
 )
 
-// httpOf returns the request and response of a transaction, nil when it has neither.
+// httpOf returns the HTTP part of a transaction, or nil if it has neither a request nor a response.
 func httpOf(tx proto.Transaction) (t *http.Transaction) {
 	switch tx := tx.(type) {
 	case *http.Transaction:
@@ -27,21 +27,21 @@ func httpOf(tx proto.Transaction) (t *http.Transaction) {
 	return t
 }
 
-// message is a copy of one side of a transaction: the parser's own is valid only during a call.
+// message is a copy of one side of a transaction. The parser's own data is valid only during a callback.
 type message struct {
 	line, headers, body field
 	contentType         string
 	encoding            string
 	total               uint64
 	notes               []Note
-	inspectedAt         time.Time // when the rules last saw it before the alert, or at it
+	inspectedAt         time.Time // when the rules last saw it, at or before the alert
 }
 
 type exchange struct {
 	Exchange
 	tx                *http.Transaction
 	sides             [2]*message
-	method, url, host []byte // decoded only when shown: a slow request advances with each of its packets
+	method, url, host []byte // decoded only when shown, because a slow request is updated with every packet
 }
 
 // exchanges keeps the transactions around an alert.
@@ -51,13 +51,13 @@ type exchanges struct {
 	seen  int
 }
 
-// record copies what is new of a side.
+// record copies the new data of one side of a transaction.
 func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Time) {
 	if t.Ext == nil {
 		ex.seen++
 		e := &exchange{Exchange: Exchange{Number: ex.seen}, tx: t}
 		t.Ext = e
-		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alert) { // the alert's own may still be to come
+		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alert) { // the alert's transaction may still follow, so drop the oldest
 			*ex.list[0] = exchange{}
 			ex.list = slices.Delete(ex.list, 0, 1)
 		}
@@ -122,16 +122,16 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	}
 }
 
-// emptyCompressedBytesMax is how many bytes it takes at most to compress nothing.
+// emptyCompressedBytesMax is the largest size of a compressed empty body.
 const emptyCompressedBytesMax = 32
 
-// expectsBody tells whether Content-Length announces a body (RFC 9112 6.3).
+// expectsBody reports whether Content-Length announces a body (RFC 9112 6.3).
 func expectsBody(t *http.Transaction, dir flow.Direction) bool {
 	s := t.Response.Status
 	return dir == flow.ToServer || string(t.Request.Method) != "HEAD" && s >= 200 && s != 204 && s != 304
 }
 
-// fields lists where a buffer of the rule language may be found.
+// fields lists the fields that may contain the named buffer of the rule language.
 func (m *message) fields(buffer string) []*field {
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(buffer, w) })
@@ -149,7 +149,8 @@ func (m *message) fields(buffer string) []*field {
 	return []*field{&m.line, &m.headers, &m.body}
 }
 
-// findAlertExchange returns the transaction that holds most of the match; among equals, the one that the rules saw last before the alert.
+// findAlertExchange returns the transaction that matches the hits best. Ties go to the one that the rules saw last
+// before the alert.
 func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *exchange, places []location) {
 	var top int
 	var latest time.Time
@@ -172,7 +173,7 @@ func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *e
 	return best, places
 }
 
-// write adds the transactions to t, and tells whether it has marked a match.
+// write adds the transactions to t, and reports whether it marked a match.
 func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool {
 	own, places := ex.findAlertExchange(side, hits)
 	if own == nil {
@@ -202,7 +203,7 @@ func (m *message) render(remaining *budget) *Message {
 	return out
 }
 
-// clip bounds a value that is repeated from a message's head.
+// clip truncates a value that is copied from a message's header.
 func clip(s string) string {
 	const maxBytes = 2048
 	if len(s) <= maxBytes {

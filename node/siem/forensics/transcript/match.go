@@ -7,13 +7,14 @@ import (
 	"strings"
 )
 
-// field is bytes that are shown as one piece.
+// field is a run of bytes that is shown as a unit, with the matches marked in it.
 type field struct {
 	data  []byte
 	marks [][2]int
 }
 
-// location is where a hit lies. Its score is how many bytes agree, of the match and around it.
+// location is the position of a hit in a field. Its score is the number of bytes that agree, in the match and around
+// it.
 type location struct {
 	field    *field
 	from, to int
@@ -22,7 +23,7 @@ type location struct {
 
 func (l location) mark() { l.field.marks = append(l.field.marks, [2]int{l.from, l.to}) }
 
-// validHits leaves out hits that point at nothing: they come from another site.
+// validHits drops hits with invalid bounds. Hits come from another site, so they are untrusted.
 func validHits(hits []Hit) []Hit {
 	hits = slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool { return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > 1024 })
 	return hits[:min(len(hits), hitsMax)]
@@ -31,8 +32,8 @@ func validHits(hits []Hit) []Hit {
 // triesMax bounds the occurrences of a match that are compared in one field.
 const triesMax = 4096
 
-// locate finds a hit in bytes as they were sent. A rule sees normalised buffers, so offsets do not carry over: the match is sought by its bytes, and
-// told from equal bytes elsewhere by those around it.
+// locate finds a hit in the bytes as they were sent. A rule sees normalised buffers, so its offsets do not apply. The
+// match is searched for by its bytes, and the surrounding bytes distinguish it from other occurrences.
 func locate(h Hit, fields []*field) (best location) {
 	around := lowerASCII(h.Data)
 	match := around[h.From:h.To]
@@ -63,7 +64,7 @@ type view struct {
 	escapes []int // positions in data of the bytes that were sent as %XX
 }
 
-// wireOffset turns a position in the view into one in the bytes as they were sent.
+// wireOffset converts a position in the view to a position in the bytes as sent.
 func (v view) wireOffset(at int) int {
 	n, _ := slices.BinarySearch(v.escapes, at)
 	return at + 2*n
@@ -102,7 +103,7 @@ func unescaped(data []byte) (v view) {
 	return v
 }
 
-// lowerASCII returns a copy with ASCII in lower case; bytes.ToLower would change the length of what is not UTF-8.
+// lowerASCII returns a copy with ASCII letters in lower case. bytes.ToLower would change the length of invalid UTF-8.
 func lowerASCII(data []byte) []byte {
 	out := bytes.Clone(data)
 	for i, c := range out {

@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/stream"
 )
 
-// session is what is known of a flow at its end.
+// session summarizes a flow at its end.
 type session struct {
 	id             uint64
 	client, server netip.AddrPort
@@ -26,12 +26,12 @@ type session struct {
 	matchScore     int
 }
 
-// finder chooses the alert's flow: in a tunnel the same packets are of two.
+// finder chooses the alert's flow. There can be several, because tunnelled packets belong to two flows.
 type finder struct {
 	alert Alert
 	best  session
 	bytes uint64
-	open  map[*http.Message]uint64 // what is counted of bodies that go on
+	open  map[*http.Message]uint64 // bytes counted so far of unfinished bodies
 }
 
 func newFinder(a Alert) *finder { return &finder{alert: a, open: map[*http.Message]uint64{}} }
@@ -41,7 +41,8 @@ func (*finder) Packet(*packet.Packet, *flow.Flow, flow.Direction)               
 func (*finder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
 func (fi *finder) unpacked() uint64                                              { return fi.bytes }
 
-// Transaction implements pipeline.Inspector. A body counts as it grows: HTTP/2 can keep hundreds open, and end none.
+// Transaction implements pipeline.Inspector. Bodies are counted as they grow, because HTTP/2 can keep hundreds open
+// without finishing any.
 func (fi *finder) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	t := httpOf(tx)
 	if t == nil {
@@ -73,11 +74,11 @@ func (fi *finder) FlowEnd(f *flow.Flow) {
 
 func (s *session) packets() uint64 { return s.count[0].Packets + s.count[1].Packets }
 
-// reader gathers what is shown of one session.
+// reader collects the packets, transactions and stream of one session.
 type reader struct {
 	finder
 	session         session
-	side            flow.Direction // that raised the alert
+	side            flow.Direction // the direction that raised the alert
 	packets         []Packet
 	frames          int
 	truncatedFrames int
@@ -137,7 +138,7 @@ func (r *reader) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 // FlowEnd implements pipeline.Inspector.
 func (*reader) FlowEnd(*flow.Flow) {}
 
-// describe names the session, and says what the capture lacks of it.
+// describe fills in the session's endpoints and protocol, and adds notes on the parts missing from the capture.
 func (r *reader) describe(t *Transcript) {
 	s := &r.session
 	if s.matchScore > 0 {
@@ -181,5 +182,5 @@ func flagNames(flags uint8) string {
 	return strings.Join(set, " ")
 }
 
-// jsonSafeTime keeps a time within the years that JSON can hold.
+// jsonSafeTime keeps a time within the years that JSON can encode.
 func jsonSafeTime(t time.Time) time.Time { return time.Unix(0, t.UnixNano()).UTC() }

@@ -16,13 +16,14 @@ type chunk struct {
 	missing int64
 }
 
-// chunks reassembles a session by itself: the pipeline's stream ends where encryption begins, and is not in the order of the conversation.
+// chunks reassembles a session itself, because the pipeline's stream ends where encryption begins and does not
+// interleave the two directions in order.
 type chunks struct {
 	assembler *stream.Assembler
 	tcp       *stream.Session
 	list      []*chunk
-	segments  []*chunk     // as they came, for a session that cannot be reassembled
-	since     [2]time.Time // of the first packet whose bytes wait
+	segments  []*chunk     // raw payloads in arrival order, for a session that cannot be reassembled
+	since     [2]time.Time // per direction, the time of the first packet with pending bytes
 	missing   [2]int64
 }
 
@@ -39,15 +40,15 @@ func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
 		})
 		c.tcp = c.assembler.New()
 	}
-	own := *p // the assembler writes into it
+	own := *p // a copy, because the assembler modifies it
 	if c.assembler.Packet(c.tcp, &own, dir) && len(p.Payload) > 0 && c.since[dir].IsZero() {
 		c.since[dir] = p.Time
 	}
-	c.drain(dir.Other(), p.Time) // what this packet acknowledges came before it
+	c.drain(dir.Other(), p.Time) // data that this packet acknowledges precedes it
 	c.drain(dir, p.Time)
 }
 
-// drain takes what has become visible of a direction.
+// drain appends the reassembled data that is available for a direction.
 func (c *chunks) drain(dir flow.Direction, now time.Time) {
 	for {
 		if data := c.tcp.Ready(dir); len(data) > 0 {
@@ -76,7 +77,7 @@ func (c *chunks) add(dir flow.Direction, data []byte, now time.Time) {
 	c.since[dir], c.missing[dir] = time.Time{}, 0
 }
 
-// finish adds what nobody has acknowledged by the end of the capture.
+// finish adds the data that is still unacknowledged at the end of the capture.
 func (c *chunks) finish(t *Transcript, now time.Time) {
 	if c.tcp != nil {
 		c.tcp.Flush()
@@ -99,13 +100,13 @@ func (c *chunks) finish(t *Transcript, now time.Time) {
 	}
 }
 
-// write adds the chunks around the alert to t, and tells whether it has marked a match.
+// write adds the chunks around the alert to t, and reports whether it marked a match.
 func (c *chunks) write(t *Transcript, alert time.Time, side flow.Direction, hits []Hit) (marked bool) {
 	c.finish(t, alert)
 	if len(c.list) == 0 {
 		return false
 	}
-	// The nearest first: of equal places, locate takes the first.
+	// Order the chunks by distance from the alert, because locate prefers the first of equal matches.
 	var before, after []*field
 	index := map[*field]int{}
 	for i := range c.list {
@@ -134,7 +135,7 @@ func (c *chunks) write(t *Transcript, alert time.Time, side flow.Direction, hits
 	t.Stream = make([]Chunk, len(shown))
 	remaining := budget(shownMax)
 	for n := range shown {
-		i := (own - from + n) % len(shown) // the alert's chunk and what follows it get their room first
+		i := (own - from + n) % len(shown) // the alert's chunk and those after it use the budget first
 		u := shown[i]
 		t.Stream[i] = Chunk{FromClient: u.dir == flow.ToServer, Time: jsonSafeTime(u.at), Missing: u.missing, Alert: n == 0, Content: u.render("", &remaining)}
 	}

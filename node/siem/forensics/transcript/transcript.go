@@ -1,8 +1,9 @@
-// Package transcript turns the packets that were kept for an alert into what a person reads: HTTP requests with their responses, the stream by
-// direction, and a list of packets, with the rule's match marked.
+// Package transcript turns the packets kept for an alert into a readable transcript: HTTP requests with their
+// responses, the stream by direction, and a list of packets, with the rule's match marked.
 //
-// It uses the sensor's own reassembly and parsers, so it shows what the rules saw. It needs only the capture and the alert, so it runs at the site that
-// asks, whatever release the origin has. Texts are valid UTF-8 but otherwise as captured: whoever shows them must make control characters visible.
+// It uses the sensor's own reassembly and parsers, so it shows the data as the rules saw it. It needs only the capture
+// and the alert, so it runs at the requesting site, regardless of the origin's release. Texts are valid UTF-8 but
+// otherwise as captured, so the code that displays them must escape control characters.
 package transcript
 
 import (
@@ -18,35 +19,35 @@ import (
 	"fengsui/capture/source"
 )
 
-// Limits. A note says when one is reached.
+// Limits. The transcript has a Note when one is reached.
 const (
-	packetsMax   = 1000      // listed
+	packetsMax   = 1000      // packets listed
 	exchangesMax = 50        // HTTP transactions
-	chunksMax    = 200       // of the stream
-	bodyMax      = 512 << 10 // of one body, unpacked: searched for the match
-	unpackedMax  = 64 << 20  // of all bodies together; the capture is not read further
-	textMax      = 128 << 10 // shown of one body or chunk
-	binaryMax    = 4 << 10   // the same, where it is shown as hex
-	shownMax     = 512 << 10 // shown of all transactions together, and again of the stream
-	shownMin     = 256       // shown of each body or chunk when that is used up
+	chunksMax    = 200       // chunks of the stream
+	bodyMax      = 512 << 10 // bytes of one decompressed body that are searched for the match
+	unpackedMax  = 64 << 20  // bytes of all bodies together; reading stops there
+	textMax      = 128 << 10 // bytes shown of one body or chunk
+	binaryMax    = 4 << 10   // the same, for a hex dump
+	shownMax     = 512 << 10 // bytes shown of all transactions together, and separately of the stream
+	shownMin     = 256       // bytes shown of each body or chunk once shownMax is used up
 	hitsMax      = 32
 )
 
-// Alert says what to look for in a capture.
+// Alert identifies the alert to look for in a capture.
 type Alert struct {
 	Source, Destination netip.AddrPort // of the packet that raised it
 	Time                time.Time
 	Hits                []Hit
 }
 
-// Hit is what one option of a rule has matched: Data[From:To], within bytes of the buffer that the rule looked at.
+// Hit is the match of one rule option. Data is an excerpt of the inspected buffer, and Data[From:To] is the match.
 type Hit struct {
 	Buffer   string
 	Data     []byte
 	From, To int
 }
 
-// Transcript is one session.
+// Transcript is the readable form of one session.
 type Transcript struct {
 	Client      string     `json:"client,omitempty"`
 	Server      string     `json:"server,omitempty"`
@@ -78,7 +79,7 @@ type Message struct {
 	Notes    []Note  `json:"notes,omitempty"`
 }
 
-// Chunk is what one side sent before the other went on, or one datagram.
+// Chunk is the data that one side sent before the other side sent again, or one datagram.
 type Chunk struct {
 	FromClient bool      `json:"from_client"`
 	Time       time.Time `json:"time"`
@@ -115,17 +116,18 @@ type Packet struct {
 	Alert       bool      `json:"alert,omitempty" doc:"the alert was raised at it"`
 }
 
-// Note says what is missing or was left out.
+// Note describes data that is missing from the capture or omitted from the transcript.
 type Note struct {
 	Code string `json:"code" enum:"damaged,no_start,no_end,one_sided,snapped,not_reassembled,encrypted,match_not_shown,packets_limit,exchanges_limit,stream_limit,unpacked_limit,gap,incomplete,body_limit,not_unpacked"`
 	N    int64  `json:"n,omitempty" doc:"how many packets, transactions, chunks or bytes"`
 }
 
-// Build reads a capture. Of a damaged one it returns what could be read, with a note. The only error is that of ctx.
+// Build builds the transcript of a capture. For a damaged capture it returns the readable part, with a note. The only
+// error is that of ctx.
 func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
 	// Which end is the client is certain only when its flow has ended, so the capture is read twice.
 	find := newFinder(a)
-	_ = replay(ctx, capture, find) // the second reading meets the same error
+	_ = replay(ctx, capture, find) // the second pass gets the same error
 	r := newReader(a, find.best)
 	err := replay(ctx, capture, r)
 	if ctx.Err() != nil {
@@ -154,14 +156,14 @@ var (
 	errDamaged     = errors.New("the capture is damaged")
 )
 
-// inspector is told of each frame before the pipeline takes it, and adds up the bodies that it is shown.
+// inspector sees each frame before the pipeline does, and counts the bytes of decompressed bodies.
 type inspector interface {
 	pipeline.Inspector
 	frame(*source.Frame)
 	unpacked() uint64
 }
 
-// replay runs a capture through a pipeline that takes whatever a sensor may have been told to take.
+// replay runs a capture through a pipeline with the most tolerant settings that a sensor may have.
 func replay(ctx context.Context, capture []byte, in inspector) error {
 	p := pipeline.New(pipeline.Config{
 		IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Files: &file.Config{Keep: bodyMax},
