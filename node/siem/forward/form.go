@@ -9,14 +9,14 @@ import (
 	"fengsui/capture/event"
 )
 
-// Form writes an event as a message.
-type Form func(dst []byte, e *event.Event) []byte
+// Formatter writes an event as a message.
+type Formatter func(dst []byte, e *event.Event) []byte
 
 // JSON is a flat object with the field names of ECS.
 func JSON(dst []byte, e *event.Event) []byte { return e.AppendJSON(dst) }
 
 // Syslog puts the header of RFC 5424 before a message.
-func Syslog(body Form) Form {
+func Syslog(body Formatter) Formatter {
 	const facility = 16 // local0
 	return func(dst []byte, e *event.Event) []byte {
 		// critical, error, warning, notice; informational for what nobody graded
@@ -24,18 +24,18 @@ func Syslog(body Form) Form {
 		dst = append(strconv.AppendInt(append(dst, '<'), int64(facility*8+severity), 10), ">1 "...)
 		dst = e.When().AppendFormat(dst, "2006-01-02T15:04:05.000000Z07:00")
 		dst = append(dst, ' ')
-		dst = appendWord(dst, strings.ReplaceAll(e.Text(event.Node), "/", "-"), 255)
+		dst = appendHeaderField(dst, strings.ReplaceAll(e.Text(event.Node), "/", "-"), 255)
 		dst = append(dst, " fengsui - "...)
-		dst = appendWord(dst, e.Kind, 32)
+		dst = appendHeaderField(dst, e.Kind, 32)
 		dst = append(dst, " - "...)
 		return body(dst, e)
 	}
 }
 
-// appendWord writes a field of the header: visible ASCII, "-" when there is nothing.
-func appendWord(dst []byte, s string, most int) []byte {
+// appendHeaderField writes a field of the header: visible ASCII, "-" when there is nothing.
+func appendHeaderField(dst []byte, s string, maxLen int) []byte {
 	n := 0
-	for i := 0; i < len(s) && n < most; i++ {
+	for i := 0; i < len(s) && n < maxLen; i++ {
 		if s[i] > ' ' && s[i] < 0x7f {
 			dst = append(dst, s[i])
 			n++
@@ -78,7 +78,7 @@ func cefKeys() []struct {
 }
 
 // CEF is the Common Event Format, version 0, as many analysis platforms read it.
-func CEF(version string) Form {
+func CEF(version string) Formatter {
 	keys := cefKeys()
 	return func(dst []byte, e *event.Event) []byte {
 		id := cmp.Or(e.Text(event.RuleID), e.Kind)

@@ -11,8 +11,8 @@ import (
 )
 
 // Kafka writes messages to a topic. They count as sent when all replicas in step have them.
-func Kafka(brokers []string, topic string, secure *tls.Config) Wire {
-	return &kafka{brokers: brokers, topic: topic, tls: secure}
+func Kafka(brokers []string, topic string, tlsConfig *tls.Config) Transport {
+	return &kafka{brokers: brokers, topic: topic, tls: tlsConfig}
 }
 
 type kafka struct {
@@ -22,10 +22,10 @@ type kafka struct {
 	client  *kgo.Client
 }
 
-// Send implements Wire.
-func (k *kafka) Send(ctx context.Context, messages [][]byte) (left [][]byte, err error) {
+// Send implements Transport.
+func (k *kafka) Send(ctx context.Context, messages [][]byte) (undelivered [][]byte, err error) {
 	if k.client == nil {
-		options := []kgo.Opt{kgo.SeedBrokers(k.brokers...), kgo.DefaultProduceTopic(k.topic), kgo.ProducerBatchCompression(kgo.ZstdCompression()), kgo.RecordDeliveryTimeout(sendMost)}
+		options := []kgo.Opt{kgo.SeedBrokers(k.brokers...), kgo.DefaultProduceTopic(k.topic), kgo.ProducerBatchCompression(kgo.ZstdCompression()), kgo.RecordDeliveryTimeout(sendTimeout)}
 		if k.tls != nil {
 			options = append(options, kgo.DialTLSConfig(k.tls))
 		}
@@ -43,7 +43,7 @@ func (k *kafka) Send(ctx context.Context, messages [][]byte) (left [][]byte, err
 		if r.Err == nil {
 			continue
 		}
-		left = append(left, r.Record.Value)
+		undelivered = append(undelivered, r.Record.Value)
 		refused := errors.Is(r.Err, kerr.MessageTooLarge) || errors.Is(r.Err, kerr.InvalidRecord)
 		switch {
 		case !refused:
@@ -52,10 +52,10 @@ func (k *kafka) Send(ctx context.Context, messages [][]byte) (left [][]byte, err
 			err = fmt.Errorf("topic %s: %w: %w", k.topic, ErrRefused, r.Err)
 		}
 	}
-	return left, err
+	return undelivered, err
 }
 
-// Close implements Wire.
+// Close implements Transport.
 func (k *kafka) Close() {
 	if k.client != nil {
 		k.client.Close()

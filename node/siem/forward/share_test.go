@@ -40,7 +40,7 @@ func TestForms(t *testing.T) {
 	e := sample()
 	for _, c := range []struct {
 		name, want string
-		form       Form
+		form       Formatter
 	}{
 		{"syslog", "<131>1 2026-12-17T08:00:00.000005Z 440106-n1 fengsui - sshd - " + string(e.AppendJSON(nil)), Syslog(JSON)},
 		{"CEF", `CEF:0|Fengsui|fengsui|1.0|sshd|a\|b=c\\d|8|rt=1797494400000 src=203.0.113.9 suser=root dvchost=440106/n1 msg=Failed password for root\=root\nrootkit 张三root`, CEF("1.0")},
@@ -107,7 +107,7 @@ func TestATargetGetsEverythingItWants(t *testing.T) {
 			t.Fatal(err)
 		}
 		from, wire := &given{batches: 5}, &picky{}
-		target := New(Config{Name: "soc", Sources: []Source{from}, Open: func() Wire { return wire }, Filter: filter, Form: func(dst []byte, e *event.Event) []byte { return append(dst, e.Kind...) }})
+		target := New(Config{Name: "soc", Sources: []Source{from}, Open: func() Transport { return wire }, Filter: filter, Form: func(dst []byte, e *event.Event) []byte { return append(dst, e.Kind...) }})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- target.Run(ctx) }()
@@ -125,7 +125,7 @@ func TestATargetGetsEverythingItWants(t *testing.T) {
 		if !slices.Equal(wire.got, want) || from.kept != 18 || from.refused != 2 {
 			t.Errorf("%q; %+v", wire.got, from)
 		}
-		if st := target.Stats(); st != (Stats{Sent: 17, Refused: 2, Left: 1, Missed: 3}) {
+		if st := target.Stats(); st != (Stats{Sent: 17, Refused: 2, Filtered: 1, Missed: 3}) {
 			t.Errorf("%+v", st)
 		}
 	})
@@ -134,7 +134,7 @@ func TestATargetGetsEverythingItWants(t *testing.T) {
 func TestAPanicCostsATargetOneBatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		from, wire := &given{batches: 3}, &picky{}
-		target := New(Config{Name: "soc", Sources: []Source{from}, Open: func() Wire { return wire }, Form: func(dst []byte, e *event.Event) []byte {
+		target := New(Config{Name: "soc", Sources: []Source{from}, Open: func() Transport { return wire }, Form: func(dst []byte, e *event.Event) []byte {
 			if e.Kind == "kind6" {
 				panic("a strange event")
 			}
@@ -157,7 +157,7 @@ func TestSyslogComesAgainAfterABreak(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	w := SyslogWire(l.Addr().String(), nil)
+	w := SyslogTransport(l.Addr().String(), nil)
 	defer w.Close()
 	read := func(c net.Conn, n int) (got []string) {
 		r := bufio.NewReader(c)
@@ -196,7 +196,7 @@ func TestSyslogComesAgainAfterABreak(t *testing.T) {
 			t.Errorf("connection %d: %q", i, got)
 		}
 		_ = conn.Close()
-		for !gone(w.(*syslog).conn) { //nolint:errcheck,forcetypeassert // it is one
+		for !isClosedByPeer(w.(*syslog).conn) { //nolint:errcheck,forcetypeassert // it is one
 		}
 	}
 }

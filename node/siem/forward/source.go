@@ -18,22 +18,24 @@ func FromJournal(j *wal.Journal, name string, class event.Class) (Source, error)
 	if err != nil {
 		return nil, err
 	}
-	return &taken{from: r}, nil
+	return &journalSource{from: r}, nil
 }
 
-type taken struct {
+type journalSource struct {
 	from *wal.Reader
 	at   wal.Position
 }
 
-func (s *taken) Next(ctx context.Context, b *event.Batch) (err error) {
+func (s *journalSource) Next(ctx context.Context, b *event.Batch) (err error) {
 	s.at, err = s.from.Next(ctx, b)
 	return err
 }
 
-func (s *taken) Settle(kept, refused uint64) error { return s.from.Settle(s.at, kept, refused) }
+func (s *journalSource) Settle(delivered, refused uint64) error {
+	return s.from.Settle(s.at, delivered, refused)
+}
 
-func (s *taken) Missed() uint64 {
+func (s *journalSource) Missed() uint64 {
 	_, b := s.from.Account()
 	return b.Missed
 }
@@ -47,17 +49,17 @@ type Alerts interface {
 }
 
 // FromLedger gives the alerts of the whole site and of those below it, from now on or from the position that file holds.
-func FromLedger(from Alerts, file string) Source { return &ledger{from: from, file: file} }
+func FromLedger(from Alerts, file string) Source { return &ledgerSource{from: from, file: file} }
 
-type ledger struct {
+type ledgerSource struct {
 	from     Alerts
 	file     string
 	at, next string
 }
 
-func (s *ledger) Next(ctx context.Context, b *event.Batch) (err error) {
+func (s *ledgerSource) Next(ctx context.Context, b *event.Batch) (err error) {
 	if s.at == "" {
-		if s.at, err = s.begin(); err != nil {
+		if s.at, err = s.initialPosition(); err != nil {
 			return fmt.Errorf("find where to go on with alerts: %w", err)
 		}
 	}
@@ -66,7 +68,7 @@ func (s *ledger) Next(ctx context.Context, b *event.Batch) (err error) {
 	return err
 }
 
-func (s *ledger) begin() (string, error) {
+func (s *ledgerSource) initialPosition() (string, error) {
 	text, err := os.ReadFile(s.file)
 	if !errors.Is(err, os.ErrNotExist) {
 		return strings.TrimSpace(string(text)), err
@@ -78,9 +80,9 @@ func (s *ledger) begin() (string, error) {
 	return at, err
 }
 
-func (s *ledger) Settle(uint64, uint64) error {
+func (s *ledgerSource) Settle(uint64, uint64) error {
 	s.at = s.next
 	return durable.WriteFile(s.file, []byte(s.at+"\n"), 0o600)
 }
 
-func (s *ledger) Missed() uint64 { return 0 } // the ledger lets nothing go that young
+func (s *ledgerSource) Missed() uint64 { return 0 } // the ledger lets nothing go that young

@@ -11,11 +11,11 @@ import (
 	"time"
 )
 
-// SyslogWire sends over TCP, or TLS when there is a configuration for it. Each message has its length before it (RFC 6587, RFC 5425).
+// SyslogTransport sends over TCP, or TLS when there is a configuration for it. Each message has its length before it (RFC 6587, RFC 5425).
 //
 // Syslog has no acknowledgement: what the kernel had taken when a connection broke may be lost. The messages of the last Send come again then.
-func SyslogWire(address string, secure *tls.Config) Wire {
-	return &syslog{address: address, tls: secure}
+func SyslogTransport(address string, tlsConfig *tls.Config) Transport {
+	return &syslog{address: address, tls: tlsConfig}
 }
 
 type syslog struct {
@@ -26,14 +26,14 @@ type syslog struct {
 	last    []byte // what was sent before: it may not have arrived when the connection turns out to be broken
 }
 
-// Send implements Wire.
+// Send implements Transport.
 func (s *syslog) Send(ctx context.Context, messages [][]byte) ([][]byte, error) {
 	s.buf = s.buf[:0]
 	for _, m := range messages {
 		s.buf = append(strconv.AppendInt(s.buf, int64(len(m)), 10), ' ')
 		s.buf = append(s.buf, m...)
 	}
-	if s.conn != nil && gone(s.conn) {
+	if s.conn != nil && isClosedByPeer(s.conn) {
 		s.Close()
 	}
 	if s.conn == nil {
@@ -76,8 +76,8 @@ func (s *syslog) write(ctx context.Context, b []byte) error {
 	return nil
 }
 
-// gone tells whether the other side has closed: nobody ever writes back, so whatever can be read is an end.
-func gone(c net.Conn) bool {
+// isClosedByPeer tells whether the other side has closed: nobody ever writes back, so whatever can be read is an end.
+func isClosedByPeer(c net.Conn) bool {
 	var b [1]byte
 	if c.SetReadDeadline(time.Now().Add(time.Millisecond)) != nil {
 		return true
@@ -86,7 +86,7 @@ func gone(c net.Conn) bool {
 	return err != nil && !errors.Is(err, os.ErrDeadlineExceeded)
 }
 
-// Close implements Wire.
+// Close implements Transport.
 func (s *syslog) Close() {
 	if s.conn != nil {
 		_ = s.conn.Close() // what it had is sent again

@@ -12,11 +12,11 @@ import (
 )
 
 // Webhook posts messages to a URL, a line each. token, when there is one, is sent as a bearer's.
-func Webhook(url, token string, secure *tls.Config) Wire {
+func Webhook(url, token string, tlsConfig *tls.Config) Transport {
 	// No redirect is followed: it would take events where nobody has configured, or turn the POST into a GET whose success loses them.
 	return &webhook{url: url, token: token, client: egress.NewClient(egress.Options{
 		Guard: egress.Remote(true), // the operator has written the URL into the configuration file
-		TLS:   secure, Proxy: http.ProxyFromEnvironment, KeepAlive: true, HTTP2: secure == nil,
+		TLS:   tlsConfig, Proxy: http.ProxyFromEnvironment, KeepAlive: true, HTTP2: tlsConfig == nil,
 	})}
 }
 
@@ -25,7 +25,7 @@ type webhook struct {
 	client     *http.Client
 }
 
-// Send implements Wire.
+// Send implements Transport.
 func (w *webhook) Send(ctx context.Context, messages [][]byte) ([][]byte, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, w.url, bytes.NewReader(append(bytes.Join(messages, []byte("\n")), '\n')))
 	if err != nil {
@@ -35,21 +35,21 @@ func (w *webhook) Send(ctx context.Context, messages [][]byte) ([][]byte, error)
 	if w.token != "" {
 		r.Header.Set("Authorization", "Bearer "+w.token)
 	}
-	answer, err := w.client.Do(r)
+	resp, err := w.client.Do(r)
 	if err != nil {
 		return messages, fmt.Errorf("post events: %w", err)
 	}
-	defer answer.Body.Close()
-	_, _ = io.Copy(io.Discard, io.LimitReader(answer.Body, 1<<20)) // so that the connection can be used again
-	switch answer.StatusCode {
+	defer resp.Body.Close()
+	_, _ = io.Copy(io.Discard, io.LimitReader(resp.Body, 1<<20)) // so that the connection can be used again
+	switch resp.StatusCode {
 	case http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
-		return messages, fmt.Errorf("%s answers %s: %w", w.url, answer.Status, ErrRefused)
+		return messages, fmt.Errorf("%s answers %s: %w", w.url, resp.Status, ErrRefused)
 	}
-	if answer.StatusCode/100 != 2 {
-		return messages, fmt.Errorf("%s answers %s", w.url, answer.Status)
+	if resp.StatusCode/100 != 2 {
+		return messages, fmt.Errorf("%s answers %s", w.url, resp.Status)
 	}
 	return nil, nil
 }
 
-// Close implements Wire.
+// Close implements Transport.
 func (w *webhook) Close() { w.client.CloseIdleConnections() }

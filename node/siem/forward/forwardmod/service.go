@@ -46,7 +46,7 @@ func (m *Module) shareTarget(c *config.Share) (*forward.Target, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.Ways = m.masking.Ways(privacy.Sharing, rules...)
+	cfg.Masking = m.masking.Ways(privacy.Sharing, rules...)
 	if c.Format == "cef" {
 		cfg.Form = forward.CEF(m.Version)
 	}
@@ -80,7 +80,7 @@ func lines(names []string, how string) (list []string) {
 }
 
 // shareWire says how a target is reached. Its files are read now, so that a mistake is found at the start.
-func shareWire(c *config.Share) (func() forward.Wire, error) {
+func shareWire(c *config.Share) (func() forward.Transport, error) {
 	secure := &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.Authorities != "" {
 		text, err := os.ReadFile(c.Authorities)
@@ -100,15 +100,15 @@ func shareWire(c *config.Share) (func() forward.Wire, error) {
 			}
 			token = strings.TrimSpace(string(document.PlainText(text)))
 		}
-		return func() forward.Wire { return forward.Webhook(c.To, token, secure) }, nil
+		return func() forward.Transport { return forward.Webhook(c.To, token, secure) }, nil
 	}
 	if !c.TLS {
 		secure = nil
 	}
 	if c.Type == "kafka" {
-		return func() forward.Wire { return forward.Kafka(c.Brokers, c.Topic, secure) }, nil
+		return func() forward.Transport { return forward.Kafka(c.Brokers, c.Topic, secure) }, nil
 	}
-	return func() forward.Wire { return forward.SyslogWire(c.To, secure) }, nil
+	return func() forward.Transport { return forward.SyslogTransport(c.To, secure) }, nil
 }
 
 // runShare tells all targets until ctx ends.
@@ -126,9 +126,9 @@ func (m *Module) ShareStatus() []api.ShareStatus {
 	list := []api.ShareStatus{}
 	for i, t := range m.targets {
 		c, st := &m.Config.Share[i], t.Stats()
-		s := api.ShareStatus{Name: c.Name, Type: c.Type, Sent: st.Sent, Filtered: st.Left, Refused: st.Refused, Missed: st.Missed}
-		if st.Fault != nil {
-			s.Error = st.Fault.Error()
+		s := api.ShareStatus{Name: c.Name, Type: c.Type, Sent: st.Sent, Filtered: st.Filtered, Refused: st.Refused, Missed: st.Missed}
+		if st.Err != nil {
+			s.Error = st.Err.Error()
 		}
 		list = append(list, s)
 	}
