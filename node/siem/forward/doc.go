@@ -1,10 +1,12 @@
-// Package forward gives alerts and events to systems of others: over syslog, as HTTP requests, to Kafka.
+// Package forward sends alerts and events to external systems, over syslog, as HTTP requests or to Kafka.
 //
-// A Target reads from one or more sources, each with a position on disk that moves only when the other side has what came before. So nothing is left out while
-// a target is away; what is on its way when a connection breaks comes again, and may come twice. Each event is filtered, personal data is hidden or masked, also
-// inside the raw line, and the rest is written in the form that was asked for.
+// A Target reads from one or more sources. Each source has a position on disk that advances only after delivery, so
+// nothing is skipped while a target is down. Delivery is at least once: messages in flight when a connection breaks are
+// sent again. Each event is filtered, its personal data is hidden or masked (also inside the raw line), and it is
+// encoded in the configured format.
 //
-// What it does not do: it never holds up the store. A target that is away for longer than the journal reaches back misses the oldest events, and is told how many.
+// Forwarding never blocks the event store. A target that is down for longer than the journal retains events misses the
+// oldest, and they are counted.
 //
-// Concurrency: Run has a goroutine and a connection for each source. Stats may be asked for at any time.
+// Run uses one goroutine and one connection per source. Stats may be called at any time.
 package forward

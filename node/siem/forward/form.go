@@ -9,17 +9,17 @@ import (
 	"fengsui/capture/event"
 )
 
-// Formatter writes an event as a message.
+// Formatter appends an event to dst as a message.
 type Formatter func(dst []byte, e *event.Event) []byte
 
-// JSON is a flat object with the field names of ECS.
+// JSON formats an event as a flat object with ECS field names.
 func JSON(dst []byte, e *event.Event) []byte { return e.AppendJSON(dst) }
 
-// Syslog puts the header of RFC 5424 before a message.
+// Syslog returns a Formatter that prefixes body's message with an RFC 5424 header.
 func Syslog(body Formatter) Formatter {
 	const facility = 16 // local0
 	return func(dst []byte, e *event.Event) []byte {
-		// critical, error, warning, notice; informational for what nobody graded
+		// Severities map to critical, error, warning and notice. Events without one are informational.
 		severity := [...]int{event.SeverityNone: 6, event.SeverityLow: 5, event.SeverityMedium: 4, event.SeverityHigh: 3, event.SeverityCritical: 2}[min(e.Severity, event.SeverityCritical)]
 		dst = append(strconv.AppendInt(append(dst, '<'), int64(facility*8+severity), 10), ">1 "...)
 		dst = e.When().AppendFormat(dst, "2006-01-02T15:04:05.000000Z07:00")
@@ -32,7 +32,7 @@ func Syslog(body Formatter) Formatter {
 	}
 }
 
-// appendHeaderField writes a field of the header: visible ASCII, "-" when there is nothing.
+// appendHeaderField appends a syslog header field: the visible ASCII characters of s, or "-" if there are none.
 func appendHeaderField(dst []byte, s string, maxLen int) []byte {
 	n := 0
 	for i := 0; i < len(s) && n < maxLen; i++ {
@@ -47,7 +47,7 @@ func appendHeaderField(dst []byte, s string, maxLen int) []byte {
 	return dst
 }
 
-// cefKeys are the words of the Common Event Format for our fields.
+// cefKeys maps Common Event Format keys to event fields.
 func cefKeys() []struct {
 	key  string
 	name event.Name
@@ -77,7 +77,7 @@ func cefKeys() []struct {
 	}
 }
 
-// CEF is the Common Event Format, version 0, as many analysis platforms read it.
+// CEF returns a Formatter for the Common Event Format, version 0, which many analysis platforms read.
 func CEF(version string) Formatter {
 	keys := cefKeys()
 	return func(dst []byte, e *event.Event) []byte {
@@ -108,8 +108,8 @@ func CEF(version string) Formatter {
 	}
 }
 
-// cefName returns the name field of the header. Only an alert is named after its rule: in other events the rule is an access policy,
-// which does not say what happened.
+// cefName returns the header's name field. Only alerts are named after their rule. In other events the rule is an
+// access policy, which does not describe the event.
 func cefName(e *event.Event) string {
 	if rule := e.Text(event.RuleName); rule != "" && e.Text(event.EventKind) == "alert" {
 		return rule
@@ -117,7 +117,7 @@ func cefName(e *event.Event) string {
 	return cmp.Or(e.Text(event.Message), e.Kind)
 }
 
-// appendEscaped writes a value of CEF: a backslash before itself and before what would end the value, and no line ends.
+// appendEscaped appends a CEF value. It escapes backslashes and the delimiter end, and escapes or replaces line breaks.
 func appendEscaped(dst []byte, s string, end byte) []byte {
 	for i := range len(s) {
 		switch c := s[i]; {

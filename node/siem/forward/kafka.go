@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Kafka writes messages to a topic. They count as sent when all replicas in step have them.
+// Kafka returns a Transport that writes to a topic. A message counts as sent once all in-sync replicas have it.
 func Kafka(brokers []string, topic string, tlsConfig *tls.Config) Transport {
 	return &kafka{brokers: brokers, topic: topic, tls: tlsConfig}
 }

@@ -12,7 +12,8 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// FromJournal gives the events of a class that this node takes, from now on or from where it stopped.
+// FromJournal returns a Source of the events of a class that this node receives. It resumes at its saved position, or
+// else starts with the next new event.
 func FromJournal(j *wal.Journal, name string, class event.Class) (Source, error) {
 	r, err := j.Reader(wal.ReaderConfig{Name: fmt.Sprintf("share-%s-%d", name, class), Class: &class, Fresh: true})
 	if err != nil {
@@ -40,15 +41,17 @@ func (s *journalSource) Missed() uint64 {
 	return b.Missed
 }
 
-// Alerts are those of the site's ledger.
+// Alerts reads the alerts in the site's ledger.
 type Alerts interface {
-	// End is the position behind the newest.
+	// End returns the position after the newest alert.
 	End() (string, error)
-	// Events adds the next alerts behind a position to b, and returns the position behind them. It waits until there are some.
+	// Events adds the alerts that follow a position to b, and returns the position after them. It blocks until there
+	// are some.
 	Events(ctx context.Context, after string, b *event.Batch) (string, error)
 }
 
-// FromLedger gives the alerts of the whole site and of those below it, from now on or from the position that file holds.
+// FromLedger returns a Source of the alerts of the whole site and of the sites below. It resumes at the position saved
+// in file, or else starts with the next new alert.
 func FromLedger(from Alerts, file string) Source { return &ledgerSource{from: from, file: file} }
 
 type ledgerSource struct {
@@ -85,4 +88,4 @@ func (s *ledgerSource) Settle(uint64, uint64) error {
 	return durable.WriteFile(s.file, []byte(s.at+"\n"), 0o600)
 }
 
-func (s *ledgerSource) Missed() uint64 { return 0 } // the ledger lets nothing go that young
+func (s *ledgerSource) Missed() uint64 { return 0 } // the ledger never deletes such recent alerts

@@ -11,9 +11,11 @@ import (
 	"time"
 )
 
-// SyslogTransport sends over TCP, or TLS when there is a configuration for it. Each message has its length before it (RFC 6587, RFC 5425).
+// SyslogTransport returns a Transport that sends over TCP, or over TLS if tlsConfig is not nil. Each message is
+// prefixed with its length (RFC 6587, RFC 5425).
 //
-// Syslog has no acknowledgement: what the kernel had taken when a connection broke may be lost. The messages of the last Send come again then.
+// Syslog has no acknowledgements, so data in the kernel's buffer may be lost when a connection breaks. The messages of
+// the last Send are therefore sent again after reconnecting.
 func SyslogTransport(address string, tlsConfig *tls.Config) Transport {
 	return &syslog{address: address, tls: tlsConfig}
 }
@@ -23,7 +25,7 @@ type syslog struct {
 	tls     *tls.Config
 	conn    net.Conn
 	buf     []byte
-	last    []byte // what was sent before: it may not have arrived when the connection turns out to be broken
+	last    []byte // the previous Send's data, which may be lost if the connection turns out to be broken
 }
 
 // Send implements Transport.
@@ -76,7 +78,8 @@ func (s *syslog) write(ctx context.Context, b []byte) error {
 	return nil
 }
 
-// isClosedByPeer tells whether the other side has closed: nobody ever writes back, so whatever can be read is an end.
+// isClosedByPeer reports whether the receiver has closed the connection. A syslog receiver never writes, so a read
+// either times out or reports the closure.
 func isClosedByPeer(c net.Conn) bool {
 	var b [1]byte
 	if c.SetReadDeadline(time.Now().Add(time.Millisecond)) != nil {
@@ -89,7 +92,7 @@ func isClosedByPeer(c net.Conn) bool {
 // Close implements Transport.
 func (s *syslog) Close() {
 	if s.conn != nil {
-		_ = s.conn.Close() // what it had is sent again
+		_ = s.conn.Close() // the last data is sent again after reconnecting
 		s.conn = nil
 	}
 }

@@ -14,46 +14,47 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Pauses before something is tried again.
+// Retry delays and timeouts.
 const (
 	minRetryDelay = time.Second
 	maxRetryDelay = time.Minute
 	sendTimeout   = time.Minute // for one request
 )
 
-// ErrRefused is wrapped by what the other side will never take, however often it comes.
+// ErrRefused is wrapped by errors for messages that the receiver rejects permanently.
 var ErrRefused = errors.New("refused for good")
 
-// Source gives events in order.
+// Source provides events in order.
 type Source interface {
 	// Next puts the next events into b. It waits until there are some.
 	Next(ctx context.Context, b *event.Batch) error
-	// Settle says that the other side has what Next gave last, but for those it refused; after a restart reading begins behind it.
+	// Settle acknowledges the batch that Next last returned, with the numbers of events delivered and refused. After a
+	// restart, reading resumes after that batch.
 	Settle(delivered, refused uint64) error
-	// Missed is how many events were gone before they could be read.
+	// Missed returns the number of events that were deleted before they could be read.
 	Missed() uint64
 }
 
-// Transport is a connection to the other side.
+// Transport is a connection to the receiving system.
 type Transport interface {
-	// Send returns the messages that have not arrived, as far as the other side can say so, and why.
+	// Send sends messages. It returns those that were not delivered, as far as the protocol can tell, and the reason.
 	Send(ctx context.Context, messages [][]byte) (undelivered [][]byte, err error)
 	Close()
 }
 
-// Config is what a Target needs.
+// Config configures a Target.
 type Config struct {
 	Name    string
-	Node    string // site/node: who says it
+	Node    string // the sending node, as site/node
 	Sources []Source
-	Open    func() Transport // connects when something is sent
+	Open    func() Transport // the Transport connects on its first Send
 	Form    Formatter
-	Filter  *logsql.Filter             // nil: everything
-	Masking func() *privacy.Transforms // what events read outside; nil: the same
+	Filter  *logsql.Filter             // nil: forward all events
+	Masking func() *privacy.Transforms // returns the current masking rules; nil: no masking
 	Logger  *slog.Logger
 }
 
-// Target is one system that is told.
+// Target forwards events to one external system.
 type Target struct {
 	cfg Config
 
@@ -61,12 +62,12 @@ type Target struct {
 	stats Stats
 }
 
-// Stats count since the start.
+// Stats holds a Target's cumulative counters.
 type Stats struct {
 	Sent, Refused uint64
-	Filtered      uint64 // by the filter
-	Missed        uint64 // gone before the target was there to take them
-	Err           error  // why nothing is sent now
+	Filtered      uint64 // dropped by the filter
+	Missed        uint64 // deleted before they could be forwarded
+	Err           error  // why sending currently fails; nil if it works
 }
 
 // New returns a Target.
@@ -77,7 +78,7 @@ func New(cfg Config) *Target {
 	return &Target{cfg: cfg}
 }
 
-// Stats returns the present numbers.
+// Stats returns the current statistics.
 func (t *Target) Stats() Stats {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -88,9 +89,9 @@ func (t *Target) Stats() Stats {
 	return st
 }
 
-// Run tells the target everything until ctx ends.
+// Run forwards events from all sources until ctx ends.
 func (t *Target) Run(ctx context.Context) error {
-	var all task.Group // each source goes on after a panic by itself
+	var all task.Group // each source recovers from its own panics
 	for _, s := range t.cfg.Sources {
 		all.Go(func() { t.serve(ctx, s) })
 	}
@@ -114,7 +115,7 @@ func (t *Target) serve(ctx context.Context, from Source) {
 	}
 }
 
-// forwardBatch tells the target a batch. One that breaks the program would do so again: it counts as refused.
+// forwardBatch sends one batch. A batch that causes a panic would do so again, so it counts as refused.
 func (t *Target) forwardBatch(ctx context.Context, transport Transport, from Source, b *event.Batch) error {
 	var messages [][]byte
 	var refused uint64
@@ -140,7 +141,7 @@ func (t *Target) forwardBatch(ctx context.Context, transport Transport, from Sou
 	return from.Settle(uint64(b.Len())-refused, refused)
 }
 
-// encodeBatch writes what the target is to know.
+// encodeBatch filters, masks and formats the events of a batch.
 func (t *Target) encodeBatch(b *event.Batch) (list [][]byte) {
 	var e event.Event
 	var row logsql.Row
@@ -167,7 +168,8 @@ func (t *Target) encodeBatch(b *event.Batch) (list [][]byte) {
 	return list
 }
 
-// deliver sends until everything has arrived or was refused. Where a request is refused, it is halved until the message is found that is to blame.
+// deliver retries until every message is delivered or refused. A refused request is bisected to find the offending
+// messages.
 func (t *Target) deliver(ctx context.Context, transport Transport, messages [][]byte) (refused uint64, err error) {
 	if len(messages) == 0 {
 		return 0, nil

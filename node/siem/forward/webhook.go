@@ -11,9 +11,10 @@ import (
 	"fengsui/node/infra/egress"
 )
 
-// Webhook posts messages to a URL, a line each. token, when there is one, is sent as a bearer's.
+// Webhook returns a Transport that posts messages to a URL, one per line. A non-empty token is sent as a bearer token.
 func Webhook(url, token string, tlsConfig *tls.Config) Transport {
-	// No redirect is followed: it would take events where nobody has configured, or turn the POST into a GET whose success loses them.
+	// Redirects are not followed. One could send events to an unconfigured address, or turn the POST into a GET that
+	// succeeds and loses them.
 	return &webhook{url: url, token: token, client: egress.NewClient(egress.Options{
 		Guard: egress.Remote(true), // the operator has written the URL into the configuration file
 		TLS:   tlsConfig, Proxy: http.ProxyFromEnvironment, KeepAlive: true, HTTP2: tlsConfig == nil,
