@@ -32,11 +32,11 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "forwarding", Ope
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	if err := m.openShare(); err != nil {
+	if err := m.openTargets(); err != nil {
 		return err
 	}
-	m.Lifecycle.Add(lifecycle.Service{Name: "share", Order: 270, Budget: 3 * time.Second, Run: m.runShare, Why: "it reads the journal and the ledger"})
-	m.countShare()
-	m.Health.Add("share", m.checkShare)
+	m.Lifecycle.Add(lifecycle.Service{Name: "share", Order: 270, Budget: 3 * time.Second, Run: m.runTargets, Why: "it reads the journal and the ledger"})
+	m.registerMetrics()
+	m.Health.Add("share", m.checkHealth)
 	return nil
 }

@@ -22,10 +22,10 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// openShare makes the targets that alerts and events are shared with.
-func (m *Module) openShare() error {
+// openTargets makes the targets that alerts and events are shared with.
+func (m *Module) openTargets() error {
 	for _, c := range m.Config.Share {
-		t, err := m.shareTarget(&c)
+		t, err := m.newTarget(&c)
 		if err != nil {
 			return fmt.Errorf("share with %s: %w", c.Name, err)
 		}
@@ -34,7 +34,7 @@ func (m *Module) openShare() error {
 	return nil
 }
 
-func (m *Module) shareTarget(c *config.Share) (*forward.Target, error) {
+func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 	cfg := forward.Config{Name: c.Name, Node: m.Site.String() + "/" + m.Config.Node, Form: forward.JSON, Logger: m.Log.With("part", "share")}
 	var err error
 	if c.Filter != "" {
@@ -42,7 +42,7 @@ func (m *Module) shareTarget(c *config.Share) (*forward.Target, error) {
 			return nil, err
 		}
 	}
-	rules, err := privacy.Parse("share", strings.Join(append(lines(c.Hide, " hide"), lines(c.Mask, " mask")...), "\n"))
+	rules, err := privacy.Parse("share", strings.Join(append(ruleLines(c.Hide, " hide"), ruleLines(c.Mask, " mask")...), "\n"))
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func (m *Module) shareTarget(c *config.Share) (*forward.Target, error) {
 	if c.Type == "syslog" {
 		cfg.Form = forward.Syslog(cfg.Form)
 	}
-	if cfg.Open, err = shareWire(c); err != nil {
+	if cfg.Open, err = transportFactory(c); err != nil {
 		return nil, err
 	}
 	classes := map[string]event.Class{"third-party": event.ClassAlert, "logs": event.ClassLog, "events": event.ClassTraffic}
@@ -72,22 +72,22 @@ func (m *Module) shareTarget(c *config.Share) (*forward.Target, error) {
 	return forward.New(cfg), nil
 }
 
-func lines(names []string, how string) (list []string) {
+func ruleLines(names []string, suffix string) (list []string) {
 	for _, name := range names {
-		list = append(list, name+how)
+		list = append(list, name+suffix)
 	}
 	return list
 }
 
-// shareWire says how a target is reached. Its files are read now, so that a mistake is found at the start.
-func shareWire(c *config.Share) (func() forward.Transport, error) {
-	secure := &tls.Config{MinVersion: tls.VersionTLS12}
+// transportFactory says how a target is reached. Its files are read now, so that a mistake is found at the start.
+func transportFactory(c *config.Share) (func() forward.Transport, error) {
+	tlsConfig := &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.Authorities != "" {
 		text, err := os.ReadFile(c.Authorities)
 		if err != nil {
 			return nil, err
 		}
-		if secure.RootCAs = x509.NewCertPool(); !secure.RootCAs.AppendCertsFromPEM(document.PlainText(text)) {
+		if tlsConfig.RootCAs = x509.NewCertPool(); !tlsConfig.RootCAs.AppendCertsFromPEM(document.PlainText(text)) {
 			return nil, fmt.Errorf("%s holds no certificate", c.Authorities)
 		}
 	}
@@ -100,19 +100,19 @@ func shareWire(c *config.Share) (func() forward.Transport, error) {
 			}
 			token = strings.TrimSpace(string(document.PlainText(text)))
 		}
-		return func() forward.Transport { return forward.Webhook(c.To, token, secure) }, nil
+		return func() forward.Transport { return forward.Webhook(c.To, token, tlsConfig) }, nil
 	}
 	if !c.TLS {
-		secure = nil
+		tlsConfig = nil
 	}
 	if c.Type == "kafka" {
-		return func() forward.Transport { return forward.Kafka(c.Brokers, c.Topic, secure) }, nil
+		return func() forward.Transport { return forward.Kafka(c.Brokers, c.Topic, tlsConfig) }, nil
 	}
-	return func() forward.Transport { return forward.SyslogTransport(c.To, secure) }, nil
+	return func() forward.Transport { return forward.SyslogTransport(c.To, tlsConfig) }, nil
 }
 
-// runShare tells all targets until ctx ends.
-func (m *Module) runShare(ctx context.Context) error {
+// runTargets tells all targets until ctx ends.
+func (m *Module) runTargets(ctx context.Context) error {
 	var all task.Group
 	for _, t := range m.targets {
 		all.Go(func() { _ = t.Run(ctx) }) // it ends with ctx alone
@@ -135,8 +135,8 @@ func (m *Module) ShareStatus() []api.ShareStatus {
 	return list
 }
 
-// countShare publishes what was told to whom.
-func (m *Module) countShare() {
+// registerMetrics publishes what was told to whom.
+func (m *Module) registerMetrics() {
 	for _, f := range []struct {
 		name, help string
 		read       func(api.ShareStatus) uint64
@@ -156,8 +156,8 @@ func (m *Module) countShare() {
 	}
 }
 
-// checkShare says whether everybody who is to be told can be.
-func (m *Module) checkShare(context.Context) (telemetry.State, string) {
+// checkHealth says whether everybody who is to be told can be.
+func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 	for _, s := range m.ShareStatus() {
 		if s.Error != "" {
 			return telemetry.Degraded, s.Name + ": " + s.Error
