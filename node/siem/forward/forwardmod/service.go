@@ -22,7 +22,7 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// openTargets makes the targets that alerts and events are shared with.
+// openTargets creates the configured forwarding targets.
 func (m *Module) openTargets() error {
 	for _, c := range m.Config.Share {
 		t, err := m.newTarget(&c)
@@ -79,7 +79,8 @@ func ruleLines(names []string, suffix string) (list []string) {
 	return list
 }
 
-// transportFactory says how a target is reached. Its files are read now, so that a mistake is found at the start.
+// transportFactory returns a function that creates a target's transport. It reads the target's files immediately, so
+// that mistakes are found at startup.
 func transportFactory(c *config.Share) (func() forward.Transport, error) {
 	tlsConfig := &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.Authorities != "" {
@@ -111,11 +112,11 @@ func transportFactory(c *config.Share) (func() forward.Transport, error) {
 	return func() forward.Transport { return forward.SyslogTransport(c.To, tlsConfig) }, nil
 }
 
-// runTargets tells all targets until ctx ends.
+// runTargets runs all targets until ctx ends.
 func (m *Module) runTargets(ctx context.Context) error {
 	var all task.Group
 	for _, t := range m.targets {
-		all.Go(func() { _ = t.Run(ctx) }) // it ends with ctx alone
+		all.Go(func() { _ = t.Run(ctx) }) // Run returns only when ctx ends
 	}
 	<-ctx.Done()
 	all.Wait()
@@ -135,7 +136,7 @@ func (m *Module) ShareStatus() []api.ShareStatus {
 	return list
 }
 
-// registerMetrics publishes what was told to whom.
+// registerMetrics exports each target's counters.
 func (m *Module) registerMetrics() {
 	for _, f := range []struct {
 		name, help string
@@ -156,7 +157,7 @@ func (m *Module) registerMetrics() {
 	}
 }
 
-// checkHealth says whether everybody who is to be told can be.
+// checkHealth reports a degraded state if sending to any target fails.
 func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 	for _, s := range m.ShareStatus() {
 		if s.Error != "" {
