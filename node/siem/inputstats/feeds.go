@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	step        = 10 * time.Second
-	samplesMax  = 60              // of one feed; an input lists a bounded number of senders
-	silentAfter = 5 * time.Minute // of a capture source; of a sender the collector knows the habit
+	sampleInterval = 10 * time.Second
+	samplesMax     = 60              // of one feed; an input lists a bounded number of senders
+	silentAfter    = 5 * time.Minute // of a capture source; of a sender the collector knows the habit
 )
 
 // Watch keeps the recent past of a node's feeds.
@@ -28,13 +28,13 @@ type Watch struct {
 	Names   []string        // of the zones, in the order in which they are shown
 	Assets  asset.Directory // may be nil
 
-	mu   sync.Mutex
-	past map[string]past
+	mu        sync.Mutex
+	histories map[string]history
 }
 
-type past struct {
-	totals []api.FeedSample // the oldest first
-	moved  time.Time        // when they last changed, or were first seen
+type history struct {
+	totals    []api.FeedSample // the oldest first
+	changedAt time.Time        // when they last changed, or were first seen
 }
 
 // Run takes samples until ctx ends.
@@ -44,29 +44,29 @@ func (w *Watch) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(step):
+		case <-time.After(sampleInterval):
 		}
 	}
 }
 
 func (w *Watch) sample() {
-	list, _ := w.read()
+	list, _ := w.currentFeeds()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	next := make(map[string]past, len(list))
+	next := make(map[string]history, len(list))
 	for _, f := range list {
-		p := w.past[f.ID]
+		p := w.histories[f.ID]
 		if n := len(p.totals); n == 0 || sum(f.Total) != sum(p.totals[n-1]) {
-			p.moved = f.Total.At
+			p.changedAt = f.Total.At
 		}
 		p.totals = append(p.totals[max(0, len(p.totals)-samplesMax):], f.Total)
 		next[f.ID] = p
 	}
-	w.past = next
+	w.histories = next
 }
 
-// read lists the feeds as their counters stand, and says how many senders are left out.
-func (w *Watch) read() (list []api.Feed, more int) {
+// currentFeeds lists the feeds as their counters stand, and says how many senders are left out.
+func (w *Watch) currentFeeds() (list []api.Feed, more int) {
 	now := time.Now()
 	states := map[string]string{"running": "well", "done": "done", "standby": "waiting"}
 	for _, s := range w.Sources() {
@@ -82,11 +82,11 @@ func (w *Watch) read() (list []api.Feed, more int) {
 		listed := len(list)
 		for _, s := range in.Senders {
 			if s.Name != collector.Gone {
-				list = append(list, w.sender(input, s))
+				list = append(list, w.senderFeed(input, s))
 			}
 		}
 		for _, s := range in.Silent {
-			f := w.sender(input, s)
+			f := w.senderFeed(input, s)
 			f.State = "silent"
 			list = append(list, f)
 		}
@@ -100,9 +100,9 @@ func (w *Watch) read() (list []api.Feed, more int) {
 	return list, more
 }
 
-func (w *Watch) sender(f api.Feed, s api.SenderStatus) api.Feed {
+func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 	f.ID, f.Name, f.Last = f.ID+":"+s.Name, cmp.Or(s.Name, f.Name), s.Last
-	f.Total.Read, f.Total.Unread, f.Total.Lost = less(s.Lines, s.Unread+s.Shed), s.Unread, s.Shed
+	f.Total.Read, f.Total.Unread, f.Total.Lost = saturatingSub(s.Lines, s.Unread+s.Shed), s.Unread, s.Shed
 	for _, m := range s.Malformed {
 		m.Sample = "" // raw data takes another right
 		f.Malformed = append(f.Malformed, m)
@@ -123,15 +123,15 @@ func (w *Watch) sender(f api.Feed, s api.SenderStatus) api.Feed {
 
 // Feeds tells how the feeds are now; the one with the given id comes with its samples.
 func (w *Watch) Feeds(id string) api.Feeds {
-	list, more := w.read()
-	out := api.Feeds{Zones: append([]string{}, w.Names...), Step: step, Feeds: []api.Feed{}, More: more}
+	list, more := w.currentFeeds()
+	out := api.Feeds{Zones: append([]string{}, w.Names...), Step: sampleInterval, Feeds: []api.Feed{}, More: more}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, f := range list {
-		p := w.past[f.ID]
-		p.judge(&f)
+		p := w.histories[f.ID]
+		p.evaluate(&f)
 		for i := 1; f.ID == id && i < len(p.totals); i++ {
-			f.Samples = append(f.Samples, between(p.totals[i-1], p.totals[i]))
+			f.Samples = append(f.Samples, sampleDelta(p.totals[i-1], p.totals[i]))
 		}
 		out.Feeds = append(out.Feeds, f)
 	}
@@ -139,30 +139,30 @@ func (w *Watch) Feeds(id string) api.Feeds {
 	return out
 }
 
-func (p past) judge(f *api.Feed) {
-	if len(p.totals) == 0 {
+func (h history) evaluate(f *api.Feed) {
+	if len(h.totals) == 0 {
 		return
 	}
-	then := p.totals[max(0, len(p.totals)-1-int(time.Minute/step))]
-	lately := between(then, f.Total)
-	f.Rate = float64(sum(lately)) / max(1, f.Total.At.Sub(then.At).Seconds())
+	then := h.totals[max(0, len(h.totals)-1-int(time.Minute/sampleInterval))]
+	recent := sampleDelta(then, f.Total)
+	f.Rate = float64(sum(recent)) / max(1, f.Total.At.Sub(then.At).Seconds())
 	if f.Last.IsZero() && f.State == "well" {
-		f.Last = p.moved
+		f.Last = h.changedAt
 	}
 	switch {
 	case f.State != "well":
-	case lately.Lost > 0:
+	case recent.Lost > 0:
 		f.State = "losing"
-	case f.Input == "" && sum(lately) == 0 && time.Since(f.Last) > silentAfter:
+	case f.Input == "" && sum(recent) == 0 && time.Since(f.Last) > silentAfter:
 		f.State = "silent"
 	}
 }
 
-func between(a, b api.FeedSample) api.FeedSample {
-	return api.FeedSample{At: b.At, Read: less(b.Read, a.Read), Unread: less(b.Unread, a.Unread), Lost: less(b.Lost, a.Lost)}
+func sampleDelta(a, b api.FeedSample) api.FeedSample {
+	return api.FeedSample{At: b.At, Read: saturatingSub(b.Read, a.Read), Unread: saturatingSub(b.Unread, a.Unread), Lost: saturatingSub(b.Lost, a.Lost)}
 }
 
-// less does not go below zero: a source that is opened again counts anew.
-func less(a, b uint64) uint64 { return a - min(a, b) }
+// saturatingSub does not go below zero: a source that is opened again counts anew.
+func saturatingSub(a, b uint64) uint64 { return a - min(a, b) }
 
 func sum(s api.FeedSample) uint64 { return s.Read + s.Unread + s.Lost }

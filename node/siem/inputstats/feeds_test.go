@@ -20,7 +20,7 @@ func TestAProbeFlowsLosesAndFallsSilent(t *testing.T) {
 			state      string
 		}{{50, 0, "well"}, {40, 20, "losing"}, {10, 0, "well"}, {0, 0, "silent"}} {
 			for range 100 {
-				<-time.After(step)
+				<-time.After(sampleInterval)
 				s.Packets, s.Dropped = s.Packets+c.read, s.Dropped+c.lost
 				w.sample()
 			}
