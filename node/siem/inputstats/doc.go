@@ -1,3 +1,4 @@
-// Package inputstats watches the counters of a node's capture sources and log inputs over the last minutes, and makes of them what a person asks: how fast
-// does it come, from which zone, is something lost, has somebody fallen silent. It counts nothing itself, and remembers nothing over a restart.
+// Package inputstats samples the counters of a node's capture sources and log inputs (together, feeds) over the last
+// minutes. It derives each feed's rate and zone, and whether the feed is losing data or has gone silent. It has no
+// counters of its own, and keeps no state across restarts.
 package inputstats

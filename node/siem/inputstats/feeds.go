@@ -16,16 +16,16 @@ import (
 
 const (
 	sampleInterval = 10 * time.Second
-	samplesMax     = 60              // of one feed; an input lists a bounded number of senders
-	silentAfter    = 5 * time.Minute // of a capture source; of a sender the collector knows the habit
+	samplesMax     = 60              // per feed; an input lists a bounded number of senders
+	silentAfter    = 5 * time.Minute // for capture sources; for senders, the collector knows the usual interval
 )
 
-// Watch keeps the recent past of a node's feeds.
+// Watch keeps the recent history of a node's feeds.
 type Watch struct {
 	Sources func() []api.CaptureStatus
 	Inputs  func() []api.InputStatus
 	Zones   *zone.Table     // may be nil
-	Names   []string        // of the zones, in the order in which they are shown
+	Names   []string        // zone names, in display order
 	Assets  asset.Directory // may be nil
 
 	mu        sync.Mutex
@@ -34,7 +34,7 @@ type Watch struct {
 
 type history struct {
 	totals    []api.FeedSample // the oldest first
-	changedAt time.Time        // when they last changed, or were first seen
+	changedAt time.Time        // when the totals last changed, or were first seen
 }
 
 // Run takes samples until ctx ends.
@@ -65,7 +65,7 @@ func (w *Watch) sample() {
 	w.histories = next
 }
 
-// currentFeeds lists the feeds as their counters stand, and says how many senders are left out.
+// currentFeeds lists the feeds with their current counters, and returns the number of senders omitted.
 func (w *Watch) currentFeeds() (list []api.Feed, more int) {
 	now := time.Now()
 	states := map[string]string{"running": "well", "done": "done", "standby": "waiting"}
@@ -104,11 +104,11 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 	f.ID, f.Name, f.Last = f.ID+":"+s.Name, cmp.Or(s.Name, f.Name), s.Last
 	f.Total.Read, f.Total.Unread, f.Total.Lost = saturatingSub(s.Lines, s.Unread+s.Shed), s.Unread, s.Shed
 	for _, m := range s.Malformed {
-		m.Sample = "" // raw data takes another right
+		m.Sample = "" // viewing raw data requires a different right
 		f.Malformed = append(f.Malformed, m)
 	}
 	addr, err := netip.ParseAddr(s.Name)
-	if err != nil { // a file, a topic, a host's name
+	if err != nil { // the sender is a file, a topic or a host name
 		return f
 	}
 	if z := w.Zones.Find(addr, 0, 0); z != nil {
@@ -121,7 +121,7 @@ func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
 	return f
 }
 
-// Feeds tells how the feeds are now; the one with the given id comes with its samples.
+// Feeds returns the current state of all feeds. The feed with the given id includes its samples.
 func (w *Watch) Feeds(id string) api.Feeds {
 	list, more := w.currentFeeds()
 	out := api.Feeds{Zones: append([]string{}, w.Names...), Step: sampleInterval, Feeds: []api.Feed{}, More: more}
@@ -162,7 +162,7 @@ func sampleDelta(a, b api.FeedSample) api.FeedSample {
 	return api.FeedSample{At: b.At, Read: saturatingSub(b.Read, a.Read), Unread: saturatingSub(b.Unread, a.Unread), Lost: saturatingSub(b.Lost, a.Lost)}
 }
 
-// saturatingSub does not go below zero: a source that is opened again counts anew.
+// saturatingSub returns a-b, or zero if b is larger, because a reopened source restarts its counters.
 func saturatingSub(a, b uint64) uint64 { return a - min(a, b) }
 
 func sum(s api.FeedSample) uint64 { return s.Read + s.Unread + s.Lost }
