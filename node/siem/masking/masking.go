@@ -20,19 +20,19 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Covered is what a field reads on a way out.
-func Covered(w *privacy.Transforms, field event.Name, text string) string {
+// MaskField is what a field reads on a way out.
+func MaskField(w *privacy.Transforms, field event.Name, text string) string {
 	return w.Map(map[string]string{field.String(): text})[field.String()]
 }
 
 // Service is what this site does with personal data: what is sealed in the store, and what becomes of it on each way out.
 type Service struct {
-	Seals   *privacy.Seals
-	kinds   []privacy.Kind // that are sealed
-	site    string
-	Builtin privacy.Rules
-	own     privacy.Rules // of the configuration
-	rules   atomic.Pointer[privacy.Rules]
+	Seals          *privacy.Seals
+	encryptedKinds []privacy.Kind // that are sealed
+	site           string
+	Builtin        privacy.Rules
+	localRules     privacy.Rules // of the configuration
+	rules          atomic.Pointer[privacy.Rules]
 
 	Answers, Exports func() *privacy.Transforms
 }
@@ -42,17 +42,17 @@ func Open(cfg *config.Config, sealer *gmcrypto.Sealer) (*Service, error) {
 	b := &Service{site: cfg.Site}
 	for _, word := range cfg.Store.Seal {
 		k, _ := privacy.ParseKind(word) // the configuration was checked
-		b.kinds = append(b.kinds, k)
+		b.encryptedKinds = append(b.encryptedKinds, k)
 	}
-	b.Seals = privacy.NewSeals(sealer, b.kinds)
+	b.Seals = privacy.NewSeals(sealer, b.encryptedKinds)
 	var err error
 	if b.Builtin, err = privacy.Parse("built in", privacy.Builtin); err != nil {
 		return nil, err
 	}
-	if b.own, err = ReadMasking(cfg.Masking); err != nil {
+	if b.localRules, err = ReadMasking(cfg.Masking); err != nil {
 		return nil, err
 	}
-	b.rules.Store(new(b.Builtin.OverriddenBy(b.own)))
+	b.rules.Store(new(b.Builtin.OverriddenBy(b.localRules)))
 	b.Answers, b.Exports = b.Ways(privacy.Answers), b.Ways(privacy.Exports)
 	return b, nil
 }
@@ -70,15 +70,15 @@ func ReadMasking(file string) (privacy.Rules, error) {
 }
 
 // Build implements policy.Builder. Documents of sites above come first: the nearer site has the last word on its own people's data.
-func (b *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
-	above, own := b.Builtin, b.own
+	above, own := s.Builtin, s.localRules
 	for _, d := range docs {
 		more, err := privacy.Parse(d.Name, string(d.Body))
 		if err != nil {
 			refused[d.Key] = err.Error()
 		}
-		if d.Issuer == b.site {
+		if d.Issuer == s.site {
 			own = slices.Concat(own, more)
 		} else {
 			above = above.OverriddenBy(more)
@@ -86,32 +86,32 @@ func (b *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 	}
 	all := above.OverriddenBy(own)
 	return func(context.Context) (int, error) {
-		b.rules.Store(&all)
-		return len(all) - len(b.Builtin) - len(b.own), nil
+		s.rules.Store(&all)
+		return len(all) - len(s.Builtin) - len(s.localRules), nil
 	}, refused
 }
 
 // Ways returns what becomes of events on a way out; more rules are those of one target. What it returns follows the rules as they change.
-func (b *Service) Ways(where privacy.Where, more ...privacy.Rule) func() *privacy.Transforms {
+func (s *Service) Ways(where privacy.Where, extra ...privacy.Rule) func() *privacy.Transforms {
 	type made struct {
 		of   *privacy.Rules
 		ways *privacy.Transforms
 	}
 	var last atomic.Pointer[made]
 	return func() *privacy.Transforms {
-		rules := b.rules.Load()
+		rules := s.rules.Load()
 		if m := last.Load(); m != nil && m.of == rules {
 			return m.ways
 		}
-		m := &made{rules, append((*rules)[:len(*rules):len(*rules)], more...).Transforms(where, b.Seals)}
+		m := &made{rules, append((*rules)[:len(*rules):len(*rules)], extra...).Transforms(where, s.Seals)}
 		last.Store(m)
 		return m.ways
 	}
 }
 
-// Cover masks what an alert quotes of its event as an answer would be: alerts climb, and a site above chooses the rules that raise them.
-func (b *Service) Cover(a *alert.Alert, e *event.Event) {
-	c := privacy.NewMasker(b.Answers())
+// MaskAlert masks what an alert quotes of its event as an answer would be: alerts climb, and a site above chooses the rules that raise them.
+func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
+	c := privacy.NewMasker(s.Answers())
 	c.Start(e)
 	a.Line, a.Entity = string(c.Text(nil, event.EventOriginal, []byte(a.Line))), string(c.Text(nil, 0, []byte(a.Entity)))
 	for _, reasons := range [][]string{a.Metadata[scenario.LabelWhy], a.Metadata[scenario.LabelWhyZH]} {
@@ -122,14 +122,14 @@ func (b *Service) Cover(a *alert.Alert, e *event.Event) {
 }
 
 // Sealing makes what seals events on their way into the store; nil when nothing is to be sealed.
-func (b *Service) Sealing() func() victorialogs.Sealing {
-	if len(b.kinds) == 0 {
+func (s *Service) Sealing() func() victorialogs.Sealing {
+	if len(s.encryptedKinds) == 0 {
 		return nil
 	}
-	return func() victorialogs.Sealing { return b.Seals.Sealing() }
+	return func() victorialogs.Sealing { return s.Seals.Sealing() }
 }
 
 // Quote is a query as the audit keeps it: personal data in it can be read at this site alone.
-func (b *Service) Quote(expr string) string {
-	return "“" + string(b.Seals.SealText([]byte(strings.TrimSpace(expr)))) + "”"
+func (s *Service) Quote(expr string) string {
+	return "“" + string(s.Seals.SealText([]byte(strings.TrimSpace(expr)))) + "”"
 }

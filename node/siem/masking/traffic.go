@@ -9,8 +9,8 @@ import (
 )
 
 // Traffic returns a copy of sampled traffic for the dry run of a site above, masked as answers are. It is empty where the rules cannot be applied to packets.
-func (b *Service) Traffic(t recent.Traffic) recent.Traffic {
-	ways := b.Answers()
+func (s *Service) Traffic(t recent.Traffic) recent.Traffic {
+	ways := s.Answers()
 	if !ways.MasksPackets() {
 		return recent.Traffic{}
 	}

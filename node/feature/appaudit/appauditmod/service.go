@@ -33,7 +33,7 @@ func (m *Module) openBusiness() {
 		Site: business.Site{
 			Worked: func(day time.Time) bool { return m.cases.Engine.Plans.Calendar().Worked(day) },
 			Mask: func(account string) string {
-				return masking.Covered(m.masking.Answers(), event.UserName, account)
+				return masking.MaskField(m.masking.Answers(), event.UserName, account)
 			},
 			Table: m.data.Catalog.Table,
 		},
@@ -57,7 +57,7 @@ func (m *Module) displayMasker() func(event.Name, string) string {
 		if field == event.UserName && text != "" && m.masking.Seals.Sealed(field) {
 			return string(sealing.Text(nil, field, []byte(text)))
 		}
-		return masking.Covered(masks, field, text)
+		return masking.MaskField(masks, field, text)
 	}
 }
 
@@ -188,7 +188,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	how := "in clear"
 	if rules := m.masking.Exports(); !r.Clear {
 		how, mask = "masked", rules.Map
-		t.MaskFields(func(field event.Name, text string) string { return masking.Covered(rules, field, text) })
+		t.MaskFields(func(field event.Name, text string) string { return masking.MaskField(rules, field, text) })
 	}
 	files, err := t.Files(mask)
 	if a != nil && err == nil {

@@ -78,7 +78,7 @@ func (m *Module) openSensor() error {
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },
 		Judge: func(emit func(*alert.Alert)) sensor.Judge {
 			j := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
-			j.Cover = m.masking.Cover
+			j.Cover = m.masking.MaskAlert
 			return j
 		},
 		Hints:    m.Hints,
