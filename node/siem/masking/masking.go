@@ -1,4 +1,5 @@
-// Package masking decides what is encrypted in the store, and what becomes of personal data on each way out.
+// Package masking decides which personal data is encrypted in the event store, and how it is masked on each output,
+// such as query answers, exports and forwarding.
 package masking
 
 import (
@@ -20,28 +21,29 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// MaskField is what a field reads on a way out.
+// MaskField returns a field's text as masked by w.
 func MaskField(w *privacy.Transforms, field event.Name, text string) string {
 	return w.Map(map[string]string{field.String(): text})[field.String()]
 }
 
-// Service is what this site does with personal data: what is sealed in the store, and what becomes of it on each way out.
+// Service holds this site's rules for personal data: encryption in the store, and masking on each output.
 type Service struct {
 	Seals          *privacy.Seals
-	encryptedKinds []privacy.Kind // that are sealed
+	encryptedKinds []privacy.Kind // kinds of personal data that are encrypted
 	site           string
 	Builtin        privacy.Rules
-	localRules     privacy.Rules // of the configuration
+	localRules     privacy.Rules // from the configured masking_file
 	rules          atomic.Pointer[privacy.Rules]
 
 	Answers, Exports func() *privacy.Transforms
 }
 
-// Open reads the rules of this node alone. One that is wrong keeps the node from starting: it would say what it must not.
+// Open loads the built-in and this node's configured rules. An invalid rule keeps the node from starting, because it
+// could otherwise disclose personal data.
 func Open(cfg *config.Config, sealer *gmcrypto.Sealer) (*Service, error) {
 	b := &Service{site: cfg.Site}
 	for _, word := range cfg.Store.Seal {
-		k, _ := privacy.ParseKind(word) // the configuration was checked
+		k, _ := privacy.ParseKind(word) // validated with the configuration
 		b.encryptedKinds = append(b.encryptedKinds, k)
 	}
 	b.Seals = privacy.NewSeals(sealer, b.encryptedKinds)
@@ -57,7 +59,7 @@ func Open(cfg *config.Config, sealer *gmcrypto.Sealer) (*Service, error) {
 	return b, nil
 }
 
-// ReadMasking reads a file of masking rules; "" is none.
+// ReadMasking reads a file of masking rules. An empty name means no rules.
 func ReadMasking(file string) (privacy.Rules, error) {
 	if file == "" {
 		return nil, nil
@@ -69,7 +71,8 @@ func ReadMasking(file string) (privacy.Rules, error) {
 	return privacy.Parse(file, string(document.PlainText(text)))
 }
 
-// Build implements policy.Builder. Documents of sites above come first: the nearer site has the last word on its own people's data.
+// Build implements policy.Builder. The policies of the sites above are applied first, so that the nearer site's rules
+// take precedence for its own users' data.
 func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
 	above, own := s.Builtin, s.localRules
@@ -91,7 +94,8 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 	}, refused
 }
 
-// Ways returns what becomes of events on a way out; more rules are those of one target. What it returns follows the rules as they change.
+// Ways returns a function that gives the current masking for an output, and so follows changes to the rules. The extra
+// rules are those of one forwarding target.
 func (s *Service) Ways(where privacy.Where, extra ...privacy.Rule) func() *privacy.Transforms {
 	type made struct {
 		of   *privacy.Rules
@@ -109,7 +113,8 @@ func (s *Service) Ways(where privacy.Where, extra ...privacy.Rule) func() *priva
 	}
 }
 
-// MaskAlert masks what an alert quotes of its event as an answer would be: alerts climb, and a site above chooses the rules that raise them.
+// MaskAlert masks the event data that an alert quotes, in the same way as query answers. Alerts are replicated upward,
+// and a site above chooses the rules that raise them.
 func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	c := privacy.NewMasker(s.Answers())
 	c.Start(e)
@@ -121,7 +126,7 @@ func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	}
 }
 
-// Sealing makes what seals events on their way into the store; nil when nothing is to be sealed.
+// Sealing returns a factory for the encryptor of events that enter the store, or nil if nothing is to be encrypted.
 func (s *Service) Sealing() func() victorialogs.Sealing {
 	if len(s.encryptedKinds) == 0 {
 		return nil
@@ -129,7 +134,7 @@ func (s *Service) Sealing() func() victorialogs.Sealing {
 	return func() victorialogs.Sealing { return s.Seals.Sealing() }
 }
 
-// Quote is a query as the audit keeps it: personal data in it can be read at this site alone.
+// Quote formats a query for the audit trail, so that personal data in it is readable only at this site.
 func (s *Service) Quote(expr string) string {
 	return "“" + string(s.Seals.SealText([]byte(strings.TrimSpace(expr)))) + "”"
 }

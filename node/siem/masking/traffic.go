@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/source"
 )
 
-// Traffic returns a copy of sampled traffic for the dry run of a site above, masked as answers are. It is empty where the rules cannot be applied to packets.
+// Traffic returns a copy of sampled traffic for a dry run by a site above, masked like query answers. The result is
+// empty if the rules cannot be applied to packets.
 func (s *Service) Traffic(t recent.Traffic) recent.Traffic {
 	ways := s.Answers()
 	if !ways.MasksPackets() {
