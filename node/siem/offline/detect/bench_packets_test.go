@@ -139,7 +139,7 @@ func cpuTime() time.Duration {
 func (r benchRun) measure() (benchResult, error) {
 	var result benchResult
 	if os.Getenv("GOGC") == "" {
-		pace().Keep() // as the command does
+		gcPace().Keep() // as the command does
 	}
 	s := &settings{external: "any"}
 	set := &signature.Set{}
@@ -220,7 +220,7 @@ func newBench(r benchRun, set *signature.Set, out io.Writer) *bench {
 	types, _ := eve.ParseTypes("all")
 	var workers []spread.Worker
 	var gates []*engine.Worker
-	for i := range lanesFor(r.Workers, r.Unordered) {
+	for i := range workerCount(r.Workers, r.Unordered) {
 		cfg := (&settings{}).pipeline()
 		cfg.Flow.Worker, cfg.Frames = uint16(i), eng.Frames
 		var insp []pipeline.Inspector

@@ -16,8 +16,8 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// load reads what judges beside the rules: indicators, the web attack detector and YARA rules.
-func (j *job) load() error {
+// loadDetectors reads what judges beside the rules: indicators, the web attack detector and YARA rules.
+func (j *job) loadDetectors() error {
 	wanted := maps.Clone(j.s.digests) // by filemd5 and its like
 	if wanted == nil {
 		wanted = map[string]bool{}
@@ -33,17 +33,17 @@ func (j *job) load() error {
 		for _, name := range set.Digests() {
 			wanted[name] = true
 		}
-		j.more = append(j.more, intel.NewDetector(set))
+		j.extraDetectors = append(j.extraDetectors, intel.NewDetector(set))
 	}
 	if j.s.builtin {
-		j.more = append(j.more, webattack.New(nil))
+		j.extraDetectors = append(j.extraDetectors, webattack.New(nil))
 	}
 	if len(j.s.yara) > 0 {
 		set, err := readYARA(j.s.yara)
 		if err != nil {
 			return err
 		}
-		j.more = append(j.more, yara.NewDetector(set))
+		j.extraDetectors = append(j.extraDetectors, yara.NewDetector(set))
 	}
 	for _, d := range []file.Digest{{Name: "md5", New: md5.New}, {Name: "sha1", New: sha1.New}, {Name: "sha256", New: sha256.New}, {Name: "sm3", New: newSM3}} {
 		if wanted[d.Name] {
@@ -65,14 +65,14 @@ func readIndicators(names []string) (*intel.Set, error) {
 		}
 		set, problems := intel.Parse(name, string(text))
 		if len(problems) > 0 {
-			return nil, fmt.Errorf("indicators: %w%s", &problems[0], others(len(problems)))
+			return nil, fmt.Errorf("indicators: %w%s", &problems[0], moreProblemsSuffix(len(problems)))
 		}
 		sets = append(sets, set)
 	}
 	return intel.Merge(sets...), nil
 }
 
-func others(n int) string {
+func moreProblemsSuffix(n int) string {
 	if n < 2 {
 		return ""
 	}
@@ -96,7 +96,7 @@ func readYARA(names []string) (*yara.Set, error) {
 	case err != nil:
 		return nil, err
 	case len(problems) > 0:
-		return nil, fmt.Errorf("yara: %v%s", problems[0], others(len(problems)))
+		return nil, fmt.Errorf("yara: %v%s", problems[0], moreProblemsSuffix(len(problems)))
 	}
 	return set, nil
 }

@@ -41,9 +41,9 @@ func readRules(paths []string) (*files, error) {
 		case err != nil:
 			return nil, fmt.Errorf("rules: %w", err)
 		case info.IsDir():
-			err = f.folder(p)
+			err = f.addFolder(p)
 		default:
-			err = f.file(p)
+			err = f.addFile(p)
 		}
 		if err != nil {
 			return nil, err
@@ -52,7 +52,7 @@ func readRules(paths []string) (*files, error) {
 	return f, nil
 }
 
-func (f *files) file(name string) error {
+func (f *files) addFile(name string) error {
 	content, err := readLimited(name, ruleFileBytesMax)
 	if err != nil {
 		return fmt.Errorf("rules: %w", err)
@@ -95,13 +95,13 @@ func (f *files) add(name string, content []byte) error {
 	return nil
 }
 
-func (f *files) folder(dir string) error {
+func (f *files) addFolder(dir string) error {
 	before := len(f.sources)
 	err := filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || !strings.HasSuffix(p, ".rules") && override.ConfKind(p) != override.Class {
 			return err
 		}
-		return f.file(p)
+		return f.addFile(p)
 	})
 	if err != nil {
 		return fmt.Errorf("rules: %w", err)
@@ -112,8 +112,8 @@ func (f *files) folder(dir string) error {
 	return nil
 }
 
-// read gives a file that a rule names; the name is relative to the rule's file.
-func (f *files) read(ruleFile, name string) ([]byte, error) {
+// readDataFile gives a file that a rule names; the name is relative to the rule's file.
+func (f *files) readDataFile(ruleFile, name string) ([]byte, error) {
 	if archive, ok := f.archives[ruleFile]; ok {
 		full := archive + ":" + path.Join(path.Dir(ruleFile[len(archive)+1:]), name)
 		if text, ok := f.packed[full]; ok {

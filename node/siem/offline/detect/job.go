@@ -32,47 +32,47 @@ type job struct {
 	shared *signature.Shared
 	stderr io.Writer
 
-	alertsTo *bufio.Writer // nil when EVE has standard output
-	alertsMu sync.Mutex
-	eveOut   *eve.Output
-	eveFile  *os.File
-	store    *file.Store
-	evidence *evidence.Store
-	more     []engine.Detector // beside the rules: indicators, YARA
-	digests  []file.Digest
-	budget   *budget.Budget // of all workers
-	lanesMu  sync.Mutex
-	lanes    []*lane
-	sources  []source.Source
-	alerts   atomic.Uint64
-	refused  int
-	begun    time.Time
-	elapsed  time.Duration
-	cutOff   []string
+	alertsTo       *bufio.Writer // nil when EVE has standard output
+	alertsMu       sync.Mutex
+	eveOut         *eve.Output
+	eveFile        *os.File
+	store          *file.Store
+	evidence       *evidence.Store
+	extraDetectors []engine.Detector // beside the rules: indicators, YARA
+	digests        []file.Digest
+	budget         *budget.Budget // of all workers
+	workersMu      sync.Mutex
+	workers        []*worker
+	sources        []source.Source
+	alerts         atomic.Uint64
+	refused        int
+	begun          time.Time
+	elapsed        time.Duration
+	truncated      []string
 
 	errMu sync.Mutex
 	err   error // of writing results
 
-	broken atomic.Bool // err is set
+	failed atomic.Bool // err is set
 }
 
-// lane is one worker.
-type lane struct {
-	j      *job
-	judge  *engine.Worker
-	pipe   *pipeline.Pipeline
-	log    *eve.Logger
-	record *evidence.Recorder
-	line   []byte
-	stop   func()       // ends the source, where several workers share it
-	now    atomic.Int64 // packet time reached, Unix nanoseconds
+// worker is one worker.
+type worker struct {
+	j        *job
+	detector *engine.Worker
+	pipe     *pipeline.Pipeline
+	log      *eve.Logger
+	recorder *evidence.Recorder
+	line     []byte
+	stop     func()       // ends the source, where several workers share it
+	now      atomic.Int64 // packet time reached, Unix nanoseconds
 }
 
 // newJob opens what results go to. Nothing runs yet.
 func newJob(s *settings, set *signature.Set, names *signature.Names, stdout, stderr io.Writer) (*job, error) {
 	j := &job{s: s, names: names, shared: &signature.Shared{}, stderr: stderr, budget: budget.New(0)}
 	j.set.Store(set)
-	if err := j.load(); err != nil {
+	if err := j.loadDetectors(); err != nil {
 		return nil, err
 	}
 	j.eng = engine.New(j.ruleset(set))
@@ -107,7 +107,7 @@ func newJob(s *settings, set *signature.Set, names *signature.Names, stdout, std
 }
 
 func (j *job) ruleset(set *signature.Set) *engine.Ruleset {
-	return &engine.Ruleset{Detectors: append([]engine.Detector{signature.NewDetector(set, j.shared)}, j.more...)}
+	return &engine.Ruleset{Detectors: append([]engine.Detector{signature.NewDetector(set, j.shared)}, j.extraDetectors...)}
 }
 
 // config is what each worker's pipeline gets.
@@ -120,14 +120,14 @@ func (j *job) config() pipeline.Config {
 	return cfg
 }
 
-// newLane makes a worker.
-func (j *job) newLane() *lane {
-	l := &lane{j: j}
-	l.judge = j.eng.NewWorker(l.alert)
-	insp := []pipeline.Inspector{l.judge}
+// newWorker makes a worker.
+func (j *job) newWorker() *worker {
+	l := &worker{j: j}
+	l.detector = j.eng.NewWorker(l.handleAlert)
+	insp := []pipeline.Inspector{l.detector}
 	if j.evidence != nil {
-		l.record = j.evidence.NewRecorder()
-		insp = []pipeline.Inspector{l.record, l.judge}
+		l.recorder = j.evidence.NewRecorder()
+		insp = []pipeline.Inspector{l.recorder, l.detector}
 	}
 	if j.eveOut != nil {
 		l.log = eve.NewLogger(eve.Config{Types: j.s.types, Interface: j.s.iface, Payload: j.s.payload, Packet: j.s.packet}, j.eveOut)
@@ -135,29 +135,29 @@ func (j *job) newLane() *lane {
 	}
 	var sink pipeline.Sink
 	if j.store != nil {
-		sink = nothing{} // files go to the store with their event
+		sink = discardSink{} // files go to the store with their event
 	}
 	l.pipe = pipeline.New(j.config(), insp, sink)
-	j.lanesMu.Lock()
-	j.lanes = append(j.lanes, l)
-	j.lanesMu.Unlock()
+	j.workersMu.Lock()
+	j.workers = append(j.workers, l)
+	j.workersMu.Unlock()
 	return l
 }
 
-// nothing is a sink for events that nobody reads.
-type nothing struct{}
+// discardSink is a sink for events that nobody reads.
+type discardSink struct{}
 
-func (nothing) Event(*event.Event) {}
+func (discardSink) Event(*event.Event) {}
 
-// alert takes an alert of this worker.
-func (l *lane) alert(a *alert.Alert) {
-	j := l.j
+// handleAlert takes an alert of this worker.
+func (w *worker) handleAlert(a *alert.Alert) {
+	j := w.j
 	j.alerts.Add(1)
-	if l.log != nil {
-		l.log.Alert(eveAlert(a))
+	if w.log != nil {
+		w.log.Alert(eveAlert(a))
 	}
-	if l.record != nil {
-		l.record.Cut(evidence.Request{
+	if w.recorder != nil {
+		w.recorder.Cut(evidence.Request{
 			ID: a.ID, Rule: uint64(a.GID)<<32 | uint64(a.SID), FlowID: a.FlowID, Time: a.Time, Comment: fmt.Sprintf("[%d:%d:%d] %s", a.GID, a.SID, a.Rev, a.Msg),
 			Level: evidence.Level(a.Level()), Source: a.Src.Addr().String(),
 		})
@@ -165,8 +165,8 @@ func (l *lane) alert(a *alert.Alert) {
 	if j.alertsTo == nil {
 		return
 	}
-	line, err := appendAlert(l.line[:0], a, j.s.json)
-	l.line = line
+	line, err := appendAlert(w.line[:0], a, j.s.json)
+	w.line = line
 	if err == nil {
 		j.alertsMu.Lock()
 		_, err = j.alertsTo.Write(line)
@@ -186,11 +186,11 @@ func (j *job) fail(err error) {
 	if j.err == nil {
 		j.err = err
 	}
-	j.broken.Store(true)
+	j.failed.Store(true)
 }
 
-// problem is the first error of writing results.
-func (j *job) problem() error {
+// outputError is the first error of writing results.
+func (j *job) outputError() error {
 	j.errMu.Lock()
 	defer j.errMu.Unlock()
 	if j.err == nil && j.eveOut != nil {
@@ -203,24 +203,24 @@ func (j *job) problem() error {
 func (j *job) run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	var beside sync.WaitGroup
+	var background sync.WaitGroup
 	j.begun = time.Now()
 	if j.store != nil {
-		beside.Go(func() {
+		background.Go(func() {
 			if err := j.store.Run(ctx); err != nil && !errors.Is(err, context.Canceled) {
 				j.fail(fmt.Errorf("extract: %w", err))
 			}
 		})
 	}
 	ready := make(chan struct{})
-	beside.Go(func() { j.reloads(ctx, ready) })
+	background.Go(func() { j.reloadOnSignal(ctx, ready) })
 	<-ready
-	beside.Go(func() { j.reports(ctx) })
-	err := j.traffic(ctx)
+	background.Go(func() { j.reportStats(ctx) })
+	err := j.processTraffic(ctx)
 	j.elapsed = time.Since(j.begun)
 	interrupted := ctx.Err()
 	stop()
-	beside.Wait()
+	background.Wait()
 	if j.s.iface != "" {
 		interrupted = nil
 	}
@@ -229,14 +229,14 @@ func (j *job) run(ctx context.Context) error {
 
 // close writes what has gathered.
 func (j *job) close() error {
-	for _, l := range j.lanes {
+	for _, l := range j.workers {
 		if l.log != nil {
 			if err := l.log.Flush(); err != nil {
 				j.fail(err)
 			}
 		}
-		if l.record != nil {
-			j.evidence.Release(l.record)
+		if l.recorder != nil {
+			j.evidence.Release(l.recorder)
 		}
 	}
 	if j.evidence != nil {
@@ -265,16 +265,16 @@ func (j *job) close() error {
 			j.fail(fmt.Errorf("EVE file: %w", err))
 		}
 	}
-	return j.problem()
+	return j.outputError()
 }
 
-// locked lets the workers and the reports share standard error.
-type locked struct {
+// lockedWriter lets the workers and the reports share standard error.
+type lockedWriter struct {
 	mu sync.Mutex
 	w  io.Writer
 }
 
-func (l *locked) Write(b []byte) (int, error) {
+func (l *lockedWriter) Write(b []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.w.Write(b)

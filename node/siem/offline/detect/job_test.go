@@ -157,7 +157,7 @@ func TestReload(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	var group sync.WaitGroup
 	ready := make(chan struct{})
-	group.Go(func() { j.reloads(ctx, ready) })
+	group.Go(func() { j.reloadOnSignal(ctx, ready) })
 	<-ready
 	hup := func() {
 		t.Helper()
@@ -208,12 +208,12 @@ func TestStatsAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := j.traffic(t.Context()); err != nil {
+	if err := j.processTraffic(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	var group sync.WaitGroup
-	group.Go(func() { j.reports(ctx) })
+	group.Go(func() { j.reportStats(ctx) })
 	waitLine(t, &log, "packets 1 (")
 	stop()
 	group.Wait()

@@ -31,7 +31,7 @@ func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.
 	if err != nil {
 		return nil, signature.Options{}, err
 	}
-	opt := signature.Options{HomeNet: r.HomeNet, ExternalNet: r.ExternalNet, Vars: r.Vars, ReadFile: f.read, Names: names}
+	opt := signature.Options{HomeNet: r.HomeNet, ExternalNet: r.ExternalNet, Vars: r.Vars, ReadFile: f.readDataFile, Names: names}
 	opt.Classes = override.Classes(slices.Concat(f.sources, f.classes), nil)
 	if r.Thresholds != "" {
 		text, err := readText(r.Thresholds)
@@ -82,8 +82,8 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 	return set, refusals, nil
 }
 
-// WarnOfClasses names the classtypes that nothing defines.
-func WarnOfClasses(w io.Writer, set *signature.Set) {
+// WarnUnknownClasses names the classtypes that nothing defines.
+func WarnUnknownClasses(w io.Writer, set *signature.Set) {
 	if names := override.UnknownClasses(set); len(names) > 0 {
 		localize.Fprintf(w, "warning: unknown classtype %.300s: priority 3 is used; give a classification.config with the rules\n", strings.Join(names, ", "))
 	}

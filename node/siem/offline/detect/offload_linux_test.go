@@ -149,7 +149,7 @@ alert tcp any 80 -> any any (msg:"answered"; flow:established,to_client; content
 	src := &setBack{Source: source.Live("fs0", 1, source.LiveOptions{})[0], after: 200}
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan error, 1)
-	go func() { done <- j.newLane().run(ctx, src) }()
+	go func() { done <- j.newWorker().run(ctx, src) }()
 	knock := time.NewTicker(50 * time.Millisecond)
 	defer knock.Stop()
 	for src.Counters().Frames == 0 { // until the ring is open

@@ -51,15 +51,15 @@ type settings struct {
 // workersMax is more than any machine this runs on has use for.
 const workersMax = 256
 
-// raw are the flags that need more than the flag package to be understood.
-type raw struct {
+// rawFlags are the flags that need more than the flag package to be understood.
+type rawFlags struct {
 	rules, pcaps, reputation List
 	indicators, yara         List
 	vars, types              string
 	seconds                  int
 }
 
-func (s *settings) flags(x *raw) *flag.FlagSet {
+func (s *settings) flags(x *rawFlags) *flag.FlagSet {
 	set := flag.NewFlagSet("detect", flag.ContinueOnError)
 	set.SetOutput(io.Discard)
 	set.Usage = func() {}
@@ -100,7 +100,7 @@ func (s *settings) flags(x *raw) *flag.FlagSet {
 // parse reads the command line. A flag.ErrHelp means that help was asked for and printed.
 func parse(args []string, stdout io.Writer) (*settings, error) {
 	s := &settings{vars: Pairs{}}
-	var x raw
+	var x rawFlags
 	set := s.flags(&x)
 	if err := set.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {

@@ -107,5 +107,5 @@ func (j *job) topRules() (list []ruleCount, all int) {
 	return list, len(hits)
 }
 
-// since is a run's length for people.
-func since(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }
+// formatElapsed is a run's length for people.
+func formatElapsed(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }

@@ -41,7 +41,7 @@ func (r repairFlag) Set(list string) error {
 
 // writeFaults names the faults of the capture, and for those that hid traffic the flag that helps.
 func writeFaults(w io.Writer, faults []pipeline.Fault) {
-	what := map[pipeline.FaultKind]string{
+	descriptions := map[pipeline.FaultKind]string{
 		pipeline.FaultOffload:     "TCP segments have checksums that were left to the network card",
 		pipeline.FaultZeroLength:  "TCP segments have an IP length of 0 (segmentation offload)",
 		pipeline.FaultVLAN:        "flows have different VLAN tags in their two directions",
@@ -51,11 +51,11 @@ func writeFaults(w io.Writer, faults []pipeline.Fault) {
 	}
 	for _, f := range faults {
 		switch {
-		case f.Count == 0 || what[f.Kind] == "":
+		case f.Count == 0 || descriptions[f.Kind] == "":
 		case f.Handled:
-			localize.Fprintf(w, "%d of %d %s; they were inspected\n", f.Count, f.Of, localize.T(w, what[f.Kind]))
+			localize.Fprintf(w, "%d of %d %s; they were inspected\n", f.Count, f.Of, localize.T(w, descriptions[f.Kind]))
 		default:
-			localize.Fprintf(w, "%d of %d %s; to inspect them, give --repair %s\n", f.Count, f.Of, localize.T(w, what[f.Kind]), f.Kind)
+			localize.Fprintf(w, "%d of %d %s; to inspect them, give --repair %s\n", f.Count, f.Of, localize.T(w, descriptions[f.Kind]), f.Kind)
 		}
 	}
 }

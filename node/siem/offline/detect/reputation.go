@@ -10,7 +10,7 @@ import (
 // reputation answers iprep from category and address lists in Suricata's form.
 type reputation struct {
 	ids      map[string]uint8 // category name to number
-	names    map[uint8]bool
+	knownIDs map[uint8]bool
 	addrs    map[netip.Addr]map[uint8]uint8
 	networks map[netip.Prefix]map[uint8]uint8
 	lengths  map[int]bool // prefix lengths in use, IPv6 counted from 256
@@ -19,7 +19,7 @@ type reputation struct {
 // readReputation loads the category file and the lists.
 func readReputation(categories string, lists []string) (*reputation, error) {
 	r := &reputation{
-		ids: map[string]uint8{}, names: map[uint8]bool{}, addrs: map[netip.Addr]map[uint8]uint8{},
+		ids: map[string]uint8{}, knownIDs: map[uint8]bool{}, addrs: map[netip.Addr]map[uint8]uint8{},
 		networks: map[netip.Prefix]map[uint8]uint8{}, lengths: map[int]bool{},
 	}
 	err := eachLine(categories, func(fields []string) error {
@@ -31,14 +31,14 @@ func readReputation(categories string, lists []string) (*reputation, error) {
 			return fmt.Errorf("category id %q is not between 1 and 60", fields[0])
 		}
 		r.ids[fields[1]] = uint8(id)
-		r.names[uint8(id)] = true
+		r.knownIDs[uint8(id)] = true
 		return nil
 	})
 	if err != nil {
 		return nil, fmt.Errorf("reputation categories: %w", err)
 	}
 	for _, name := range lists {
-		if err := eachLine(name, r.entry); err != nil {
+		if err := eachLine(name, r.addEntry); err != nil {
 			return nil, fmt.Errorf("reputation: %w", err)
 		}
 	}
@@ -66,12 +66,12 @@ func eachLine(name string, use func(fields []string) error) error {
 	return nil
 }
 
-func (r *reputation) entry(fields []string) error {
+func (r *reputation) addEntry(fields []string) error {
 	if len(fields) != 3 {
 		return fmt.Errorf("want address,category id,score")
 	}
 	id, err := strconv.ParseUint(fields[1], 10, 8)
-	if err != nil || !r.names[uint8(id)] {
+	if err != nil || !r.knownIDs[uint8(id)] {
 		return fmt.Errorf("category %q is in no category file", fields[1])
 	}
 	score, err := strconv.ParseUint(fields[2], 10, 8)

@@ -25,8 +25,8 @@ const (
 	exitUsage  = 2
 )
 
-// pace keeps the large capture with 23 000 rules below 400 MB; more garbage would be a little faster.
-func pace() gctune.Pace { return gctune.Pace{Percent: 60, Bytes: 128 << 20} }
+// gcPace keeps the large capture with 23 000 rules below 400 MB; more garbage would be a little faster.
+func gcPace() gctune.Pace { return gctune.Pace{Percent: 60, Bytes: 128 << 20} }
 
 // Run is the command. Alerts go to stdout, everything else to stderr; the result is the exit code.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
@@ -43,9 +43,9 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return exitUsage
 	}
 	if os.Getenv("GOGC") == "" {
-		pace().Keep()
+		gcPace().Keep()
 	}
-	if err := run(ctx, s, stdout, localize.WithLanguageOf(stderr, &locked{w: stderr})); err != nil {
+	if err := run(ctx, s, stdout, localize.WithLanguageOf(stderr, &lockedWriter{w: stderr})); err != nil {
 		localize.Fprintf(stderr, "fengsui detect: %v\n", err)
 		return exitFailed
 	}
@@ -68,7 +68,7 @@ func run(ctx context.Context, s *settings, stdout, stderr io.Writer) error {
 	}
 	j.refused = len(refusals)
 	printRefusals(stderr, refusals, s.refused)
-	WarnOfClasses(stderr, set)
+	WarnUnknownClasses(stderr, set)
 	err = j.run(ctx)
 	if closeErr := j.close(); err == nil {
 		err = closeErr
@@ -125,13 +125,13 @@ func Traffic(ctx context.Context, set *signature.Set, pcaps []string, cfg pipeli
 		src := source.PcapFile(name, source.FileOptions{})
 		err := pipe.Run(ctx, src)
 		if src.Counters().Truncated > 0 {
-			sum.CutOff = append(sum.CutOff, name)
+			sum.Truncated = append(sum.Truncated, name)
 		}
 		if err != nil {
 			failed = errors.Join(failed, err)
 			break
 		}
 	}
-	sum.take(cfg, pipe.Stats(), time.Since(begun))
+	sum.addPipelineStats(cfg, pipe.Stats(), time.Since(begun))
 	return sum, errors.Join(failed, ctx.Err())
 }

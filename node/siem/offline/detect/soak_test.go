@@ -44,10 +44,10 @@ func TestReplayKeepsMemoryFlat(t *testing.T) {
 	}
 	j.begun = time.Now()
 	src := source.PcapFiles(pcaps, source.FileOptions{Repeat: -1})
-	j.listen(src)
+	j.setSources(src)
 	samples := make(chan sample, 1<<16)
 	done := make(chan error, 1)
-	go func() { done <- j.newLane().run(ctx, src) }()
+	go func() { done <- j.newWorker().run(ctx, src) }()
 	tick := time.NewTicker(max(length/60, 200*time.Millisecond))
 	defer tick.Stop()
 	for ctx.Err() == nil {

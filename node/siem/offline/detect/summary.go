@@ -22,26 +22,26 @@ type Summary struct {
 	Loaded, Refused               int
 	Elapsed                       time.Duration
 	Invalid, BadChecksum          uint64
-	CutOff                        []string // captures that end inside a packet
+	Truncated                     []string // captures that end inside a packet
 
-	kernelDrops, filtered uint64
-	evicted, txLost       uint64
-	cut, forgotten        uint64 // by rules
-	budget                budget.Stats
-	faults                []pipeline.Fault
-	records               uint64 // of EVE
-	eveFile               string
-	rules                 []ruleCount
-	ruleCount             int
-	protocols             []string
-	malformed             map[string]uint64
-	store                 *file.StoreStats
-	storeDir              string
-	evidence              *evidence.Stats
-	evidenceDir           string
+	kernelDrops, filtered         uint64
+	evicted, txLost               uint64
+	searchesCut, hostStateEvicted uint64 // by rules
+	budget                        budget.Stats
+	faults                        []pipeline.Fault
+	records                       uint64 // of EVE
+	eveFile                       string
+	rules                         []ruleCount
+	ruleCount                     int
+	protocols                     []string
+	malformed                     map[string]uint64
+	store                         *file.StoreStats
+	storeDir                      string
+	evidence                      *evidence.Stats
+	evidenceDir                   string
 }
 
-func (s *Summary) take(cfg pipeline.Config, st pipeline.Stats, elapsed time.Duration) {
+func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elapsed time.Duration) {
 	s.faults = cfg.Faults(&st)
 	s.Packets, s.Bytes, s.Flows, s.Elapsed = st.Packets, st.Bytes, st.Flows.Created, elapsed
 	s.Invalid, s.BadChecksum = st.Invalid, st.BadChecksum
@@ -71,12 +71,12 @@ func (s *Summary) take(cfg pipeline.Config, st pipeline.Stats, elapsed time.Dura
 func (j *job) summary() Summary {
 	t := j.totals()
 	var s Summary
-	s.take(j.s.pipeline(), t.Pipeline, j.elapsed)
-	s.Alerts, s.Loaded, s.Refused, s.CutOff, s.kernelDrops = t.Alerts, t.RulesLoaded, t.RulesRefused, j.cutOff, t.KernelDrops
+	s.addPipelineStats(j.s.pipeline(), t.Pipeline, j.elapsed)
+	s.Alerts, s.Loaded, s.Refused, s.Truncated, s.kernelDrops = t.Alerts, t.RulesLoaded, t.RulesRefused, j.truncated, t.KernelDrops
 	for _, src := range j.sources {
 		s.filtered += src.Counters().Filtered
 	}
-	s.cut, s.forgotten = j.shared.Cut(), j.shared.Lost()
+	s.searchesCut, s.hostStateEvicted = j.shared.Cut(), j.shared.Lost()
 	if j.eveOut != nil {
 		s.records, s.eveFile = j.eveOut.Lines(), j.s.eve
 	}
@@ -102,7 +102,7 @@ func (s *Summary) print(w io.Writer) {
 	var text strings.Builder
 	b := localize.WithLanguageOf(w, &text)
 	localize.Fprintf(b, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
-		s.Packets, s.Bytes, s.Flows, s.Alerts, s.Loaded, s.Refused, since(s.Elapsed), rate)
+		s.Packets, s.Bytes, s.Flows, s.Alerts, s.Loaded, s.Refused, formatElapsed(s.Elapsed), rate)
 	if len(s.rules) > 0 {
 		localize.Fprintf(b, "rules that alerted: %d", s.ruleCount)
 		if len(s.rules) < s.ruleCount {
@@ -130,13 +130,13 @@ func (s *Summary) print(w io.Writer) {
 		localize.Fprintf(b, "evidence in %s: %d files written, %d alerts share another's file, %d could not be kept (too many at once, or the disk)\n",
 			s.evidenceDir, s.evidence.Written, s.evidence.Joined, s.evidence.Refused+s.evidence.Lost+s.evidence.Failed)
 	}
-	s.troubles(b)
+	s.printLosses(b)
 	_, _ = io.WriteString(w, text.String()) // nobody to tell
 }
 
-// troubles says what was not seen, and why.
-func (s *Summary) troubles(b io.Writer) {
-	for _, name := range s.CutOff {
+// printLosses says what was not seen, and why.
+func (s *Summary) printLosses(b io.Writer) {
+	for _, name := range s.Truncated {
 		localize.Fprintf(b, "%s ends inside a packet: the file is cut off; everything before was read\n", name)
 	}
 	if s.filtered > 0 {
@@ -163,11 +163,11 @@ func (s *Summary) troubles(b io.Writer) {
 	if s.txLost > 0 {
 		localize.Fprintf(b, "%d transactions were dropped early because their flow had too many open or held too much\n", s.txLost)
 	}
-	if s.cut > 0 {
-		localize.Fprintf(b, "%d searches of rules were cut short because they would have taken too long; their rules were taken not to match\n", s.cut)
+	if s.searchesCut > 0 {
+		localize.Fprintf(b, "%d searches of rules were cut short because they would have taken too long; their rules were taken not to match\n", s.searchesCut)
 	}
-	if s.forgotten > 0 {
-		localize.Fprintf(b, "%d counts and bits of hosts were forgotten early because there were too many\n", s.forgotten)
+	if s.hostStateEvicted > 0 {
+		localize.Fprintf(b, "%d counts and bits of hosts were forgotten early because there were too many\n", s.hostStateEvicted)
 	}
 	if s.budget.Times > 0 {
 		localize.Fprintf(b, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n", s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)

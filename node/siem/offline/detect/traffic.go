@@ -21,36 +21,36 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// traffic runs the captures, or the interface, through the workers.
-func (j *job) traffic(ctx context.Context) error {
+// processTraffic runs the captures, or the interface, through the workers.
+func (j *job) processTraffic(ctx context.Context) error {
 	if j.s.iface != "" {
-		return j.live(ctx)
+		return j.runLive(ctx)
 	}
 	src := source.PcapFiles(j.s.pcaps, source.FileOptions{Filter: j.s.filter})
-	j.listen(src)
+	j.setSources(src)
 	var err error
 	if j.s.workers == 1 {
-		err = j.newLane().run(ctx, src)
+		err = j.newWorker().run(ctx, src)
 	} else {
-		err = j.spread(ctx, src)
+		err = j.runParallel(ctx, src)
 	}
 	if src.Counters().Truncated > 0 {
-		j.cutOff = []string{strings.Join(j.s.pcaps, ", ")}
+		j.truncated = []string{strings.Join(j.s.pcaps, ", ")}
 	}
 	return err
 }
 
-// spread parts captures over workers. What hosts share (thresholds, marks) is changed in the order of the packets, so the alerts are those of
+// runParallel parts captures over workers. What hosts share (thresholds, marks) is changed in the order of the packets, so the alerts are those of
 // one worker, unless --unordered lets workers go their own ways.
-func (j *job) spread(ctx context.Context, src source.Source) error {
+func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	lanes := make([]*lane, lanesFor(j.s.workers, j.s.unordered))
-	workers := make([]spread.Worker, len(lanes))
-	for i := range lanes {
-		lanes[i] = j.newLane()
-		lanes[i].stop = stop
-		workers[i] = lanes[i]
+	jobWorkers := make([]*worker, workerCount(j.s.workers, j.s.unordered))
+	workers := make([]spread.Worker, len(jobWorkers))
+	for i := range jobWorkers {
+		jobWorkers[i] = j.newWorker()
+		jobWorkers[i].stop = stop
+		workers[i] = jobWorkers[i]
 	}
 	s, err := spread.New(workers)
 	if err != nil {
@@ -60,18 +60,18 @@ func (j *job) spread(ctx context.Context, src source.Source) error {
 	if j.s.unordered {
 		s.Unordered()
 	} else {
-		for i, l := range lanes {
-			l.judge.Gate(s.Gate(i))
+		for i, l := range jobWorkers {
+			l.detector.Gate(s.Gate(i))
 		}
 	}
 	if err := s.Run(ctx, src); err != nil {
 		return err
 	}
-	return j.problem()
+	return j.outputError()
 }
 
-// lanesFor is into how many parts captures are divided for so many threads.
-func lanesFor(threads int, unordered bool) int {
+// workerCount is into how many parts captures are divided for so many threads.
+func workerCount(threads int, unordered bool) int {
 	if unordered || threads == 1 {
 		return threads
 	}
@@ -79,41 +79,41 @@ func lanesFor(threads int, unordered bool) int {
 }
 
 // FrameAt implements spread.Worker.
-func (l *lane) FrameAt(number uint64, f *source.Frame) {
-	if l.j.writing() != nil { // nobody can take the results any more
-		l.stop()
+func (w *worker) FrameAt(number uint64, f *source.Frame) {
+	if w.j.checkOutput() != nil { // nobody can take the results any more
+		w.stop()
 		return
 	}
-	if l.record != nil {
-		l.record.Frame(f)
+	if w.recorder != nil {
+		w.recorder.Frame(f)
 	}
-	l.pipe.FrameAt(number, f)
-	l.now.Store(f.Time.UnixNano())
+	w.pipe.FrameAt(number, f)
+	w.now.Store(f.Time.UnixNano())
 }
 
 // Tick implements spread.Worker.
-func (l *lane) Tick(now time.Time) { l.pipe.Tick(now) }
+func (w *worker) Tick(now time.Time) { w.pipe.Tick(now) }
 
 // Flush implements spread.Worker.
-func (l *lane) Flush() { l.pipe.Flush() }
+func (w *worker) Flush() { w.pipe.Flush() }
 
-// listen notes the sources whose counters are shown.
-func (j *job) listen(sources ...source.Source) {
-	j.lanesMu.Lock()
-	defer j.lanesMu.Unlock()
+// setSources notes the sources whose counters are shown.
+func (j *job) setSources(sources ...source.Source) {
+	j.workersMu.Lock()
+	defer j.workersMu.Unlock()
 	j.sources = sources
 }
 
-// live has one worker for each ring of the interface.
-func (j *job) live(ctx context.Context) error {
-	sources := source.Live(j.s.iface, j.s.workers, source.LiveOptions{Filter: j.s.filter, Notice: j.notice})
-	j.listen(sources...)
+// runLive has one worker for each ring of the interface.
+func (j *job) runLive(ctx context.Context) error {
+	sources := source.Live(j.s.iface, j.s.workers, source.LiveOptions{Filter: j.s.filter, Notice: j.reportInterfaceState})
+	j.setSources(sources...)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	errs := make([]error, len(sources))
 	var group sync.WaitGroup
 	for i, src := range sources {
-		l := j.newLane()
+		l := j.newWorker()
 		group.Go(func() {
 			if errs[i] = l.run(ctx, src); errs[i] != nil {
 				stop() // one ring that fails ends the others
@@ -125,54 +125,54 @@ func (j *job) live(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// notice tells that the interface has gone, or is captured again.
-func (j *job) notice(why error) {
-	if why != nil {
-		localize.Fprintf(j.stderr, "%v: waiting for it to come back\n", why)
+// reportInterfaceState tells that the interface has gone, or is captured again.
+func (j *job) reportInterfaceState(err error) {
+	if err != nil {
+		localize.Fprintf(j.stderr, "%v: waiting for it to come back\n", err)
 		return
 	}
 	localize.Fprintf(j.stderr, "%s is captured again\n", j.s.iface)
 }
 
 // run feeds the worker until the source ends, then ends all flows.
-func (l *lane) run(ctx context.Context, src source.Source) error {
-	live := l.j.s.iface != ""
+func (w *worker) run(ctx context.Context, src source.Source) error {
+	live := w.j.s.iface != ""
 	var written time.Time
 	err := src.Run(ctx, func(f *source.Frame) error {
-		if l.record != nil {
-			l.record.Frame(f)
+		if w.recorder != nil {
+			w.recorder.Frame(f)
 		}
-		l.pipe.Frame(f)
-		l.now.Store(f.Time.UnixNano())
-		if live && l.log != nil && f.Time.Sub(written) >= time.Second { // somebody follows the file
+		w.pipe.Frame(f)
+		w.now.Store(f.Time.UnixNano())
+		if live && w.log != nil && f.Time.Sub(written) >= time.Second { // somebody follows the file
 			written = f.Time
-			if err := errors.Join(l.log.Flush(), l.j.eveOut.Flush()); err != nil {
-				l.j.fail(err)
+			if err := errors.Join(w.log.Flush(), w.j.eveOut.Flush()); err != nil {
+				w.j.fail(err)
 			}
 		}
-		return l.j.writing()
+		return w.j.checkOutput()
 	})
-	l.pipe.Flush()
+	w.pipe.Flush()
 	if err != nil && !errors.Is(err, errWriting) {
 		return fmt.Errorf("reading packets: %w", err)
 	}
-	return l.j.problem()
+	return w.j.outputError()
 }
 
 // errWriting stops a source whose results nobody can take any more.
 var errWriting = errors.New("results cannot be written")
 
-// writing fails once results could not be written.
-func (j *job) writing() error {
-	if j.broken.Load() {
+// checkOutput fails once results could not be written.
+func (j *job) checkOutput() error {
+	if j.failed.Load() {
 		return errWriting
 	}
 	return nil
 }
 
-// reloads reads the rules again on SIGHUP and puts them in force between two packets. Rules that cannot be read change nothing.
+// reloadOnSignal reads the rules again on SIGHUP and puts them in force between two packets. Rules that cannot be read change nothing.
 // It closes ready when it listens.
-func (j *job) reloads(ctx context.Context, ready chan<- struct{}) {
+func (j *job) reloadOnSignal(ctx context.Context, ready chan<- struct{}) {
 	hup := make(chan os.Signal, 1)
 	if len(j.s.rules) > 0 {
 		signal.Notify(hup, syscall.SIGHUP)
@@ -205,8 +205,8 @@ func (j *job) reload() {
 	printRefusals(j.stderr, refusals, j.s.refused)
 }
 
-// reports says every so often how it goes.
-func (j *job) reports(ctx context.Context) {
+// reportStats says every so often how it goes.
+func (j *job) reportStats(ctx context.Context) {
 	if j.s.stats <= 0 {
 		return
 	}
@@ -233,9 +233,9 @@ func (j *job) reports(ctx context.Context) {
 // totals adds up what the workers have counted.
 func (j *job) totals() *eve.Totals {
 	t := &eve.Totals{Uptime: time.Since(j.begun), Alerts: j.alerts.Load(), RulesLoaded: j.set.Load().Len(), RulesRefused: j.refused, At: j.begun}
-	j.lanesMu.Lock()
-	defer j.lanesMu.Unlock()
-	for i, l := range j.lanes {
+	j.workersMu.Lock()
+	defer j.workersMu.Unlock()
+	for i, l := range j.workers {
 		t.Pipeline = pipeline.Sum(t.Pipeline, l.pipe.Stats())
 		if at := l.now.Load(); at != 0 && (i == 0 || at > t.At.UnixNano()) {
 			t.At = time.Unix(0, at)

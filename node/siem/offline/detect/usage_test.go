@@ -17,7 +17,7 @@ func TestEveryOptionIsDocumented(t *testing.T) {
 		t.Error("docs/reference/commands.md does not show the usage text as it is printed")
 	}
 	s := &settings{vars: Pairs{}}
-	var x raw
+	var x rawFlags
 	n := 0
 	s.flags(&x).VisitAll(func(f *flag.Flag) {
 		n++

@@ -27,7 +27,7 @@ func readVars(name string) (map[string]string, error) {
 			value = value[1 : n-1]
 		}
 		switch {
-		case !ok || !isName(key):
+		case !ok || !isVarName(key):
 			return nil, fmt.Errorf("vars file: %s:%d: want NAME: VALUE, for example HTTP_PORTS: [80,8080]", name, i+1)
 		case value == "":
 			return nil, fmt.Errorf("vars file: %s:%d: %s has no value", name, i+1, key)
@@ -40,7 +40,7 @@ func readVars(name string) (map[string]string, error) {
 	return vars, nil
 }
 
-func isName(s string) bool {
+func isVarName(s string) bool {
 	for _, c := range s {
 		if c != '_' && c != '-' && (c < '0' || c > '9') && (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') {
 			return false

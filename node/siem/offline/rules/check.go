@@ -54,7 +54,7 @@ func Check(_ context.Context, args []string, stdout, stderr io.Writer) int {
 		return end("check", stderr, err)
 	}
 	set, refusals := signature.Compile(sources, opt)
-	detect.WarnOfClasses(stderr, set)
+	detect.WarnUnknownClasses(stderr, set)
 	t := totals{Accepted: set.Len(), Refused: len(refusals), ByKeyword: map[string]int{}}
 	for _, r := range refusals {
 		t.ByKeyword[cmp.Or(r.Keyword, "(form)")]++
