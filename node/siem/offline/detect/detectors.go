@@ -16,9 +16,9 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// loadDetectors reads what judges beside the rules: indicators, the web attack detector and YARA rules.
+// loadDetectors loads the detectors besides the signature rules: indicators, the web attack detector and YARA rules.
 func (j *job) loadDetectors() error {
-	wanted := maps.Clone(j.s.digests) // by filemd5 and its like
+	wanted := maps.Clone(j.s.digests) // digests needed by filemd5 and similar keywords
 	if wanted == nil {
 		wanted = map[string]bool{}
 	}
@@ -55,7 +55,8 @@ func (j *job) loadDetectors() error {
 
 func newSM3() hash.Hash { return gmcrypto.NewSM3() }
 
-// readIndicators reads indicator lists: a line each, as `fengsui policy issue indicators` takes them. A line that cannot be read is an error with its place.
+// readIndicators reads indicator lists with one indicator per line, the format of `fengsui policy issue indicators`. An
+// invalid line is an error that gives its position.
 func readIndicators(names []string) (*intel.Set, error) {
 	var sets []*intel.Set
 	for _, name := range names {
@@ -79,7 +80,7 @@ func moreProblemsSuffix(n int) string {
 	return fmt.Sprintf(" (and %d further lines)", n-1)
 }
 
-// readYARA compiles YARA rules; a build without them says so.
+// readYARA compiles YARA rules. It returns an error in a build without YARA support.
 func readYARA(names []string) (*yara.Set, error) {
 	var sources []yara.Source
 	for _, name := range names {

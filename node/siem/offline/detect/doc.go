@@ -1,11 +1,13 @@
-// Package detect is the core of the command `fengsui detect`: rules and capture files in, alerts out, no mesh needed.
+// Package detect implements the command `fengsui detect`, which runs rules over capture files and prints alerts,
+// without a node.
 //
-// It reads rule files, folders and archives, capture files, a threshold file and reputation lists; compiles the rules; runs every capture through
-// capture/pipeline with the signature detector; and writes one line an alert to stdout and a summary to stderr. It is the place where detection
-// meets files: analyze/** does no I/O.
+// It reads rule files, folders and archives, capture files, a threshold file and reputation lists. It compiles the
+// rules, runs every capture through capture/pipeline with the signature detector, and writes one line per alert to
+// stdout and a summary to stderr. The file I/O for detection is here, because analyze/** does none.
 //
-// Captures named in one run share flow numbers and host state, as one long capture would. Exit codes: 0 done, 1 something could not be read or run, 2 wrong
-// usage. A rule that is refused is no failure: it is listed, and the run goes on with the others.
+// The captures of one run share flow numbers and host state, as one long capture would. The exit code is 0 on success,
+// 1 if something could not be read or run, and 2 for wrong usage. A refused rule is not a failure: it is listed, and
+// the run continues with the other rules.
 //
-// Concurrency: Run uses the calling goroutine only.
+// Run blocks until all its goroutines have ended.
 package detect

@@ -16,18 +16,18 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// Limits on what is read.
+// Size limits of input files.
 const (
 	ruleFileBytesMax = 256 << 20
 	dataFileBytesMax = 64 << 20
 )
 
-// files are the rule files of a run, and what rules may read beside them.
+// files holds the rule files of a run, and the data files that the rules may refer to.
 type files struct {
 	sources  []signature.Source
-	classes  []signature.Source // of classification.config
-	packed   map[string][]byte  // files of archives by the name their rules have
-	archives map[string]string  // by the names of their rule files
+	classes  []signature.Source // from classification.config
+	packed   map[string][]byte  // data files in archives, by archive:name
+	archives map[string]string  // the archive that each rule file came from
 }
 
 // readRules loads every path: a rule file, a folder of *.rules, an archive of them, or a classification.config.
@@ -112,7 +112,7 @@ func (f *files) addFolder(dir string) error {
 	return nil
 }
 
-// readDataFile gives a file that a rule names; the name is relative to the rule's file.
+// readDataFile reads a file that a rule refers to. The name is relative to the rule's file.
 func (f *files) readDataFile(ruleFile, name string) ([]byte, error) {
 	if archive, ok := f.archives[ruleFile]; ok {
 		full := archive + ":" + path.Join(path.Dir(ruleFile[len(archive)+1:]), name)
@@ -127,7 +127,7 @@ func (f *files) readDataFile(ruleFile, name string) ([]byte, error) {
 	return readText(name)
 }
 
-// readText reads a list or a file of settings, in whatever encoding an editor saved it.
+// readText reads a list or settings file, and converts it from the encoding in which it was saved.
 func readText(name string) ([]byte, error) {
 	raw, err := readLimited(name, dataFileBytesMax)
 	return document.PlainText(raw), err

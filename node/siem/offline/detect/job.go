@@ -23,7 +23,7 @@ import (
 	"fengsui/capture/source"
 )
 
-// job is one run of the command: an engine, its workers, and where results go.
+// job is one run of the command: an engine, its workers and its outputs.
 type job struct {
 	s      *settings
 	eng    *engine.Engine
@@ -32,15 +32,15 @@ type job struct {
 	shared *signature.Shared
 	stderr io.Writer
 
-	alertsTo       *bufio.Writer // nil when EVE has standard output
+	alertsTo       *bufio.Writer // nil when EVE is written to standard output
 	alertsMu       sync.Mutex
 	eveOut         *eve.Output
 	eveFile        *os.File
 	store          *file.Store
 	evidence       *evidence.Store
-	extraDetectors []engine.Detector // beside the rules: indicators, YARA
+	extraDetectors []engine.Detector // in addition to the signature rules, such as indicators and YARA
 	digests        []file.Digest
-	budget         *budget.Budget // of all workers
+	budget         *budget.Budget // shared by all workers
 	workersMu      sync.Mutex
 	workers        []*worker
 	sources        []source.Source
@@ -51,12 +51,12 @@ type job struct {
 	truncated      []string
 
 	errMu sync.Mutex
-	err   error // of writing results
+	err   error // first error writing results
 
 	failed atomic.Bool // err is set
 }
 
-// worker is one worker.
+// worker is one packet pipeline with its detectors and loggers.
 type worker struct {
 	j        *job
 	detector *engine.Worker
@@ -64,11 +64,11 @@ type worker struct {
 	log      *eve.Logger
 	recorder *evidence.Recorder
 	line     []byte
-	stop     func()       // ends the source, where several workers share it
+	stop     func()       // stops the source, if several workers share it
 	now      atomic.Int64 // packet time reached, Unix nanoseconds
 }
 
-// newJob opens what results go to. Nothing runs yet.
+// newJob loads the detectors and opens the outputs. It starts nothing.
 func newJob(s *settings, set *signature.Set, names *signature.Names, stdout, stderr io.Writer) (*job, error) {
 	j := &job{s: s, names: names, shared: &signature.Shared{}, stderr: stderr, budget: budget.New(0)}
 	j.set.Store(set)
@@ -110,7 +110,7 @@ func (j *job) ruleset(set *signature.Set) *engine.Ruleset {
 	return &engine.Ruleset{Detectors: append([]engine.Detector{signature.NewDetector(set, j.shared)}, j.extraDetectors...)}
 }
 
-// config is what each worker's pipeline gets.
+// config returns the configuration of each worker's pipeline.
 func (j *job) config() pipeline.Config {
 	cfg := j.s.pipeline()
 	cfg.Budget, cfg.Frames = j.budget, j.eng.Frames
@@ -120,7 +120,7 @@ func (j *job) config() pipeline.Config {
 	return cfg
 }
 
-// newWorker makes a worker.
+// newWorker creates a worker and adds it to the job.
 func (j *job) newWorker() *worker {
 	l := &worker{j: j}
 	l.detector = j.eng.NewWorker(l.handleAlert)
@@ -135,7 +135,7 @@ func (j *job) newWorker() *worker {
 	}
 	var sink pipeline.Sink
 	if j.store != nil {
-		sink = discardSink{} // files go to the store with their event
+		sink = discardSink{} // files are stored only when their event is emitted, which needs a sink
 	}
 	l.pipe = pipeline.New(j.config(), insp, sink)
 	j.workersMu.Lock()
@@ -144,12 +144,12 @@ func (j *job) newWorker() *worker {
 	return l
 }
 
-// discardSink is a sink for events that nobody reads.
+// discardSink discards events.
 type discardSink struct{}
 
 func (discardSink) Event(*event.Event) {}
 
-// handleAlert takes an alert of this worker.
+// handleAlert writes one of this worker's alerts to the outputs.
 func (w *worker) handleAlert(a *alert.Alert) {
 	j := w.j
 	j.alerts.Add(1)
@@ -170,7 +170,7 @@ func (w *worker) handleAlert(a *alert.Alert) {
 	if err == nil {
 		j.alertsMu.Lock()
 		_, err = j.alertsTo.Write(line)
-		if err == nil && j.s.iface != "" { // somebody is looking
+		if err == nil && j.s.iface != "" { // a user is watching the live capture
 			err = j.alertsTo.Flush()
 		}
 		j.alertsMu.Unlock()
@@ -189,7 +189,7 @@ func (j *job) fail(err error) {
 	j.failed.Store(true)
 }
 
-// outputError is the first error of writing results.
+// outputError returns the first error from writing results.
 func (j *job) outputError() error {
 	j.errMu.Lock()
 	defer j.errMu.Unlock()
@@ -199,7 +199,7 @@ func (j *job) outputError() error {
 	return j.err
 }
 
-// run takes the traffic through the workers until it ends or ctx does. Interrupting a live capture is its regular end.
+// run processes the traffic until it ends or ctx does. For a live capture, an interrupt is the normal end.
 func (j *job) run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -227,7 +227,7 @@ func (j *job) run(ctx context.Context) error {
 	return errors.Join(err, interrupted)
 }
 
-// close writes what has gathered.
+// close flushes and closes all outputs.
 func (j *job) close() error {
 	for _, l := range j.workers {
 		if l.log != nil {
@@ -268,7 +268,7 @@ func (j *job) close() error {
 	return j.outputError()
 }
 
-// lockedWriter lets the workers and the reports share standard error.
+// lockedWriter lets the workers and the periodic reports share standard error.
 type lockedWriter struct {
 	mu sync.Mutex
 	w  io.Writer

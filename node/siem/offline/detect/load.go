@@ -13,7 +13,8 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// RuleFiles say which rules are meant and what they need beside their text. Zero fields leave the defaults of package signature.
+// RuleFiles names the rule files to load, with their variables and supporting files. Zero fields keep the defaults of
+// package signature.
 type RuleFiles struct {
 	Files       []string // rule files, folders of *.rules, archives of them, classification.config
 	HomeNet     string
@@ -22,10 +23,11 @@ type RuleFiles struct {
 	Thresholds  string // path of a threshold.config
 	Categories  string // path of iprep categories
 	Reputation  []string
-	State       string // folder of data sets that are kept from run to run
+	State       string // folder of data sets that persist between runs
 }
 
-// Read reads all of it. names keeps the meaning of flowbits from an earlier set; nil makes a fresh one.
+// Read reads the rules and their supporting files. names preserves the flowbit names of an earlier rule set; nil starts
+// afresh.
 func (r *RuleFiles) Read(names *signature.Names) ([]signature.Source, signature.Options, error) {
 	f, err := readRules(r.Files)
 	if err != nil {
@@ -63,7 +65,7 @@ func (s *settings) ruleFiles() *RuleFiles {
 // load reads everything rules need and compiles them.
 func load(s *settings) (*signature.Set, []signature.Refusal, error) { return loadNamed(s, nil) }
 
-// loadNamed does so with the names of an earlier set.
+// loadNamed is like load, but reuses the flowbit names of an earlier rule set.
 func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature.Refusal, error) {
 	sources, opt, err := s.ruleFiles().Read(names)
 	if err != nil {
@@ -82,12 +84,12 @@ func loadNamed(s *settings, names *signature.Names) (*signature.Set, []signature
 	return set, refusals, nil
 }
 
-// WarnUnknownClasses names the classtypes that nothing defines.
+// WarnUnknownClasses prints a warning that lists the undefined classtypes.
 func WarnUnknownClasses(w io.Writer, set *signature.Set) {
 	if names := override.UnknownClasses(set); len(names) > 0 {
 		localize.Fprintf(w, "warning: unknown classtype %.300s: priority 3 is used; give a classification.config with the rules\n", strings.Join(names, ", "))
 	}
 }
 
-// ReadVars reads a vars file: a line each, "NAME: VALUE".
+// ReadVars reads a file of variables, one "NAME: VALUE" per line.
 func ReadVars(name string) (map[string]string, error) { return readVars(name) }

@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/pipeline"
 )
 
-// settings are the command line, read.
+// settings holds the parsed command line.
 type settings struct {
 	rules      []string
 	pcaps      []string
@@ -37,7 +37,7 @@ type settings struct {
 	indicators []string
 	yara       []string
 	state      string
-	digests    map[string]bool // of files, that rules ask for
+	digests    map[string]bool // file digests that the rules need
 	eve        string
 	types      eve.Types
 	payload    bool
@@ -48,10 +48,10 @@ type settings struct {
 	top        int
 }
 
-// workersMax is more than any machine this runs on has use for.
+// workersMax exceeds the useful number of workers on any supported machine.
 const workersMax = 256
 
-// rawFlags are the flags that need more than the flag package to be understood.
+// rawFlags holds the flags that need further parsing after package flag.
 type rawFlags struct {
 	rules, pcaps, reputation List
 	indicators, yara         List
@@ -97,20 +97,20 @@ func (s *settings) flags(x *rawFlags) *flag.FlagSet {
 	return set
 }
 
-// parse reads the command line. A flag.ErrHelp means that help was asked for and printed.
+// parse parses the command line. flag.ErrHelp means that help was requested and printed.
 func parse(args []string, stdout io.Writer) (*settings, error) {
 	s := &settings{vars: Pairs{}}
 	var x rawFlags
 	set := s.flags(&x)
 	if err := set.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
-			_, _ = io.WriteString(stdout, usageFor(stdout)) // nobody to tell
+			_, _ = io.WriteString(stdout, usageFor(stdout)) // there is nowhere to report an error
 			return nil, err
 		}
 		return nil, errors.New(strings.Replace(err.Error(), "flag provided but not defined: ", "unknown flag -", 1))
 	}
 	s.rules, s.pcaps, s.reputation, s.indicators, s.yara = x.rules, x.pcaps, x.reputation, x.indicators, x.yara
-	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both come from capturing on the sending host
+	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both result from capturing on the sending host
 	s.stats = time.Duration(x.seconds) * time.Second
 	if set.NArg() > 0 {
 		return nil, fmt.Errorf("argument %q is not understood; files are given by --rules and --pcap", set.Arg(0))
@@ -124,7 +124,7 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	}
 	if x.vars != "" {
 		err = s.readVars(x.vars)
-		set.Visit(func(f *flag.Flag) { // what was said on the command line wins
+		set.Visit(func(f *flag.Flag) { // the command line overrides the file
 			switch f.Name {
 			case "home-net":
 				delete(s.vars, "HOME_NET")
@@ -136,7 +136,7 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	return s, err
 }
 
-// check finds options that contradict each other.
+// check rejects missing, contradictory and out-of-range options.
 func (s *settings) check(typesGiven bool, seconds int) error {
 	switch {
 	case len(s.rules) == 0 && !s.builtin && len(s.indicators) == 0 && len(s.yara) == 0 && s.eve == "" && s.extract == "":
@@ -161,7 +161,7 @@ func (s *settings) check(typesGiven bool, seconds int) error {
 	return nil
 }
 
-// readVars joins a vars file with the variables of the command line, which win.
+// readVars merges a vars file with the command line's variables, which take precedence.
 func (s *settings) readVars(name string) error {
 	vars, err := readVars(name)
 	if err != nil {
@@ -172,7 +172,7 @@ func (s *settings) readVars(name string) error {
 	return nil
 }
 
-// fileError marks an error of reading, which ends with exit code 1, not 2.
+// fileError marks a failure to read a file, which gives exit code 1 instead of 2.
 type fileError struct{ err error }
 
 func (e *fileError) Error() string { return e.err.Error() }

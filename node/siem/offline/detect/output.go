@@ -15,7 +15,7 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// refusalsListed is how many refused rules are listed one by one without being asked for.
+// refusalsListed is how many refused rules are listed individually without --refused.
 const refusalsListed = 20
 
 // appendAlert appends an alert as a line of text, or of EVE.
@@ -35,7 +35,7 @@ func appText(a *alert.Alert) string {
 	return "/" + a.AppProto
 }
 
-// eveAlert is an alert as package eve takes it.
+// eveAlert converts an alert to the type of package eve.
 func eveAlert(a *alert.Alert) eve.Alert {
 	extra := append(make([]byte, 0, 80), `{"id":"`...)
 	extra = hex.AppendEncode(extra, a.ID[:])
@@ -47,7 +47,7 @@ func eveAlert(a *alert.Alert) eve.Alert {
 	}
 }
 
-// printRefusals lists refused rules: each of them when they are few or asked for, else a table by keyword.
+// printRefusals lists refused rules individually if they are few or all is set, and otherwise as a table by keyword.
 func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 	if len(refusals) == 0 {
 		return
@@ -91,7 +91,7 @@ type ruleCount struct {
 	alerts uint64
 }
 
-// topRules lists the rules that alerted most. Rules that a reload has taken away have no text any more.
+// topRules lists the rules with the most alerts. Rules removed by a reload have no message.
 func (j *job) topRules() (list []ruleCount, all int) {
 	hits := j.eng.Hits()
 	wanted := map[[2]uint32]int{}
@@ -107,5 +107,5 @@ func (j *job) topRules() (list []ruleCount, all int) {
 	return list, len(hits)
 }
 
-// formatElapsed is a run's length for people.
+// formatElapsed formats the duration of a run for display.
 func formatElapsed(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }

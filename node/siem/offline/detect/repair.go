@@ -10,7 +10,7 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// repairFlag is --repair: kinds of faults, separated by commas.
+// repairFlag implements --repair, a comma-separated list of capture defects to work around.
 type repairFlag struct{ *pipeline.Repairs }
 
 func (repairFlag) String() string { return "" }
@@ -39,7 +39,7 @@ func (r repairFlag) Set(list string) error {
 	return nil
 }
 
-// writeFaults names the faults of the capture, and for those that hid traffic the flag that helps.
+// writeFaults prints the capture's defects. For those that hid traffic, it suggests the flag that works around them.
 func writeFaults(w io.Writer, faults []pipeline.Fault) {
 	descriptions := map[pipeline.FaultKind]string{
 		pipeline.FaultOffload:     "TCP segments have checksums that were left to the network card",

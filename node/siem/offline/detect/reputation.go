@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// reputation answers iprep from category and address lists in Suricata's form.
+// reputation implements the iprep keyword, with category and address lists in Suricata's format.
 type reputation struct {
 	ids      map[string]uint8 // category name to number
 	knownIDs map[uint8]bool
@@ -122,7 +122,8 @@ func (r *reputation) Score(category string, a netip.Addr) uint8 {
 	return score
 }
 
-// Lookup implements signature.ReputationLookup: the address itself first, then the longest network that has a score in the category.
+// Lookup implements signature.ReputationLookup. It tries the address itself, and then the longest prefix that has a
+// score in the category.
 func (r *reputation) Lookup(category string, a netip.Addr) (uint8, bool) {
 	id := r.ids[category]
 	a = a.Unmap()

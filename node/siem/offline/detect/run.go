@@ -25,10 +25,11 @@ const (
 	exitUsage  = 2
 )
 
-// gcPace keeps the large capture with 23 000 rules below 400 MB; more garbage would be a little faster.
+// gcPace keeps memory below 400 MB for the large capture with 23 000 rules. Collecting less often would be slightly
+// faster.
 func gcPace() gctune.Pace { return gctune.Pace{Percent: 60, Bytes: 128 << 20} }
 
-// Run is the command. Alerts go to stdout, everything else to stderr; the result is the exit code.
+// Run runs the command and returns its exit code. Alerts go to stdout, and everything else to stderr.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	s, err := parse(args, stdout)
 	var file *fileError
@@ -52,9 +53,9 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return exitDone
 }
 
-// run does what the settings ask.
+// run loads the rules, processes the traffic and prints the summary.
 func run(ctx context.Context, s *settings, stdout, stderr io.Writer) error {
-	if err := checkTraffic(s); err != nil { // a wrong file is told before minutes of work
+	if err := checkTraffic(s); err != nil { // report a bad file before minutes of work
 		return err
 	}
 	names := &signature.Names{}

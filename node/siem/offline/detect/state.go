@@ -9,7 +9,8 @@ import (
 	"path/filepath"
 )
 
-// readState reads a data set kept by an earlier run; the name is a rule's, so it may not lead out of the folder. A set that was never kept is empty.
+// readState reads a data set saved by an earlier run. The name comes from a rule, so it must not escape the folder. A
+// set that was never saved is empty.
 func readState(dir, name string) ([]byte, error) {
 	root, err := os.OpenRoot(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -34,7 +35,7 @@ func readState(dir, name string) ([]byte, error) {
 	return text, nil
 }
 
-// saveState writes the data sets whose rules ask for it, each beside its old form first and then in its place.
+// saveState saves the data sets whose rules request it. Each is written to a temporary file and then renamed.
 func (j *job) saveState() error {
 	if j.s.state == "" || j.names == nil {
 		return nil

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// Summary is what a run amounted to.
+// Summary holds the totals of a run.
 type Summary struct {
 	Packets, Bytes, Flows, Alerts uint64
 	Loaded, Refused               int
@@ -26,10 +26,10 @@ type Summary struct {
 
 	kernelDrops, filtered         uint64
 	evicted, txLost               uint64
-	searchesCut, hostStateEvicted uint64 // by rules
+	searchesCut, hostStateEvicted uint64 // rule searches cut short; hosts' counters and bits evicted early
 	budget                        budget.Stats
 	faults                        []pipeline.Fault
-	records                       uint64 // of EVE
+	records                       uint64 // EVE records written
 	eveFile                       string
 	rules                         []ruleCount
 	ruleCount                     int
@@ -67,7 +67,7 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	}
 }
 
-// summary is what the run amounted to.
+// summary returns the totals of the run.
 func (j *job) summary() Summary {
 	t := j.totals()
 	var s Summary
@@ -92,7 +92,7 @@ func (j *job) summary() Summary {
 	return s
 }
 
-// print writes the summary, what matters to everyone first.
+// print writes the summary, with the most important totals first.
 func (s *Summary) print(w io.Writer) {
 	seconds := s.Elapsed.Seconds()
 	rate := 0.0
@@ -131,10 +131,10 @@ func (s *Summary) print(w io.Writer) {
 			s.evidenceDir, s.evidence.Written, s.evidence.Joined, s.evidence.Refused+s.evidence.Lost+s.evidence.Failed)
 	}
 	s.printLosses(b)
-	_, _ = io.WriteString(w, text.String()) // nobody to tell
+	_, _ = io.WriteString(w, text.String()) // there is nowhere to report an error
 }
 
-// printLosses says what was not seen, and why.
+// printLosses reports the traffic that was not inspected, and why.
 func (s *Summary) printLosses(b io.Writer) {
 	for _, name := range s.Truncated {
 		localize.Fprintf(b, "%s ends inside a packet: the file is cut off; everything before was read\n", name)

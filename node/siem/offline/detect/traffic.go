@@ -21,7 +21,7 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// processTraffic runs the captures, or the interface, through the workers.
+// processTraffic runs the captures, or the interface's traffic, through the workers.
 func (j *job) processTraffic(ctx context.Context) error {
 	if j.s.iface != "" {
 		return j.runLive(ctx)
@@ -40,8 +40,9 @@ func (j *job) processTraffic(ctx context.Context) error {
 	return err
 }
 
-// runParallel parts captures over workers. What hosts share (thresholds, marks) is changed in the order of the packets, so the alerts are those of
-// one worker, unless --unordered lets workers go their own ways.
+// runParallel distributes the captures' packets over several workers. Shared host state (thresholds, marks) is updated
+// in packet order, so the alerts are the same as with one worker, unless --unordered lets the workers run
+// independently.
 func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -70,7 +71,7 @@ func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	return j.outputError()
 }
 
-// workerCount is into how many parts captures are divided for so many threads.
+// workerCount returns the number of workers to use for the given number of threads.
 func workerCount(threads int, unordered bool) int {
 	if unordered || threads == 1 {
 		return threads
@@ -80,7 +81,7 @@ func workerCount(threads int, unordered bool) int {
 
 // FrameAt implements spread.Worker.
 func (w *worker) FrameAt(number uint64, f *source.Frame) {
-	if w.j.checkOutput() != nil { // nobody can take the results any more
+	if w.j.checkOutput() != nil { // the output has failed
 		w.stop()
 		return
 	}
@@ -97,14 +98,14 @@ func (w *worker) Tick(now time.Time) { w.pipe.Tick(now) }
 // Flush implements spread.Worker.
 func (w *worker) Flush() { w.pipe.Flush() }
 
-// setSources notes the sources whose counters are shown.
+// setSources records the sources whose counters are reported.
 func (j *job) setSources(sources ...source.Source) {
 	j.workersMu.Lock()
 	defer j.workersMu.Unlock()
 	j.sources = sources
 }
 
-// runLive has one worker for each ring of the interface.
+// runLive captures from the interface, with one worker for each ring.
 func (j *job) runLive(ctx context.Context) error {
 	sources := source.Live(j.s.iface, j.s.workers, source.LiveOptions{Filter: j.s.filter, Notice: j.reportInterfaceState})
 	j.setSources(sources...)
@@ -116,7 +117,7 @@ func (j *job) runLive(ctx context.Context) error {
 		l := j.newWorker()
 		group.Go(func() {
 			if errs[i] = l.run(ctx, src); errs[i] != nil {
-				stop() // one ring that fails ends the others
+				stop() // a failed ring stops the others
 			}
 		})
 	}
@@ -125,7 +126,7 @@ func (j *job) runLive(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// reportInterfaceState tells that the interface has gone, or is captured again.
+// reportInterfaceState prints that the interface has disappeared, or, if err is nil, that capture has resumed.
 func (j *job) reportInterfaceState(err error) {
 	if err != nil {
 		localize.Fprintf(j.stderr, "%v: waiting for it to come back\n", err)
@@ -144,7 +145,7 @@ func (w *worker) run(ctx context.Context, src source.Source) error {
 		}
 		w.pipe.Frame(f)
 		w.now.Store(f.Time.UnixNano())
-		if live && w.log != nil && f.Time.Sub(written) >= time.Second { // somebody follows the file
+		if live && w.log != nil && f.Time.Sub(written) >= time.Second { // a reader may be following the EVE file
 			written = f.Time
 			if err := errors.Join(w.log.Flush(), w.j.eveOut.Flush()); err != nil {
 				w.j.fail(err)
@@ -159,10 +160,10 @@ func (w *worker) run(ctx context.Context, src source.Source) error {
 	return w.j.outputError()
 }
 
-// errWriting stops a source whose results nobody can take any more.
+// errWriting stops a source after the output has failed.
 var errWriting = errors.New("results cannot be written")
 
-// checkOutput fails once results could not be written.
+// checkOutput returns errWriting once writing results has failed.
 func (j *job) checkOutput() error {
 	if j.failed.Load() {
 		return errWriting
@@ -170,8 +171,8 @@ func (j *job) checkOutput() error {
 	return nil
 }
 
-// reloadOnSignal reads the rules again on SIGHUP and puts them in force between two packets. Rules that cannot be read change nothing.
-// It closes ready when it listens.
+// reloadOnSignal reloads the rules on SIGHUP and switches to them between two packets. If they cannot be read, the old
+// rules stay. It closes ready once the signal handler is installed.
 func (j *job) reloadOnSignal(ctx context.Context, ready chan<- struct{}) {
 	hup := make(chan os.Signal, 1)
 	if len(j.s.rules) > 0 {
@@ -205,7 +206,7 @@ func (j *job) reload() {
 	printRefusals(j.stderr, refusals, j.s.refused)
 }
 
-// reportStats says every so often how it goes.
+// reportStats prints statistics periodically.
 func (j *job) reportStats(ctx context.Context) {
 	if j.s.stats <= 0 {
 		return
@@ -230,7 +231,7 @@ func (j *job) reportStats(ctx context.Context) {
 	}
 }
 
-// totals adds up what the workers have counted.
+// totals sums the counters of all workers.
 func (j *job) totals() *eve.Totals {
 	t := &eve.Totals{Uptime: time.Since(j.begun), Alerts: j.alerts.Load(), RulesLoaded: j.set.Load().Len(), RulesRefused: j.refused, At: j.begun}
 	j.workersMu.Lock()
@@ -252,7 +253,7 @@ func (j *job) totals() *eve.Totals {
 // appName is the name of an application protocol by its number in the counters.
 func appName(i int) string { return flow.App(i).String() }
 
-// checkFilter tells what is wrong with a filter before anything is read.
+// checkFilter validates a filter expression before any traffic is read.
 func checkFilter(text string) error {
 	if text == "" {
 		return nil

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// readVars reads rule variables: a line each, "NAME: VALUE", as in the vars section of a suricata.yaml without its indentation and quotes. Empty
-// lines and lines that begin with # are passed over; quotes around a value are taken off.
+// readVars reads rule variables, one "NAME: VALUE" per line, as in the vars section of a suricata.yaml without its
+// indentation and quotes. Empty lines and lines that begin with # are skipped, and quotes around a value are removed.
 //
 //	HOME_NET: [192.168.0.0/16,10.0.0.0/8]
 //	HTTP_PORTS: 80
