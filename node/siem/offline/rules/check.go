@@ -39,19 +39,19 @@ func Check(_ context.Context, args []string, stdout, stderr io.Writer) int {
 	f := newFlags()
 	keywords := f.Bool("keywords", false, "")
 	if err := f.parse(args); err != nil {
-		return end("check", stderr, usageError{err})
+		return exitCode("check", stderr, usageError{err})
 	}
 	names := append(slices.Clone(f.args), f.rules...)
 	if len(names) == 0 {
-		return end("check", stderr, usagef("no rules: name a rule file, a folder of *.rules or a .tar.gz of them"))
+		return exitCode("check", stderr, usagef("no rules: name a rule file, a folder of *.rules or a .tar.gz of them"))
 	}
 	files, err := f.files(names)
 	if err != nil {
-		return end("check", stderr, err)
+		return exitCode("check", stderr, err)
 	}
 	sources, opt, err := files.Read(nil)
 	if err != nil {
-		return end("check", stderr, err)
+		return exitCode("check", stderr, err)
 	}
 	set, refusals := signature.Compile(sources, opt)
 	detect.WarnUnknownClasses(stderr, set)
@@ -60,7 +60,7 @@ func Check(_ context.Context, args []string, stdout, stderr io.Writer) int {
 		t.ByKeyword[cmp.Or(r.Keyword, "(form)")]++
 	}
 	if *keywords {
-		t.Keywords = used(sources)
+		t.Keywords = countKeywords(sources)
 	}
 	out := bufio.NewWriter(stdout)
 	if f.json {
@@ -72,7 +72,7 @@ func Check(_ context.Context, args []string, stdout, stderr io.Writer) int {
 		err = flushErr
 	}
 	if err != nil {
-		return end("check", stderr, fmt.Errorf("writing: %w", err))
+		return exitCode("check", stderr, fmt.Errorf("writing: %w", err))
 	}
 	if len(refusals) > 0 {
 		return exitFailed
@@ -105,22 +105,22 @@ func printCheck(w io.Writer, refusals []signature.Refusal, t *totals) {
 	localize.Fprintf(w, "%d accepted, %d refused\n", t.Accepted, t.Refused)
 	if len(t.ByKeyword) > 0 {
 		localize.Fprintf(w, "refused by keyword:\n")
-		table(w, t.ByKeyword)
+		printCounts(w, t.ByKeyword)
 	}
 	if len(t.Keywords) > 0 {
 		localize.Fprintf(w, "rules by keyword they use:\n")
-		table(w, t.Keywords)
+		printCounts(w, t.Keywords)
 	}
 }
 
-func table(w io.Writer, counts map[string]int) {
+func printCounts(w io.Writer, counts map[string]int) {
 	for _, k := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b)) }) {
 		localize.Fprintf(w, "%8d  %s\n", counts[k], k)
 	}
 }
 
-// used counts the rules that use each keyword.
-func used(sources []signature.Source) map[string]int {
+// countKeywords counts the rules that use each keyword.
+func countKeywords(sources []signature.Source) map[string]int {
 	counts := map[string]int{}
 	for _, s := range sources {
 		rule.Read(s.Name, s.Text, func(r *rule.Rule) {

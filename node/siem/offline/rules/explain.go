@@ -21,10 +21,10 @@ func Explain(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	f := newFlags().withTraffic()
 	attempts := f.Int("attempts", 3, "")
 	if err := f.parse(args); err != nil {
-		return end("explain", stderr, usageError{err})
+		return exitCode("explain", stderr, usageError{err})
 	}
 	err := explain(ctx, f, *attempts, stdout)
-	return end("explain", stderr, err)
+	return exitCode("explain", stderr, err)
 }
 
 func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) error {
@@ -38,7 +38,7 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 	case attempts < 1:
 		return usagef("--attempts %d: want 1 or more", attempts)
 	}
-	gid, sid, err := ruleID(f.args[0])
+	gid, sid, err := parseRuleID(f.args[0])
 	if err != nil {
 		return err
 	}
@@ -80,14 +80,14 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 	return nil
 }
 
-// judge is an inspector that knows which frames its rules look at.
-type judge interface {
+// ruleInspector is an inspector that knows which frames its rules look at.
+type ruleInspector interface {
 	pipeline.Inspector
 	Frames(flow.App) []string
 }
 
 // run takes the captures through an inspector.
-func (f *flags) run(ctx context.Context, insp judge) (pipeline.Stats, error) {
+func (f *flags) run(ctx context.Context, insp ruleInspector) (pipeline.Stats, error) {
 	cfg := pipeline.Config{IgnoreChecksums: !f.checksums, Midstream: f.midstream, AsyncOneside: f.async, Frames: insp.Frames}
 	w := pipeline.New(cfg, []pipeline.Inspector{insp}, nil)
 	if err := w.Run(ctx, source.PcapFiles(f.pcaps, source.FileOptions{})); err != nil {
@@ -96,8 +96,8 @@ func (f *flags) run(ctx context.Context, insp judge) (pipeline.Stats, error) {
 	return w.Stats(), ctx.Err()
 }
 
-// ruleID reads SID or GID:SID.
-func ruleID(text string) (gid, sid uint32, err error) {
+// parseRuleID reads SID or GID:SID.
+func parseRuleID(text string) (gid, sid uint32, err error) {
 	g, s, both := strings.Cut(text, ":")
 	if !both {
 		g, s = "1", text

@@ -99,8 +99,8 @@ type usageError struct{ error }
 
 func usagef(format string, args ...any) error { return usageError{fmt.Errorf(format, args...)} }
 
-// end says how a command ended and gives the exit code.
-func end(name string, stderr io.Writer, err error) int {
+// exitCode says how a command ended and gives the exit code.
+func exitCode(name string, stderr io.Writer, err error) int {
 	var usage usageError
 	switch {
 	case err == nil:

@@ -59,7 +59,7 @@ func (p *printer) verdict(x *signature.Explanation) string {
 	case x.Alerts > 0:
 		return p.sprintf("MATCHED: %s matched %s in %d packets and alerted %s", id, p.times(x.Matches), x.Packets, p.times(x.Alerts))
 	case x.Matches > 0:
-		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(x.Matches), x.Packets, p.quiet(x))
+		return p.sprintf("MATCHED, NO ALERT: %s matched %s in %d packets; %s", id, p.times(x.Matches), x.Packets, p.noAlertReason(x))
 	case x.Packets == 0:
 		return localize.T(p.w, "NO PACKETS: the capture is empty")
 	case len(x.Attempts) == 0 && x.TxRule && x.Looked == 0 && len(x.Misfits) == 0:
@@ -86,8 +86,8 @@ func (p *printer) times(n uint64) string {
 	return p.sprintf("%d times", n)
 }
 
-// quiet says what kept a match from becoming an alert.
-func (p *printer) quiet(x *signature.Explanation) string {
+// noAlertReason says what kept a match from becoming an alert.
+func (p *printer) noAlertReason(x *signature.Explanation) string {
 	for i := range x.Attempts {
 		if a := &x.Attempts[i]; a.Matched && len(a.Steps) > 0 {
 			s := a.Steps[len(a.Steps)-1]
@@ -105,12 +105,12 @@ func (p *printer) packetName(a *signature.Attempt) string {
 }
 
 func (p *printer) attempt(n int, a *signature.Attempt) {
-	what := "failed"
+	outcome := "failed"
 	switch {
 	case a.Alerted:
-		what = "matched, alerted"
+		outcome = "matched, alerted"
 	case a.Matched:
-		what = "matched, no alert"
+		outcome = "matched, no alert"
 	}
 	head := p.sprintf("%d. %s  %s  %s %s -> %s", n, p.packetName(a), a.At.UTC().Format(time.RFC3339Nano), a.Proto, a.Src, a.Dst)
 	if a.Tx != "" {
@@ -119,7 +119,7 @@ func (p *printer) attempt(n int, a *signature.Attempt) {
 	if a.Tried > 1 {
 		head += p.sprintf(" (the best of %d tries)", a.Tried)
 	}
-	p.line("%s: %s", head, localize.T(p.w, what))
+	p.line("%s: %s", head, localize.T(p.w, outcome))
 	buffer := ""
 	for i := range a.Steps {
 		s := &a.Steps[i]

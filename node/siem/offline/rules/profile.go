@@ -17,17 +17,17 @@ import (
 
 // cost is what one rule has taken. Times are in nanoseconds.
 type cost struct {
-	GID     uint32  `json:"gid"`
-	SID     uint32  `json:"sid"`
-	Rev     uint32  `json:"rev"`
-	Msg     string  `json:"msg"`
-	File    string  `json:"file"`
-	Line    int     `json:"line"`
-	Checks  uint64  `json:"checks"`
-	Matches uint64  `json:"matches"`
-	Time    int64   `json:"time_ns"`
-	Each    int64   `json:"time_per_check_ns"`
-	Share   float64 `json:"share_of_time"`
+	GID          uint32  `json:"gid"`
+	SID          uint32  `json:"sid"`
+	Rev          uint32  `json:"rev"`
+	Msg          string  `json:"msg"`
+	File         string  `json:"file"`
+	Line         int     `json:"line"`
+	Checks       uint64  `json:"checks"`
+	Matches      uint64  `json:"matches"`
+	Time         int64   `json:"time_ns"`
+	TimePerCheck int64   `json:"time_per_check_ns"`
+	Share        float64 `json:"share_of_time"`
 }
 
 // run is what the whole of a profile amounted to.
@@ -35,7 +35,7 @@ type profileTotals struct {
 	Packets    uint64 `json:"packets"`
 	Candidates uint64 `json:"candidates"`
 	Rules      int    `json:"rules"`
-	Judged     int    `json:"rules_judged"`
+	Evaluated  int    `json:"rules_judged"`
 	Checks     uint64 `json:"checks"`
 	Matches    uint64 `json:"matches"`
 	Alerts     uint64 `json:"alerts"`
@@ -49,19 +49,19 @@ func Profile(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	top := f.Int("top", 30, "")
 	order := f.String("sort", "time", "")
 	if err := f.parse(args); err != nil {
-		return end("profile", stderr, usageError{err})
+		return exitCode("profile", stderr, usageError{err})
 	}
-	return end("profile", stderr, profile(ctx, f, *top, *order, stdout))
+	return exitCode("profile", stderr, profile(ctx, f, *top, *order, stdout))
 }
 
-// orders are the columns a profile can be sorted by, largest first. Never written.
-var orders = map[string]func(c *cost) int64{
+// sortKeys are the columns a profile can be sorted by, largest first. Never written.
+var sortKeys = map[string]func(c *cost) int64{
 	"time": func(c *cost) int64 { return c.Time }, "checks": func(c *cost) int64 { return int64(c.Checks) },
-	"matches": func(c *cost) int64 { return int64(c.Matches) }, "each": func(c *cost) int64 { return c.Each },
+	"matches": func(c *cost) int64 { return int64(c.Matches) }, "each": func(c *cost) int64 { return c.TimePerCheck },
 }
 
 func profile(ctx context.Context, f *flags, top int, order string, stdout io.Writer) error {
-	by := orders[order]
+	by := sortKeys[order]
 	switch {
 	case len(f.args) > 0:
 		return usagef("argument %q is not understood; rules are given by --rules, captures by --pcap", f.args[0])
@@ -92,7 +92,7 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 	}
 	t.Elapsed = time.Since(begun).Nanoseconds()
 	t.Packets, t.Candidates, t.Rules = w.Stats().Packets, w.Stats().Candidates, set.Len()
-	list := costs(w, &t)
+	list := collectCosts(w, &t)
 	slices.SortStableFunc(list, func(a, b cost) int { return cmp.Compare(by(&b), by(&a)) })
 	out := bufio.NewWriter(stdout)
 	if f.json {
@@ -109,8 +109,8 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 	return nil
 }
 
-// costs gathers what each rule cost; the two halves of a <> rule are one.
-func costs(w *signature.Worker, t *profileTotals) []cost {
+// collectCosts gathers what each rule cost; the two halves of a <> rule are one.
+func collectCosts(w *signature.Worker, t *profileTotals) []cost {
 	var list []cost
 	at := map[[2]uint32]int{}
 	w.EachCost(func(m *signature.Meta, c signature.Cost) {
@@ -124,9 +124,9 @@ func costs(w *signature.Worker, t *profileTotals) []cost {
 		x.Checks, x.Matches, x.Time = x.Checks+c.Checks, x.Matches+c.Matches, x.Time+c.Time.Nanoseconds()
 		t.Checks, t.Matches, t.Time = t.Checks+c.Checks, t.Matches+c.Matches, t.Time+c.Time.Nanoseconds()
 	})
-	t.Judged = len(list)
+	t.Evaluated = len(list)
 	for i := range list {
-		list[i].Each = list[i].Time / int64(list[i].Checks)
+		list[i].TimePerCheck = list[i].Time / int64(list[i].Checks)
 		list[i].Share = float64(list[i].Time) / float64(max(t.Time, 1))
 	}
 	return list
@@ -144,13 +144,13 @@ func profileJSON(w io.Writer, list []cost, t *profileTotals) error {
 }
 
 func printProfile(w io.Writer, list []cost, t *profileTotals, top int) {
-	localize.Fprintf(w, "%d packets, %d of %d rules judged, %d checks, %d matches, %d alerts; judging took %s of %s\n\n", t.Packets, t.Judged, t.Rules, t.Checks, t.Matches, t.Alerts,
+	localize.Fprintf(w, "%d packets, %d of %d rules judged, %d checks, %d matches, %d alerts; judging took %s of %s\n\n", t.Packets, t.Evaluated, t.Rules, t.Checks, t.Matches, t.Alerts,
 		time.Duration(t.Time).Round(time.Microsecond), time.Duration(t.Elapsed).Round(time.Microsecond))
 	localize.Fprintf(w, "      time  share    checks  matches       each  rule\n")
 	for i := range list[:min(len(list), top)] {
 		c := &list[i]
 		localize.Fprintf(w, "%10s %5.1f%% %9d %8d %10s  %d:%d:%d %s\n", time.Duration(c.Time).Round(time.Microsecond), 100*c.Share, c.Checks, c.Matches,
-			time.Duration(c.Each), c.GID, c.SID, c.Rev, c.Msg)
+			time.Duration(c.TimePerCheck), c.GID, c.SID, c.Rev, c.Msg)
 	}
 	if len(list) > top {
 		localize.Fprintf(w, "\n%d further rules cost less; --top N shows more\n", len(list)-top)
