@@ -26,7 +26,7 @@ type refusal struct {
 	Reason  string `json:"reason"`
 }
 
-// totals end the JSON output.
+// totals is the last object of the JSON output.
 type totals struct {
 	Accepted  int            `json:"accepted"`
 	Refused   int            `json:"refused"`
@@ -34,7 +34,8 @@ type totals struct {
 	Keywords  map[string]int `json:"rules_by_keyword,omitempty"`
 }
 
-// Check is `fengsui rules check`: it compiles rule files and lists what is refused. Exit code 1 when something is.
+// Check implements `fengsui rules check`. It compiles rule files and lists the refused rules. The exit code is 1 if
+// there are any.
 func Check(_ context.Context, args []string, stdout, stderr io.Writer) int {
 	f := newFlags()
 	keywords := f.Bool("keywords", false, "")

@@ -1,8 +1,9 @@
-// Package rules is the core of the commands `fengsui rules …`: it checks rule files, explains why a rule matched a capture or did not, and
-// says which rules cost most. It works on files only, without a node and without the mesh.
+// Package rules implements the commands `fengsui rules …`, which check rule files, explain why a rule did or did not
+// match a capture, and find the most expensive rules. It works only on files, and needs no node.
 //
-// Check lists what is refused with its place and reason. Explain runs the whole rule set over captures and traces one rule in it step by
-// step (signature.Explainer). Profile runs a rule set and prints what each rule cost.
+// Check lists refused rules with their positions and reasons. Explain runs the whole rule set over captures and traces
+// one rule step by step (signature.Explainer). Profile runs a rule set and prints the cost of each rule.
 //
-// Exit codes: 0 done, 1 something is refused, or could not be read, 2 wrong usage. Concurrency: the calling goroutine only.
+// The exit code is 0 on success, 1 if a rule is refused or a file cannot be read, and 2 for wrong usage. The commands
+// use only the calling goroutine.
 package rules

@@ -16,7 +16,8 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// Explain is `fengsui rules explain`: it runs the rules over captures and tells of one of them where it matched or failed.
+// Explain implements `fengsui rules explain`. It runs the rules over captures and shows where one of them matched or
+// failed.
 func Explain(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	f := newFlags().withTraffic()
 	attempts := f.Int("attempts", 3, "")
@@ -80,13 +81,13 @@ func explain(ctx context.Context, f *flags, attempts int, stdout io.Writer) erro
 	return nil
 }
 
-// ruleInspector is an inspector that knows which frames its rules look at.
+// ruleInspector is an inspector that also lists the protocol frames that its rules inspect.
 type ruleInspector interface {
 	pipeline.Inspector
 	Frames(flow.App) []string
 }
 
-// run takes the captures through an inspector.
+// run runs the captures through an inspector.
 func (f *flags) run(ctx context.Context, insp ruleInspector) (pipeline.Stats, error) {
 	cfg := pipeline.Config{IgnoreChecksums: !f.checksums, Midstream: f.midstream, AsyncOneside: f.async, Frames: insp.Frames}
 	w := pipeline.New(cfg, []pipeline.Inspector{insp}, nil)
@@ -96,7 +97,7 @@ func (f *flags) run(ctx context.Context, insp ruleInspector) (pipeline.Stats, er
 	return w.Stats(), ctx.Err()
 }
 
-// parseRuleID reads SID or GID:SID.
+// parseRuleID parses SID or GID:SID.
 func parseRuleID(text string) (gid, sid uint32, err error) {
 	g, s, both := strings.Cut(text, ":")
 	if !both {

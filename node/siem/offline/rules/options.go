@@ -19,7 +19,7 @@ const (
 	exitUsage  = 2
 )
 
-// flags are what the three commands have in common.
+// flags holds the flags common to the three commands.
 type flags struct {
 	*flag.FlagSet
 	rules                detect.List
@@ -52,7 +52,7 @@ func newFlags() *flags {
 	return f
 }
 
-// withTraffic adds what says which captures are read, and how.
+// withTraffic adds the flags that select captures and control how they are read.
 func (f *flags) withTraffic() *flags {
 	f.Var(&f.pcaps, "pcap", "")
 	f.BoolVar(&f.checksums, "checksum-validation", true, "")
@@ -61,7 +61,7 @@ func (f *flags) withTraffic() *flags {
 	return f
 }
 
-// parse reads args; flags may stand before, between and behind the arguments.
+// parse parses args. Flags may appear before, between and after the positional arguments.
 func (f *flags) parse(args []string) error {
 	for len(args) > 0 {
 		if err := f.Parse(args); err != nil {
@@ -79,7 +79,7 @@ func (f *flags) parse(args []string) error {
 	return nil
 }
 
-// files gives the rule files with their variables.
+// files returns the rule files with their variables.
 func (f *flags) files(names []string) (*detect.RuleFiles, error) {
 	vars := map[string]string{}
 	if f.varsFile != "" {
@@ -99,7 +99,7 @@ type usageError struct{ error }
 
 func usagef(format string, args ...any) error { return usageError{fmt.Errorf(format, args...)} }
 
-// exitCode says how a command ended and gives the exit code.
+// exitCode prints a command's error, if any, and returns its exit code.
 func exitCode(name string, stderr io.Writer, err error) int {
 	var usage usageError
 	switch {

@@ -10,7 +10,7 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// printer writes an explanation for people.
+// printer writes an explanation in human-readable form.
 type printer struct{ w io.Writer }
 
 func (p *printer) line(format string, args ...any) { fmt.Fprintln(p.w, p.sprintf(format, args...)) }
@@ -49,7 +49,7 @@ func (p *printer) explanation(x *signature.Explanation, attempts int) {
 	}
 }
 
-// verdict is the answer in one line.
+// verdict summarizes the explanation in one line.
 func (p *printer) verdict(x *signature.Explanation) string {
 	m := &x.Meta
 	id := p.sprintf("rule %d:%d", m.GID, m.SID)
@@ -86,7 +86,7 @@ func (p *printer) times(n uint64) string {
 	return p.sprintf("%d times", n)
 }
 
-// noAlertReason says what kept a match from becoming an alert.
+// noAlertReason explains why a match raised no alert.
 func (p *printer) noAlertReason(x *signature.Explanation) string {
 	for i := range x.Attempts {
 		if a := &x.Attempts[i]; a.Matched && len(a.Steps) > 0 {
@@ -150,12 +150,12 @@ func (p *printer) step(s *signature.ExplainStep) {
 	}
 }
 
-// data shows the bytes round a place: as text and in hexadecimal, the place itself in brackets.
+// data prints the bytes around a step's position as text and in hexadecimal, with the marked bytes in brackets.
 func (p *printer) data(s *signature.ExplainStep) {
 	const hexMax = 32
 	var text, hex strings.Builder
 	from := 0
-	if s.Mark[1] > hexMax { // keep the place in sight
+	if s.Mark[1] > hexMax { // keep the marked bytes visible
 		from = max(s.Mark[0]-4, 0)
 	}
 	marked := s.Mark[1] > s.Mark[0]
@@ -199,7 +199,7 @@ func (p *printer) data(s *signature.ExplainStep) {
 	p.line("             %8s %s%s", "", strings.TrimSpace(hex.String()), more)
 }
 
-// wrap writes a long line in several, at blanks where there are some.
+// wrap prints a long text on several lines, breaking at spaces where possible.
 func (p *printer) wrap(text string, indent, width int) {
 	pad := strings.Repeat(" ", indent)
 	for len(text) > width {

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// cost is what one rule has taken. Times are in nanoseconds.
+// cost is the measured cost of one rule. Times are in nanoseconds.
 type cost struct {
 	GID          uint32  `json:"gid"`
 	SID          uint32  `json:"sid"`
@@ -30,7 +30,7 @@ type cost struct {
 	Share        float64 `json:"share_of_time"`
 }
 
-// run is what the whole of a profile amounted to.
+// profileTotals holds the totals of a profile run.
 type profileTotals struct {
 	Packets    uint64 `json:"packets"`
 	Candidates uint64 `json:"candidates"`
@@ -43,7 +43,8 @@ type profileTotals struct {
 	Elapsed    int64  `json:"time_ns"`
 }
 
-// Profile is `fengsui rules profile`: it runs the rules over captures and lists what each of them cost, the dearest first.
+// Profile implements `fengsui rules profile`. It runs the rules over captures and lists the cost of each, most
+// expensive first.
 func Profile(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	f := newFlags().withTraffic()
 	top := f.Int("top", 30, "")
@@ -54,7 +55,7 @@ func Profile(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return exitCode("profile", stderr, profile(ctx, f, *top, *order, stdout))
 }
 
-// sortKeys are the columns a profile can be sorted by, largest first. Never written.
+// sortKeys are the columns by which a profile can be sorted, largest first. The map is never modified.
 var sortKeys = map[string]func(c *cost) int64{
 	"time": func(c *cost) int64 { return c.Time }, "checks": func(c *cost) int64 { return int64(c.Checks) },
 	"matches": func(c *cost) int64 { return int64(c.Matches) }, "each": func(c *cost) int64 { return c.TimePerCheck },
@@ -109,7 +110,7 @@ func profile(ctx context.Context, f *flags, top int, order string, stdout io.Wri
 	return nil
 }
 
-// collectCosts gathers what each rule cost; the two halves of a <> rule are one.
+// collectCosts returns the cost of each rule. The two directions of a <> rule count as one.
 func collectCosts(w *signature.Worker, t *profileTotals) []cost {
 	var list []cost
 	at := map[[2]uint32]int{}
