@@ -92,7 +92,7 @@ Each rule that matched is one line: level, events, files, id, title.
 				return command.Usagef("want --rules DIR")
 			}
 			if len(stores) > 0 {
-				asked := &sigma.Stored{In: stores, Scope: *scope, Deadline: *deadline}
+				asked := &sigma.Stored{Stores: stores, Scope: *scope, Deadline: *deadline}
 				var err error
 				if asked.Since, err = command.ParseTime(*since); err != nil {
 					return command.Usagef("--since: %v", err)
@@ -103,7 +103,7 @@ Each rule that matched is one line: level, events, files, id, title.
 				if slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" }) || len(c.Logs) > 0 {
 					return command.Usagef("--in wants logs, events or both, and no --logs")
 				}
-				if asked.Ask, err = f.Client(); err != nil {
+				if asked.Querier, err = f.Client(); err != nil {
 					return err
 				}
 				c.Stored = asked

@@ -34,7 +34,7 @@ func TestFiltersMissNothing(t *testing.T) {
 			t.Fatalf("%s: %v\n%s", r.File, err, text)
 		}
 	}
-	logs, err := newReader(source{})
+	logs, err := newReader(logSource{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func TestFiltersMissNothing(t *testing.T) {
 	judge := set.NewEvaluator()
 	matched, passed, all := 0, 0, 0
 	for _, path := range paths {
-		err := logs.file(path, func(e *event.Event) {
+		err := logs.readFile(path, func(e *event.Event) {
 			var row logsql.Row
 			row.Set(e, "440106/n1")
 			judge.Evaluate(e, func(r *sigma.Rule) {

@@ -26,7 +26,7 @@ func TestLinesAreJudgedLikeFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	set, _ := sigma.Compile(files, rule.Options{})
-	logs, err := newReader(source{})
+	logs, err := newReader(logSource{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,10 +41,10 @@ func TestLinesAreJudgedLikeFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		all := values{in: bufio.NewReader(bytes.NewReader(text))}
+		all := objectScanner{in: bufio.NewReader(bytes.NewReader(text))}
 		for one, err := all.next(); err == nil; one, err = all.next() {
 			var want []string
-			if err := logs.value(one, func(e *event.Event) { want = matches(e) }); err != nil {
+			if err := logs.parseObject(one, func(e *event.Event) { want = matches(e) }); err != nil {
 				t.Fatal(err)
 			}
 			pairs += len(want)
@@ -53,7 +53,7 @@ func TestLinesAreJudgedLikeFiles(t *testing.T) {
 				t.Fatal(err)
 			}
 			var got []string
-			logs.line(line.Bytes(), func(e *event.Event) { got = matches(e) })
+			logs.parseLine(line.Bytes(), func(e *event.Event) { got = matches(e) })
 			if !slices.Equal(got, want) {
 				t.Errorf("%s: as a line %v, as a file %v", path, got, want)
 			}

@@ -75,13 +75,13 @@ func readLogs(path string, asNode bool, do func(*event.Event)) error {
 	if err != nil {
 		return err
 	}
-	l, err := newReader(source{})
+	l, err := newReader(logSource{})
 	for i := 0; err == nil && i < len(paths); i++ {
 		l.asNode = asNode
-		err = l.file(paths[i], do)
+		err = l.readFile(paths[i], do)
 	}
-	if err == nil && asNode && l.bad > 0 {
-		return &DamageError{Path: path, Records: l.bad}
+	if err == nil && asNode && l.unreadable > 0 {
+		return &DamageError{Path: path, Records: l.unreadable}
 	}
 	return err
 }
@@ -96,10 +96,10 @@ func (e *DamageError) Error() string {
 	return fmt.Sprintf("%s: %d damaged records are left out", e.Path, e.Records)
 }
 
-// source is what --logsource says of events that do not say it themselves.
-type source struct{ product, category, service string }
+// logSource is what --logsource says of events that do not say it themselves.
+type logSource struct{ product, category, service string }
 
-func parseSource(text string) (s source, err error) {
+func parseSource(text string) (s logSource, err error) {
 	if text == "" {
 		return s, nil
 	}
@@ -116,22 +116,22 @@ func parseSource(text string) (s source, err error) {
 
 // reader reads files into events.
 type reader struct {
-	source   source
-	lines    *logread.Reader
-	from     *logs.Sender // the file being read
-	encoding string
-	zeek     func(file string, line []byte, e *event.Event) error
-	eve      func(line []byte, e *event.Event) error
-	path     string // being read
-	asNode   bool   // see ReadLogsAsNode
-	tabs     bool   // it is a log of Zeek: it says so in its first line
-	parser   fastjson.Parser
-	object   event.Reader
-	event    event.Event
-	bad      uint64
+	source     logSource
+	lines      *logread.Reader
+	from       *logs.Sender // the file being read
+	encoding   string
+	zeek       func(readFile string, parseLine []byte, e *event.Event) error
+	eve        func(parseLine []byte, e *event.Event) error
+	path       string // being read
+	asNode     bool   // see ReadLogsAsNode
+	isZeekTSV  bool   // it is a log of Zeek: it says so in its first line
+	parser     fastjson.Parser
+	object     event.Reader
+	event      event.Event
+	unreadable uint64
 }
 
-func newReader(s source) (*reader, error) {
+func newReader(s logSource) (*reader, error) {
 	set, err := normalize.CompileOverBuiltin(nil)
 	if err != nil {
 		return nil, err
@@ -139,11 +139,11 @@ func newReader(s source) (*reader, error) {
 	return &reader{source: s, lines: logread.New(normalize.NewPacks(set), &logread.Memory{}), from: &logs.Sender{}, zeek: zeek.NewReader(), eve: suricata.NewReader()}, nil
 }
 
-// jsonBegins tells an object, or a list of them, from a line that begins with a time in brackets.
-var jsonBegins = regexp.MustCompile(`^\s*(\[\s*)?\{`)
+// jsonStart tells an object, or a list of them, from a line that begins with a time in brackets.
+var jsonStart = regexp.MustCompile(`^\s*(\[\s*)?\{`)
 
-// file calls do for each event of a file. The event is good until do returns.
-func (l *reader) file(path string, do func(*event.Event)) error {
+// readFile calls do for each event of a file. The event is good until do returns.
+func (r *reader) readFile(path string, do func(*event.Event)) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("read logs: %w", err)
@@ -154,13 +154,13 @@ func (l *reader) file(path string, do func(*event.Event)) error {
 		return fmt.Errorf("read logs: %s: %w", path, err)
 	}
 	in := bufio.NewReaderSize(text, 1<<16)
-	l.path, l.from = path, &logs.Sender{Name: path, Encoding: l.encoding}
-	defer func() { l.flush(time.Now(), do) }()
-	read := l.text
+	r.path, r.from = path, &logs.Sender{Name: path, Encoding: r.encoding}
+	defer func() { r.flush(time.Now(), do) }()
+	read := r.readText
 	if head, _ := in.Peek(8); evtx.Is(head) {
-		read = l.evtx
-	} else if head, _ := in.Peek(64); jsonBegins.Match(head) {
-		read = l.json
+		read = r.readEVTX
+	} else if head, _ := in.Peek(64); jsonStart.Match(head) {
+		read = r.readJSON
 	}
 	if err := read(in, do); err != nil {
 		return fmt.Errorf("read logs: %s: %w", path, err)
@@ -168,20 +168,20 @@ func (l *reader) file(path string, do func(*event.Event)) error {
 	return nil
 }
 
-func (l *reader) evtx(in *bufio.Reader, do func(*event.Event)) error {
-	bad, err := evtx.Read(in, &l.event, func() { do(&l.event) })
-	l.bad += bad
+func (r *reader) readEVTX(in *bufio.Reader, do func(*event.Event)) error {
+	bad, err := evtx.Read(in, &r.event, func() { do(&r.event) })
+	r.unreadable += bad
 	return err
 }
 
-// text reads lines, or Windows events in XML, as a node does.
-func (l *reader) text(in *bufio.Reader, do func(*event.Event)) error {
-	l.tabs = false
+// readText reads lines, or Windows events in XML, as a node does.
+func (r *reader) readText(in *bufio.Reader, do func(*event.Event)) error {
+	r.isZeekTSV = false
 	records, err := logfile.NewReader(in)
 	for err == nil {
 		var line []byte
 		if line, err = records.Next(); err == nil {
-			l.line(line, do)
+			r.parseLine(line, do)
 		}
 	}
 	if errors.Is(err, io.EOF) {
@@ -191,33 +191,33 @@ func (l *reader) text(in *bufio.Reader, do func(*event.Event)) error {
 }
 
 // flush gives the events that have waited to be joined since before then, or for which there is no more room.
-func (l *reader) flush(then time.Time, do func(*event.Event)) {
-	l.lines.Flush(then, time.Now(), &l.event, func(*logs.Sender) { do(&l.event) })
+func (r *reader) flush(before time.Time, do func(*event.Event)) {
+	r.lines.Flush(before, time.Now(), &r.event, func(*logs.Sender) { do(&r.event) })
 }
 
-func (l *reader) line(line []byte, do func(*event.Event)) {
-	e := &l.event
+func (r *reader) parseLine(line []byte, do func(*event.Event)) {
+	e := &r.event
 	e.Reset("", e.When())
 	e.Time, e.Class = 0, event.ClassLog
-	if l.tabs = l.tabs || bytes.HasPrefix(line, []byte("#separator")); l.tabs {
-		if l.zeek(l.path, line, e) == nil {
+	if r.isZeekTSV = r.isZeekTSV || bytes.HasPrefix(line, []byte("#separator")); r.isZeekTSV {
+		if r.zeek(r.path, line, e) == nil {
 			do(e)
 		}
 		return
 	}
-	if l.lines.Line(l.from, line, time.Now(), e).IsEvent() {
-		if l.source != (source{}) && e.Find(event.WinlogChannel) == nil {
-			l.place(e)
+	if r.lines.Line(r.from, line, time.Now(), e).IsEvent() {
+		if r.source != (logSource{}) && e.Find(event.WinlogChannel) == nil {
+			r.setLogSource(e)
 		}
 		do(e)
 	}
-	l.flush(time.Time{}, do)
+	r.flush(time.Time{}, do)
 }
 
-func (l *reader) json(in *bufio.Reader, do func(*event.Event)) error {
-	l.tabs = false
-	all := values{in: in, text: func(line []byte) { l.line(line, do) }}
-	defer func() { l.bad += all.bad }()
+func (r *reader) readJSON(in *bufio.Reader, do func(*event.Event)) error {
+	r.isZeekTSV = false
+	all := objectScanner{in: in, text: func(line []byte) { r.parseLine(line, do) }}
+	defer func() { r.unreadable += all.bad }()
 	for {
 		text, err := all.next()
 		if errors.Is(err, io.EOF) {
@@ -226,31 +226,31 @@ func (l *reader) json(in *bufio.Reader, do func(*event.Event)) error {
 		if err != nil {
 			return err
 		}
-		if l.value(text, do) != nil {
+		if r.parseObject(text, do) != nil {
 			all.bad++
 		}
 	}
 }
 
-// value makes an event of a JSON object.
-func (l *reader) value(text []byte, do func(*event.Event)) error {
-	e := &l.event
+// parseObject makes an event of a JSON object.
+func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
+	e := &r.event
 	e.Reset("", e.When())
 	e.Time, e.Class = 0, event.ClassLog
-	v, err := l.parser.ParseBytes(text)
+	v, err := r.parser.ParseBytes(text)
 	if err != nil {
 		return err
 	}
 	switch {
 	case v.Exists("event_type") && v.Exists("timestamp"):
-		err = l.eve(text, e)
+		err = r.eve(text, e)
 	case v.Exists("ts") && (v.Exists("_path") || v.Exists("@stream")):
-		err = l.zeek(l.path, text, e)
-	case v.Exists("fengsui.node") || !l.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version"): // this program wrote it
-		err = l.object.Object(e, text)
-		l.place(e)
+		err = r.zeek(r.path, text, e)
+	case v.Exists("fengsui.node") || !r.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version"): // this program wrote it
+		err = r.object.Object(e, text)
+		r.setLogSource(e)
 	default:
-		l.line(text, do)
+		r.parseLine(text, do)
 		return nil
 	}
 	if err == nil {
@@ -259,18 +259,18 @@ func (l *reader) value(text []byte, do func(*event.Event)) error {
 	return err
 }
 
-// place says where an event comes from that is not of Windows.
-func (l *reader) place(e *event.Event) {
+// setLogSource says where an event comes from that is not of Windows.
+func (r *reader) setLogSource(e *event.Event) {
 	switch {
-	case l.source != source{}: // who says it knows better
+	case r.source != logSource{}: // who says it knows better
 		for _, n := range []event.Name{event.LogsourceProduct, event.LogsourceCategory, event.LogsourceService} {
 			e.Remove(n)
 		}
-		e.Str(event.LogsourceProduct, l.source.product)
-		e.Str(event.LogsourceCategory, l.source.category)
-		e.Str(event.LogsourceService, l.source.service)
+		e.Str(event.LogsourceProduct, r.source.product)
+		e.Str(event.LogsourceCategory, r.source.category)
+		e.Str(event.LogsourceService, r.source.service)
 	case e.Find(event.LogsourceProduct) != nil || e.Find(event.LogsourceCategory) != nil:
-	case l.asNode && e.Find(event.FlowID) == nil:
+	case r.asNode && e.Find(event.FlowID) == nil:
 	case e.Kind != "": // the sensor's own, by its kind
 		e.Class = event.ClassTraffic
 	}

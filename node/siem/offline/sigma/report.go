@@ -14,8 +14,8 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// line writes one JSON object.
-func (r *run) line(v any) error {
+// printJSON writes one JSON object.
+func (r *run) printJSON(v any) error {
 	enc := json.NewEncoder(r.Stdout)
 	enc.SetEscapeHTML(false)
 	if err := enc.Encode(v); err != nil {
@@ -30,7 +30,7 @@ func (r *run) printRefused() error {
 			localize.Fprintf(r.Stderr, "%s\n", terminal.Clean(localize.Sprintf(r.Stderr, "refused: %v", e)))
 			continue
 		}
-		if err := r.line(map[string]any{"kind": "refused", "file": e.File, "line": e.Line, "column": e.Column, "reason": e.Reason}); err != nil {
+		if err := r.printJSON(map[string]any{"kind": "refused", "file": e.File, "line": e.Line, "column": e.Column, "reason": e.Reason}); err != nil {
 			return err
 		}
 	}
@@ -38,8 +38,8 @@ func (r *run) printRefused() error {
 	return nil
 }
 
-// matched is the line of one rule.
-type matched struct {
+// matchSummary is the line of one rule.
+type matchSummary struct {
 	Kind       string            `json:"kind"`
 	ID         string            `json:"id"`
 	Title      string            `json:"title"`
@@ -53,19 +53,19 @@ type matched struct {
 var levels = []string{"critical", "high", "medium", "low", "informational", ""}
 
 func (r *run) report(took time.Duration) error {
-	var all []matched
-	for i, one := range r.set.Rules() {
+	var all []matchSummary
+	for i, rule := range r.set.Rules() {
 		if h := &r.hits[i]; h.events > 0 {
-			all = append(all, matched{"match", one.ID, one.Title, one.Level, one.File, one.Techniques(), h.events, h.byFile})
+			all = append(all, matchSummary{"match", rule.ID, rule.Title, rule.Level, rule.File, rule.Techniques(), h.events, h.byFile})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b matched) int {
+	slices.SortStableFunc(all, func(a, b matchSummary) int {
 		return cmp.Or(cmp.Compare(slices.Index(levels, a.Level), slices.Index(levels, b.Level)), cmp.Compare(b.Events, a.Events))
 	})
 	table := terminal.NewTable("level", "events>", "files>", "id", "rule…")
 	for _, m := range all {
 		if r.JSON {
-			if err := r.line(m); err != nil {
+			if err := r.printJSON(m); err != nil {
 				return err
 			}
 			continue
@@ -76,12 +76,12 @@ func (r *run) report(took time.Duration) error {
 		return err
 	}
 	if r.Coverage {
-		if err := r.coverage(); err != nil {
+		if err := r.printCoverage(); err != nil {
 			return err
 		}
 	}
 	if r.Profile {
-		if err := r.profile(); err != nil {
+		if err := r.printProfile(); err != nil {
 			return err
 		}
 	}
@@ -90,8 +90,8 @@ func (r *run) report(took time.Duration) error {
 		where = localize.T(r.Stderr, "fetched")
 	}
 	localize.Fprintf(r.Stderr, "%d events %s, %.1f s; %d rules matched", r.events, where, took.Seconds(), len(all))
-	if r.logs.bad > 0 {
-		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logs.bad)
+	if r.logs.unreadable > 0 {
+		localize.Fprintf(r.Stderr, "; %d pieces could not be read", r.logs.unreadable)
 	}
 	if r.undated > 0 {
 		localize.Fprintf(r.Stderr, "; %d events name no time and were not counted", r.undated)
@@ -106,8 +106,8 @@ func (r *run) report(took time.Duration) error {
 	return nil
 }
 
-// covered is what the rules and logs say of one technique.
-type covered struct {
+// techniqueCoverage is what the rules and logs say of one technique.
+type techniqueCoverage struct {
 	Kind      string `json:"kind"`
 	Technique string `json:"technique"`
 	Rules     int    `json:"rules"`   // that look for it
@@ -116,14 +116,14 @@ type covered struct {
 	Events    uint64 `json:"events"`
 }
 
-func (r *run) coverage() error {
-	by := map[string]*covered{}
-	fed := r.judge.Fed()
-	for i, one := range r.set.Rules() {
-		for _, t := range one.Techniques() {
+func (r *run) printCoverage() error {
+	by := map[string]*techniqueCoverage{}
+	fed := r.evaluator.Fed()
+	for i, rule := range r.set.Rules() {
+		for _, t := range rule.Techniques() {
 			c := by[t]
 			if c == nil {
-				c = &covered{Kind: "technique", Technique: t}
+				c = &techniqueCoverage{Kind: "technique", Technique: t}
 				by[t] = c
 			}
 			c.Rules++
@@ -140,18 +140,18 @@ func (r *run) coverage() error {
 	for _, t := range slices.Sorted(maps.Keys(by)) {
 		c := by[t]
 		if r.JSON {
-			if err := r.line(c); err != nil {
+			if err := r.printJSON(c); err != nil {
 				return err
 			}
 			continue
 		}
 		table.Row(t, c.Rules, c.Fed, c.Matched, c.Events)
 	}
-	return r.print(table)
+	return r.printTable(table)
 }
 
-// print writes a further table, apart from the one before.
-func (r *run) print(t *terminal.Table) error {
+// printTable writes a further table, apart from the one before.
+func (r *run) printTable(t *terminal.Table) error {
 	if t.Len() == 0 {
 		return nil
 	}
@@ -161,11 +161,11 @@ func (r *run) print(t *terminal.Table) error {
 	return t.Print(r.Stdout)
 }
 
-// costsShown is how many rules the table of costs has. JSON has all.
-const costsShown = 20
+// maxCostRows is how many rules the table of costs has. JSON has all.
+const maxCostRows = 20
 
-func (r *run) profile() error {
-	costs := r.judge.Costs()
+func (r *run) printProfile() error {
+	costs := r.evaluator.Costs()
 	order := make([]int, 0, len(costs))
 	total := time.Duration(0)
 	for i, c := range costs {
@@ -176,24 +176,24 @@ func (r *run) profile() error {
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(costs[b].Time, costs[a].Time) })
 	table := terminal.NewTable("time>", "share>", "judged>", "matched>", "woken by", "rule…")
 	for n, i := range order {
-		c, one := costs[i], r.set.Rules()[i]
+		c, rule := costs[i], r.set.Rules()[i]
 		if r.JSON {
-			if err := r.line(map[string]any{
-				"kind": "cost", "id": one.ID, "title": one.Title, "nanoseconds": c.Time.Nanoseconds(), "judged": c.Judged, "matched": c.Matched, "always": c.Always,
+			if err := r.printJSON(map[string]any{
+				"kind": "cost", "id": rule.ID, "title": rule.Title, "nanoseconds": c.Time.Nanoseconds(), "judged": c.Judged, "matched": c.Matched, "always": c.Always,
 			}); err != nil {
 				return err
 			}
 			continue
 		}
-		if n < costsShown {
-			woken := "its text"
+		if n < maxCostRows {
+			trigger := "its text"
 			if c.Always {
-				woken = "every event"
+				trigger = "every event"
 			}
-			table.Row(c.Time.Round(time.Microsecond), fmt.Sprintf("%.1f %%", 100*float64(c.Time)/float64(max(total, 1))), c.Judged, c.Matched, terminal.Word(woken), one.Title)
+			table.Row(c.Time.Round(time.Microsecond), fmt.Sprintf("%.1f %%", 100*float64(c.Time)/float64(max(total, 1))), c.Judged, c.Matched, terminal.Word(trigger), rule.Title)
 		}
 	}
-	return r.print(table)
+	return r.printTable(table)
 }
 
 // printEvent shows a finding as it comes.
@@ -207,7 +207,7 @@ func (r *run) printEvent(f sigma.Finding) {
 		if f.Match != nil {
 			v["group"], v["count"] = f.Group, f.Match.Count
 		}
-		_ = r.line(v) // the report after it tells of a writer that fails
+		_ = r.printJSON(v) // the report after it tells of a writer that fails
 		return
 	}
 	what := f.Rule.Title

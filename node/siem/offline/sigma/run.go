@@ -40,24 +40,24 @@ var ErrRefused = errors.New("some rules are refused")
 // run is one call at work.
 type run struct {
 	Config
-	set     *sigma.Set
-	refused []*rule.Error
-	judge   *sigma.Evaluator
-	counter *sigma.Counter
-	kept    event.Batch // events that count for correlations
-	events  uint64
-	files   int
-	undated uint64 // events left out of correlations
-	unread  int    // files that could not be read to their end
-	logs    *reader
-	hits    []hits            // by Rule.Number
-	file    string            // being read, or the node that stored the event
-	counted map[string]bool   // stored events in kept
-	missing map[string]string // sites that did not answer in full, and why
+	set         *sigma.Set
+	refused     []*rule.Error
+	evaluator   *sigma.Evaluator
+	counter     *sigma.Counter
+	buffered    event.Batch // events that count for correlations
+	events      uint64
+	files       int
+	undated     uint64 // events left out of correlations
+	unreadFiles int    // files that could not be read to their end
+	logs        *reader
+	hits        []ruleHits        // by Rule.Number
+	file        string            // being read, or the node that stored the event
+	counted     map[string]bool   // stored events in kept
+	missing     map[string]string // sites that did not answer in full, and why
 }
 
-// hits are those of one rule.
-type hits struct {
+// ruleHits are those of one rule.
+type ruleHits struct {
 	events uint64
 	byFile map[string]uint64
 }
@@ -94,35 +94,35 @@ func Run(ctx context.Context, c Config) error {
 		return err
 	}
 	r.logs.encoding = c.Encoding
-	r.judge, r.counter, r.hits = r.set.NewEvaluator(), r.set.NewCounter(), make([]hits, len(r.set.Rules()))
+	r.evaluator, r.counter, r.hits = r.set.NewEvaluator(), r.set.NewCounter(), make([]ruleHits, len(r.set.Rules()))
 	if c.Profile {
-		r.judge.Measure()
+		r.evaluator.Measure()
 	}
 	start := time.Now()
 	if c.Stored != nil {
 		r.counted, r.missing = map[string]bool{}, map[string]string{}
-		err = r.stored(ctx)
+		err = r.evaluateStored(ctx)
 	} else {
-		err = r.read(ctx)
+		err = r.evaluateFiles(ctx)
 	}
 	if err != nil {
 		return err
 	}
 	r.replay()
-	r.counter.End(r.set, r.found)
-	if err := r.report(time.Since(start)); err != nil || r.unread == 0 {
+	r.counter.End(r.set, r.recordFinding)
+	if err := r.report(time.Since(start)); err != nil || r.unreadFiles == 0 {
 		return err
 	}
-	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unread, r.files)
+	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadFiles, r.files)
 }
 
-// read judges files.
-func (r *run) read(ctx context.Context) error {
+// evaluateFiles judges files.
+func (r *run) evaluateFiles(ctx context.Context) error {
 	paths, err := logFiles(r.Logs)
 	if err != nil {
 		return err
 	}
-	var faults []error
+	var errs []error
 	progress := terminal.NewProgress(r.Stderr)
 	defer progress.Done()
 	for _, path := range paths {
@@ -131,8 +131,8 @@ func (r *run) read(ctx context.Context) error {
 			progress.Count("reading files", int64(r.files), int64(len(paths)))
 		}
 		r.files++
-		if err := r.logs.file(path, r.one); err != nil {
-			faults = append(faults, err)
+		if err := r.logs.readFile(path, r.evaluateEvent); err != nil {
+			errs = append(errs, err)
 			progress.Done()
 			localize.Fprintf(r.Stderr, "fengsui sigma: %v\n", err)
 		}
@@ -140,58 +140,58 @@ func (r *run) read(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
-	if r.unread = len(faults); r.unread == len(paths) && r.events == 0 {
-		return errors.Join(faults...)
+	if r.unreadFiles = len(errs); r.unreadFiles == len(paths) && r.events == 0 {
+		return errors.Join(errs...)
 	}
 	return nil
 }
 
-// keptMax is how much memory the events for correlations may take before they are played.
-const keptMax = 64 << 20
+// maxBufferedBytes is how much memory the events for correlations may take before they are played.
+const maxBufferedBytes = 64 << 20
 
-// one judges an event. Those that count for a correlation are played later, by their time: files of several hosts tell of the same hours.
-func (r *run) one(e *event.Event) {
+// evaluateEvent judges an event. Those that count for a correlation are played later, by their time: files of several hosts tell of the same hours.
+func (r *run) evaluateEvent(e *event.Event) {
 	r.events++
 	keep := false
-	r.judge.Evaluate(e, func(one *sigma.Rule) {
+	r.evaluator.Evaluate(e, func(one *sigma.Rule) {
 		keep = keep || one.Counted()
 		if !one.Silent && one.Window == nil {
-			r.found(sigma.Finding{Rule: one, Event: e})
+			r.recordFinding(sigma.Finding{Rule: one, Event: e})
 		}
 	})
 	if keep && e.Time == 0 {
 		r.undated++
 	} else if keep {
 		e.Sequence = r.events
-		if r.kept.Add(e); r.kept.Size() > keptMax {
+		if r.buffered.Add(e); r.buffered.Size() > maxBufferedBytes {
 			r.replay()
 		}
 	}
 }
 
 func (r *run) replay() {
-	order := make([]int, r.kept.Len())
-	times := make([]int64, r.kept.Len())
+	order := make([]int, r.buffered.Len())
+	times := make([]int64, r.buffered.Len())
 	var e event.Event
 	for i := range order {
-		r.kept.Event(i, &e)
+		r.buffered.Event(i, &e)
 		order[i], times[i] = i, e.Time
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(times[a], times[b]) })
-	judge := r.set.NewEvaluator()
+	evaluator := r.set.NewEvaluator()
 	r.file = ""
 	for _, i := range order {
-		r.kept.Event(i, &e)
-		judge.Find(&e, r.counter, func(f sigma.Finding) {
+		r.buffered.Event(i, &e)
+		evaluator.Find(&e, r.counter, func(f sigma.Finding) {
 			if f.Match != nil {
-				r.found(f)
+				r.recordFinding(f)
 			}
 		})
 	}
-	r.kept.Reset()
+	r.buffered.Reset()
 }
 
-func (r *run) found(f sigma.Finding) {
+func (r *run) recordFinding(f sigma.Finding) {
 	h := &r.hits[f.Rule.Number]
 	h.events++
 	if r.file != "" {

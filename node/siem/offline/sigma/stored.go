@@ -14,15 +14,15 @@ import (
 	"fengsui/node/api"
 )
 
-// Asker answers questions about stored events; the client of a node is one.
-type Asker interface {
+// Querier answers questions about stored events; the client of a node is one.
+type Querier interface {
 	Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error)
 }
 
 // Stored says which stored events are judged.
 type Stored struct {
-	Ask          Asker
-	In           []string // logs, events
+	Querier      Querier
+	Stores       []string // logs, events
 	Since, Until time.Time
 	Scope        string // site, subtree, or a site
 	Deadline     time.Duration
@@ -34,15 +34,15 @@ var classes = map[string]event.Class{"logs": event.ClassLog, "events": event.Cla
 // pageRows is how many events are fetched at once.
 const pageRows = 1000
 
-// stored asks for the events that each rule could match, and judges them.
-func (r *run) stored(ctx context.Context) error {
+// evaluateStored asks for the events that each rule could match, and judges them.
+func (r *run) evaluateStored(ctx context.Context) error {
 	for _, one := range r.set.Rules() {
-		for _, store := range r.Stored.In {
+		for _, store := range r.Stored.Stores {
 			filter, ok := one.Filter(classes[store])
 			if !ok {
 				continue
 			}
-			if err := r.ask(ctx, one, store, filter); err != nil {
+			if err := r.queryRule(ctx, one, store, filter); err != nil {
 				return fmt.Errorf("rule %s: %w", one.Key(), err)
 			}
 		}
@@ -50,12 +50,12 @@ func (r *run) stored(ctx context.Context) error {
 	return nil
 }
 
-func (r *run) ask(ctx context.Context, one *sigma.Rule, store, filter string) error {
+func (r *run) queryRule(ctx context.Context, one *sigma.Rule, store, filter string) error {
 	q := api.QueryRequest{
 		Expr: filter, Store: store, Since: r.Stored.Since, Until: r.Stored.Until, Scope: r.Stored.Scope, Deadline: r.Stored.Deadline, Limit: pageRows,
 	}
 	for {
-		answer, err := r.Stored.Ask.Query(ctx, q)
+		answer, err := r.Stored.Querier.Query(ctx, q)
 		if err != nil {
 			return err
 		}
@@ -67,7 +67,7 @@ func (r *run) ask(ctx context.Context, one *sigma.Rule, store, filter string) er
 		for _, row := range answer.Events {
 			r.events++
 			r.file = row[event.Node.String()]
-			r.row(one, store, row)
+			r.evaluateRow(one, store, row)
 		}
 		if q.After = answer.Next; q.After == "" || len(answer.Events) == 0 {
 			return nil
@@ -75,35 +75,35 @@ func (r *run) ask(ctx context.Context, one *sigma.Rule, store, filter string) er
 	}
 }
 
-// row judges a stored event by the rule it was fetched for. Others that it meets fetch it themselves.
-func (r *run) row(one *sigma.Rule, store string, row api.Event) {
+// evaluateRow judges a stored event by the rule it was fetched for. Others that it meets fetch it themselves.
+func (r *run) evaluateRow(one *sigma.Rule, store string, row api.Event) {
 	e := &r.logs.event
-	fill(e, row)
+	fillEvent(e, row)
 	e.Class = classes[store]
-	r.judge.Evaluate(e, func(hit *sigma.Rule) {
+	r.evaluator.Evaluate(e, func(hit *sigma.Rule) {
 		if hit != one {
 			return
 		}
 		if !one.Silent && one.Window == nil {
-			r.found(sigma.Finding{Rule: one, Event: e})
+			r.recordFinding(sigma.Finding{Rule: one, Event: e})
 		}
 		id := r.file + "/" + strconv.FormatUint(e.Sequence, 10)
 		if one.Counted() && !r.counted[id] {
 			r.counted[id] = true
-			if r.kept.Add(e); r.kept.Size() > keptMax {
+			if r.buffered.Add(e); r.buffered.Size() > maxBufferedBytes {
 				r.replay()
 			}
 		}
 	})
 }
 
-// fill makes an event of a stored one.
-func fill(e *event.Event, row api.Event) {
+// fillEvent makes an event of a stored one.
+func fillEvent(e *event.Event, row api.Event) {
 	at, _ := time.Parse(time.RFC3339Nano, row["@timestamp"]) // the store writes no other
 	e.Reset(row["event.dataset"], at)
 	e.Sequence, _ = strconv.ParseUint(row["event.sequence"], 10, 64)
 	for name, value := range row {
-		if items := listed(value); items != nil {
+		if items := parseList(value); items != nil {
 			e.Strs(e.Name(name), items)
 		} else {
 			e.Str(e.Name(name), value)
@@ -111,8 +111,8 @@ func fill(e *event.Event, row api.Event) {
 	}
 }
 
-// listed reads a list, which the store keeps as JSON; nil when value is none.
-func listed(value string) (items []string) {
+// parseList reads a list, which the store keeps as JSON; nil when value is none.
+func parseList(value string) (items []string) {
 	if !strings.HasPrefix(value, "[") {
 		return nil
 	}
@@ -121,12 +121,12 @@ func listed(value string) (items []string) {
 		return nil // a text that begins with a bracket
 	}
 	for _, item := range list.GetArray() {
-		items = append(items, plain(item))
+		items = append(items, valueText(item))
 	}
 	return items
 }
 
-func plain(v *fastjson.Value) string {
+func valueText(v *fastjson.Value) string {
 	if v.Type() == fastjson.TypeString {
 		return string(v.GetStringBytes())
 	}

@@ -7,11 +7,11 @@ import (
 	"io"
 )
 
-// valueMax is the longest JSON object.
-const valueMax = 16 << 20
+// maxObjectBytes is the longest JSON object.
+const maxObjectBytes = 16 << 20
 
-// values finds the JSON objects of a text, wherever they stand: one a line, over many lines, in a list.
-type values struct {
+// objectScanner finds the JSON objects of a text, wherever they stand: one a line, over many lines, in a list.
+type objectScanner struct {
 	in    *bufio.Reader
 	value []byte
 	bad   uint64            // pieces that are no object
@@ -19,38 +19,38 @@ type values struct {
 }
 
 // next returns the next object, good until the following call. io.EOF ends the text.
-func (v *values) next() ([]byte, error) {
-	v.value = v.value[:0]
+func (s *objectScanner) next() ([]byte, error) {
+	s.value = s.value[:0]
 	depth, quoted, escaped, junk := 0, false, false, false
 	last := byte(0)
 	for {
-		c, err := v.in.ReadByte()
+		c, err := s.in.ReadByte()
 		if err != nil {
 			if depth > 0 || junk {
-				v.bad++
+				s.bad++
 			}
 			return nil, err
 		}
-		begins := last == '\n'
+		atLineStart := last == '\n'
 		if last = c; depth == 0 {
 			switch c {
 			case '{':
 				if junk {
-					v.bad++
+					s.bad++
 				}
-				depth, v.value = 1, append(v.value[:0], c)
+				depth, s.value = 1, append(s.value[:0], c)
 				junk = false
 			case ' ', '\t', '\r', ',', '[', ']':
 			case '\n':
 				if junk {
-					v.bad++
+					s.bad++
 				}
 				junk = false
 			default:
-				if v.text != nil && begins && c != '"' && c != '}' {
-					rest, _ := v.in.ReadSlice('\n') // an error comes again with the next byte
-					v.value = append(append(v.value[:0], c), bytes.TrimRight(rest, "\r\n")...)
-					v.text(v.value)
+				if s.text != nil && atLineStart && c != '"' && c != '}' {
+					rest, _ := s.in.ReadSlice('\n') // an error comes again with the next byte
+					s.value = append(append(s.value[:0], c), bytes.TrimRight(rest, "\r\n")...)
+					s.text(s.value)
 					last = '\n'
 					continue
 				}
@@ -58,12 +58,12 @@ func (v *values) next() ([]byte, error) {
 			}
 			continue
 		}
-		if len(v.value) >= valueMax || c == '\n' && v.broken(quoted) {
-			v.bad++
+		if len(s.value) >= maxObjectBytes || c == '\n' && s.isTruncated(quoted) {
+			s.bad++
 			depth, quoted, escaped = 0, false, false
 			continue
 		}
-		v.value = append(v.value, c)
+		s.value = append(s.value, c)
 		switch {
 		case escaped:
 			escaped = false
@@ -75,18 +75,18 @@ func (v *values) next() ([]byte, error) {
 			depth++
 		case c == '}':
 			if depth--; depth == 0 {
-				return v.value, nil
+				return s.value, nil
 			}
 		}
 	}
 }
 
-// broken tells at the end of a line that an object can no longer become one: text does not go over lines, and where the next line begins with a bracket
+// isTruncated tells at the end of a line that an object can no longer become one: text does not go over lines, and where the next line begins with a bracket
 // at its very start, another object begins.
-func (v *values) broken(quoted bool) bool {
+func (s *objectScanner) isTruncated(quoted bool) bool {
 	if quoted {
 		return true
 	}
-	ahead, err := v.in.Peek(2)
+	ahead, err := s.in.Peek(2)
 	return (err == nil || errors.Is(err, io.EOF) && len(ahead) > 0) && ahead[0] == '{'
 }

@@ -14,7 +14,7 @@ import (
 func TestValues(t *testing.T) {
 	f := func(text, want string, bad uint64) {
 		t.Helper()
-		v := values{in: bufio.NewReader(strings.NewReader(text))}
+		v := objectScanner{in: bufio.NewReader(strings.NewReader(text))}
 		var got []string
 		for {
 			one, err := v.next()
@@ -41,7 +41,7 @@ func TestValues(t *testing.T) {
 func FuzzValues(f *testing.F) {
 	f.Add([]byte("[{\"a\":\"\\\"}\"},\n{\"b\n{\"c\":1}"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		v := values{in: bufio.NewReader(bytes.NewReader(text))}
+		v := objectScanner{in: bufio.NewReader(bytes.NewReader(text))}
 		taken := 0
 		for {
 			one, err := v.next()
