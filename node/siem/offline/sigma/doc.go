@@ -1,9 +1,10 @@
-// Package sigma is the core of the command `fengsui sigma`: Sigma rules over log files, without a node.
+// Package sigma implements the command `fengsui sigma`, which runs Sigma rules over log files without a node.
 //
-// Logs are told by what is in them: JSON objects one a line, spread over lines or in a list; Windows events in any of the shapes that exporters write;
-// the files of Windows itself (EVTX); lines of text, read by the
-// mapping packs; each also as .gz. What cannot be read is counted and shown, and the rest is judged.
+// The format of a log is detected from its content: JSON objects (one per line, spread over several lines, or in an
+// array), Windows events in any of the forms that exporters write, native Windows EVTX files, or lines of text, which
+// the mapping packs parse. Each may also be gzipped. Unreadable records are counted and reported, and the rest are
+// evaluated.
 //
-// Memory does not grow with the logs, but for correlations: events that count for one are kept and played again in the order of their time, 64 MiB of
-// them at once.
+// Memory use does not grow with the size of the logs, except for correlations: events that count towards one are
+// buffered and replayed in time order, 64 MiB at a time.
 package sigma

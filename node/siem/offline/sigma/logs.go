@@ -26,19 +26,20 @@ import (
 	"fengsui/capture/windows/evtx"
 )
 
-// IsLog tells the files of a folder that are read, by their names: auth.log, auth.log.2.gz, syslog. A file that is named itself may be called anything.
+// IsLog reports whether a file in a folder should be read as a log, based on its name, such as auth.log, auth.log.2.gz
+// or syslog. A file that is given explicitly may have any name.
 func IsLog(path string) bool {
 	name := strings.ToLower(filepath.Base(path))
 	for _, packed := range []string{".gz", ".xz", ".bz2", ".zst"} {
 		name = strings.TrimSuffix(name, packed)
 	}
-	if ext := filepath.Ext(name); strings.Trim(ext, ".0123456789") == "" { // rotated
+	if ext := filepath.Ext(name); strings.Trim(ext, ".0123456789") == "" { // a rotated log
 		name = strings.TrimSuffix(name, ext)
 	}
 	return slices.Contains([]string{"", ".log", ".json", ".jsonl", ".ndjson", ".evtx", ".txt", ".raw", ".xml"}, filepath.Ext(name))
 }
 
-// logFiles lists the files that paths name, folders with all below them.
+// logFiles lists the files that paths name, searching folders recursively.
 func logFiles(paths []string) ([]string, error) {
 	var all []string
 	for _, root := range paths {
@@ -63,11 +64,11 @@ func logFiles(paths []string) ([]string, error) {
 	return all, nil
 }
 
-// ReadLogs calls do for each event of a log, or of the logs in a folder. The event is good until do returns.
+// ReadLogs calls do for each event of a log, or of the logs in a folder. The event is valid only until do returns.
 func ReadLogs(path string, do func(*event.Event)) error { return readLogs(path, false, do) }
 
-// ReadLogsAsNode is ReadLogs, but takes for finished events only those that name the node that stored them. It ends with a DamageError if
-// records could not be read.
+// ReadLogsAsNode is like ReadLogs, but treats a JSON object as an already parsed event only if it names the node that
+// stored it. It returns a DamageError if some records could not be read.
 func ReadLogsAsNode(path string, do func(*event.Event)) error { return readLogs(path, true, do) }
 
 func readLogs(path string, asNode bool, do func(*event.Event)) error {
@@ -86,7 +87,7 @@ func readLogs(path string, asNode bool, do func(*event.Event)) error {
 	return err
 }
 
-// DamageError says that all was read but for some records.
+// DamageError reports that the logs were read, except for some damaged records.
 type DamageError struct {
 	Path    string
 	Records uint64
@@ -96,7 +97,7 @@ func (e *DamageError) Error() string {
 	return fmt.Sprintf("%s: %d damaged records are left out", e.Path, e.Records)
 }
 
-// logSource is what --logsource says of events that do not say it themselves.
+// logSource is the Sigma log source that --logsource assigns to events.
 type logSource struct{ product, category, service string }
 
 func parseSource(text string) (s logSource, err error) {
@@ -122,9 +123,9 @@ type reader struct {
 	encoding   string
 	zeek       func(readFile string, parseLine []byte, e *event.Event) error
 	eve        func(parseLine []byte, e *event.Event) error
-	path       string // being read
+	path       string // path of the file being read
 	asNode     bool   // see ReadLogsAsNode
-	isZeekTSV  bool   // it is a log of Zeek: it says so in its first line
+	isZeekTSV  bool   // the file has a Zeek #separator header
 	parser     fastjson.Parser
 	object     event.Reader
 	event      event.Event
@@ -139,10 +140,11 @@ func newReader(s logSource) (*reader, error) {
 	return &reader{source: s, lines: logread.New(normalize.NewPacks(set), &logread.Memory{}), from: &logs.Sender{}, zeek: zeek.NewReader(), eve: suricata.NewReader()}, nil
 }
 
-// jsonStart tells an object, or a list of them, from a line that begins with a time in brackets.
+// jsonStart matches the start of a JSON object or an array of objects, but not a line that begins with a time in
+// brackets.
 var jsonStart = regexp.MustCompile(`^\s*(\[\s*)?\{`)
 
-// readFile calls do for each event of a file. The event is good until do returns.
+// readFile calls do for each event of a file. The event is valid only until do returns.
 func (r *reader) readFile(path string, do func(*event.Event)) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -174,7 +176,7 @@ func (r *reader) readEVTX(in *bufio.Reader, do func(*event.Event)) error {
 	return err
 }
 
-// readText reads lines, or Windows events in XML, as a node does.
+// readText reads lines of text, or Windows events in XML, in the same way as a node.
 func (r *reader) readText(in *bufio.Reader, do func(*event.Event)) error {
 	r.isZeekTSV = false
 	records, err := logfile.NewReader(in)
@@ -190,7 +192,7 @@ func (r *reader) readText(in *bufio.Reader, do func(*event.Event)) error {
 	return err
 }
 
-// flush gives the events that have waited to be joined since before then, or for which there is no more room.
+// flush emits the pending multi-line events that are older than before, or that must be evicted for lack of space.
 func (r *reader) flush(before time.Time, do func(*event.Event)) {
 	r.lines.Flush(before, time.Now(), &r.event, func(*logs.Sender) { do(&r.event) })
 }
@@ -232,7 +234,7 @@ func (r *reader) readJSON(in *bufio.Reader, do func(*event.Event)) error {
 	}
 }
 
-// parseObject makes an event of a JSON object.
+// parseObject converts a JSON object to an event.
 func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 	e := &r.event
 	e.Reset("", e.When())
@@ -246,7 +248,7 @@ func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 		err = r.eve(text, e)
 	case v.Exists("ts") && (v.Exists("_path") || v.Exists("@stream")):
 		err = r.zeek(r.path, text, e)
-	case v.Exists("fengsui.node") || !r.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version"): // this program wrote it
+	case v.Exists("fengsui.node") || !r.asNode && v.Exists("event.dataset") && !v.Exists("ecs.version"): // written by this program
 		err = r.object.Object(e, text)
 		r.setLogSource(e)
 	default:
@@ -259,10 +261,10 @@ func (r *reader) parseObject(text []byte, do func(*event.Event)) error {
 	return err
 }
 
-// setLogSource says where an event comes from that is not of Windows.
+// setLogSource sets the log source of an event that is not a Windows event.
 func (r *reader) setLogSource(e *event.Event) {
 	switch {
-	case r.source != logSource{}: // who says it knows better
+	case r.source != logSource{}: // --logsource overrides the event's own fields
 		for _, n := range []event.Name{event.LogsourceProduct, event.LogsourceCategory, event.LogsourceService} {
 			e.Remove(n)
 		}
@@ -271,7 +273,7 @@ func (r *reader) setLogSource(e *event.Event) {
 		e.Str(event.LogsourceService, r.source.service)
 	case e.Find(event.LogsourceProduct) != nil || e.Find(event.LogsourceCategory) != nil:
 	case r.asNode && e.Find(event.FlowID) == nil:
-	case e.Kind != "": // the sensor's own, by its kind
+	case e.Kind != "": // an event with a kind comes from the sensor
 		e.Class = event.ClassTraffic
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// printJSON writes one JSON object.
+// printJSON writes one JSON object on a line.
 func (r *run) printJSON(v any) error {
 	enc := json.NewEncoder(r.Stdout)
 	enc.SetEscapeHTML(false)
@@ -38,7 +38,7 @@ func (r *run) printRefused() error {
 	return nil
 }
 
-// matchSummary is the line of one rule.
+// matchSummary is the report row for one rule that matched.
 type matchSummary struct {
 	Kind       string            `json:"kind"`
 	ID         string            `json:"id"`
@@ -106,13 +106,13 @@ func (r *run) report(took time.Duration) error {
 	return nil
 }
 
-// techniqueCoverage is what the rules and logs say of one technique.
+// techniqueCoverage is the report row for one ATT&CK technique.
 type techniqueCoverage struct {
 	Kind      string `json:"kind"`
 	Technique string `json:"technique"`
-	Rules     int    `json:"rules"`   // that look for it
-	Fed       int    `json:"fed"`     // of these, whose log source is among the logs
-	Matched   int    `json:"matched"` // of these
+	Rules     int    `json:"rules"`   // rules that detect the technique
+	Fed       int    `json:"fed"`     // those rules whose log source occurs in the logs
+	Matched   int    `json:"matched"` // those rules that matched
 	Events    uint64 `json:"events"`
 }
 
@@ -150,7 +150,7 @@ func (r *run) printCoverage() error {
 	return r.printTable(table)
 }
 
-// printTable writes a further table, apart from the one before.
+// printTable writes an additional table, preceded by a blank line.
 func (r *run) printTable(t *terminal.Table) error {
 	if t.Len() == 0 {
 		return nil
@@ -161,7 +161,7 @@ func (r *run) printTable(t *terminal.Table) error {
 	return t.Print(r.Stdout)
 }
 
-// maxCostRows is how many rules the table of costs has. JSON has all.
+// maxCostRows is the number of rules in the table of costs. JSON output has all rules.
 const maxCostRows = 20
 
 func (r *run) printProfile() error {
@@ -196,7 +196,7 @@ func (r *run) printProfile() error {
 	return r.printTable(table)
 }
 
-// printEvent shows a finding as it comes.
+// printEvent prints a finding immediately.
 func (r *run) printEvent(f sigma.Finding) {
 	event := []byte("null")
 	if f.Event != nil {
@@ -207,7 +207,7 @@ func (r *run) printEvent(f sigma.Finding) {
 		if f.Match != nil {
 			v["group"], v["count"] = f.Group, f.Match.Count
 		}
-		_ = r.printJSON(v) // the report after it tells of a writer that fails
+		_ = r.printJSON(v) // the final report detects a failing writer
 		return
 	}
 	what := f.Rule.Title

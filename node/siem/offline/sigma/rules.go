@@ -11,7 +11,7 @@ import (
 	"fengsui/analyze/sigma"
 )
 
-// rulesMax bounds all rule files together.
+// rulesMax limits the total size of all rule files, in bytes.
 const rulesMax = 256 << 20
 
 // ReadRules reads rule files, and folders with all their *.yml and *.yaml.
@@ -57,7 +57,7 @@ func ReadRules(paths []string) ([]sigma.File, error) {
 	return files, nil
 }
 
-// IsRule tells a file of rules by its name.
+// IsRule reports whether path has the extension of a rule file.
 func IsRule(path string) bool {
 	return slices.Contains([]string{".yml", ".yaml"}, filepath.Ext(path))
 }

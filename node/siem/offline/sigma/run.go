@@ -18,26 +18,26 @@ import (
 	"fengsui/node/infra/terminal/localize"
 )
 
-// Config says what is run over what, and what is told of it.
+// Config selects the rules, the logs and the output of a run.
 type Config struct {
 	Rules     []string // files and folders
-	Logs      []string // likewise; none: the rules are only checked
-	LogSource string   // of events that do not say it: "product=linux,service=auditd"
+	Logs      []string // files and folders; empty: only check the rules
+	LogSource string   // assigned to events, such as "product=linux,service=auditd"
 	Encoding  string   // of the logs, as logs.ParseEncoding returns it
-	Values    string   // file with what placeholders of rules mean
+	Values    string   // file that defines the rules' placeholders
 	Events    bool     // show each event that matched
-	Coverage  bool     // by ATT&CK technique
-	Profile   bool     // what each rule cost
-	Stored    *Stored  // instead of files: what a node and those below it have stored
+	Coverage  bool     // report coverage by ATT&CK technique
+	Profile   bool     // report the time spent on each rule
+	Stored    *Stored  // instead of files, use the events stored by a node and the sites below
 	JSON      bool
 	Stdout    io.Writer
 	Stderr    io.Writer
 }
 
-// ErrRefused ends a check of rules of which some are refused.
+// ErrRefused is returned when a check of rules finds invalid ones.
 var ErrRefused = errors.New("some rules are refused")
 
-// run is one call at work.
+// run holds the state of one call of Run.
 type run struct {
 	Config
 	set         *sigma.Set
@@ -47,22 +47,22 @@ type run struct {
 	buffered    event.Batch // events that count for correlations
 	events      uint64
 	files       int
-	undated     uint64 // events left out of correlations
+	undated     uint64 // events left out of correlations for lack of a timestamp
 	unreadFiles int    // files that could not be read to their end
 	logs        *reader
 	hits        []ruleHits        // by Rule.Number
-	file        string            // being read, or the node that stored the event
-	counted     map[string]bool   // stored events in kept
+	file        string            // the file being read, or the node that stored the event
+	counted     map[string]bool   // IDs of the stored events already buffered
 	missing     map[string]string // sites that did not answer in full, and why
 }
 
-// ruleHits are those of one rule.
+// ruleHits counts the matches of one rule.
 type ruleHits struct {
 	events uint64
 	byFile map[string]uint64
 }
 
-// Run reads rules and logs and prints what matches.
+// Run evaluates the rules over the logs and prints the matches.
 func Run(ctx context.Context, c Config) error {
 	c.Stdout, c.Stderr = localize.WithContext(c.Stdout, "sigma"), localize.WithContext(c.Stderr, "sigma")
 	r := &run{Config: c}
@@ -116,7 +116,7 @@ func Run(ctx context.Context, c Config) error {
 	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadFiles, r.files)
 }
 
-// evaluateFiles judges files.
+// evaluateFiles evaluates the rules over the log files.
 func (r *run) evaluateFiles(ctx context.Context) error {
 	paths, err := logFiles(r.Logs)
 	if err != nil {
@@ -127,7 +127,7 @@ func (r *run) evaluateFiles(ctx context.Context) error {
 	defer progress.Done()
 	for _, path := range paths {
 		r.file = path
-		if !r.Events { // those are printed as they come
+		if !r.Events { // with Events, findings are printed as they occur, so show no progress
 			progress.Count("reading files", int64(r.files), int64(len(paths)))
 		}
 		r.files++
@@ -146,10 +146,11 @@ func (r *run) evaluateFiles(ctx context.Context) error {
 	return nil
 }
 
-// maxBufferedBytes is how much memory the events for correlations may take before they are played.
+// maxBufferedBytes is the memory that the events for correlations may take before they are replayed.
 const maxBufferedBytes = 64 << 20
 
-// evaluateEvent judges an event. Those that count for a correlation are played later, by their time: files of several hosts tell of the same hours.
+// evaluateEvent evaluates the rules on one event. An event that counts towards a correlation is buffered and replayed
+// later in time order, because files from several hosts cover the same hours.
 func (r *run) evaluateEvent(e *event.Event) {
 	r.events++
 	keep := false
@@ -205,7 +206,7 @@ func (r *run) recordFinding(f sigma.Finding) {
 	}
 }
 
-// ReadValues reads a file that says what placeholders of rules mean.
+// ReadValues reads a file that defines the values of the rules' placeholders.
 func ReadValues(path string) (map[string][]string, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {

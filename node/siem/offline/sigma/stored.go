@@ -14,12 +14,12 @@ import (
 	"fengsui/node/api"
 )
 
-// Querier answers questions about stored events; the client of a node is one.
+// Querier answers queries about stored events. A node's API client implements it.
 type Querier interface {
 	Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error)
 }
 
-// Stored says which stored events are judged.
+// Stored selects the stored events to evaluate.
 type Stored struct {
 	Querier      Querier
 	Stores       []string // logs, events
@@ -28,13 +28,13 @@ type Stored struct {
 	Deadline     time.Duration
 }
 
-// classes are the stores by name.
+// classes maps store names to event classes.
 var classes = map[string]event.Class{"logs": event.ClassLog, "events": event.ClassTraffic}
 
 // pageRows is how many events are fetched at once.
 const pageRows = 1000
 
-// evaluateStored asks for the events that each rule could match, and judges them.
+// evaluateStored queries the events that each rule could match, and evaluates them.
 func (r *run) evaluateStored(ctx context.Context) error {
 	for _, one := range r.set.Rules() {
 		for _, store := range r.Stored.Stores {
@@ -75,7 +75,8 @@ func (r *run) queryRule(ctx context.Context, one *sigma.Rule, store, filter stri
 	}
 }
 
-// evaluateRow judges a stored event by the rule it was fetched for. Others that it meets fetch it themselves.
+// evaluateRow evaluates a stored event against the rule that it was fetched for. Matches of other rules are ignored,
+// because those rules fetch the event themselves.
 func (r *run) evaluateRow(one *sigma.Rule, store string, row api.Event) {
 	e := &r.logs.event
 	fillEvent(e, row)
@@ -97,9 +98,9 @@ func (r *run) evaluateRow(one *sigma.Rule, store string, row api.Event) {
 	})
 }
 
-// fillEvent makes an event of a stored one.
+// fillEvent sets e from a stored event.
 func fillEvent(e *event.Event, row api.Event) {
-	at, _ := time.Parse(time.RFC3339Nano, row["@timestamp"]) // the store writes no other
+	at, _ := time.Parse(time.RFC3339Nano, row["@timestamp"]) // the store writes only this format
 	e.Reset(row["event.dataset"], at)
 	e.Sequence, _ = strconv.ParseUint(row["event.sequence"], 10, 64)
 	for name, value := range row {
@@ -111,14 +112,14 @@ func fillEvent(e *event.Event, row api.Event) {
 	}
 }
 
-// parseList reads a list, which the store keeps as JSON; nil when value is none.
+// parseList parses a list, which the store keeps as JSON. It returns nil if value is not a list.
 func parseList(value string) (items []string) {
 	if !strings.HasPrefix(value, "[") {
 		return nil
 	}
 	list, err := fastjson.Parse(value)
 	if err != nil {
-		return nil // a text that begins with a bracket
+		return nil // plain text that begins with a bracket
 	}
 	for _, item := range list.GetArray() {
 		items = append(items, valueText(item))

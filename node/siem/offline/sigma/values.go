@@ -7,18 +7,19 @@ import (
 	"io"
 )
 
-// maxObjectBytes is the longest JSON object.
+// maxObjectBytes is the maximum size of one JSON object.
 const maxObjectBytes = 16 << 20
 
-// objectScanner finds the JSON objects of a text, wherever they stand: one a line, over many lines, in a list.
+// objectScanner finds the JSON objects in a text, whether they are one per line, spread over several lines, or in an
+// array.
 type objectScanner struct {
 	in    *bufio.Reader
 	value []byte
-	bad   uint64            // pieces that are no object
-	text  func(line []byte) // is given the lines of text between objects; nil: they are bad
+	bad   uint64            // number of fragments that are not objects
+	text  func(line []byte) // receives the text lines between objects; nil: they count as bad
 }
 
-// next returns the next object, good until the following call. io.EOF ends the text.
+// next returns the next object, which is valid until the following call. It returns io.EOF at the end of the text.
 func (s *objectScanner) next() ([]byte, error) {
 	s.value = s.value[:0]
 	depth, quoted, escaped, junk := 0, false, false, false
@@ -48,7 +49,7 @@ func (s *objectScanner) next() ([]byte, error) {
 				junk = false
 			default:
 				if s.text != nil && atLineStart && c != '"' && c != '}' {
-					rest, _ := s.in.ReadSlice('\n') // an error comes again with the next byte
+					rest, _ := s.in.ReadSlice('\n') // any error recurs on the next read
 					s.value = append(append(s.value[:0], c), bytes.TrimRight(rest, "\r\n")...)
 					s.text(s.value)
 					last = '\n'
@@ -81,8 +82,8 @@ func (s *objectScanner) next() ([]byte, error) {
 	}
 }
 
-// isTruncated tells at the end of a line that an object can no longer become one: text does not go over lines, and where the next line begins with a bracket
-// at its very start, another object begins.
+// isTruncated reports, at the end of a line, whether the current object cannot be completed: either a string is still
+// open, or the next line starts with a brace in its first column, which begins another object.
 func (s *objectScanner) isTruncated(quoted bool) bool {
 	if quoted {
 		return true
