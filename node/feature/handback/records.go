@@ -90,7 +90,7 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 	if err := readLine(readLines(conn), &r); err != nil {
 		return err
 	}
-	streams, heads, err := l.Reader.LanesOf(child)
+	streams, heads, err := l.Reader.StreamsOf(child)
 	if err != nil {
 		return err
 	}

@@ -135,7 +135,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 			}
 		}
 	}
-	if c.localStreams, _, err = s.Ledger.Reader.LanesOf(s.Site); err != nil {
+	if c.localStreams, _, err = s.Ledger.Reader.StreamsOf(s.Site); err != nil {
 		return err
 	}
 	c.localBatches = map[journal.Hash]bool{}

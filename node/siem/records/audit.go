@@ -26,22 +26,22 @@ func (r *Reader) SealActor(name string) []byte {
 	return r.cfg.Sealer.Seal(nil, []byte(name), []byte(auditContext))
 }
 
-// clocksApart is how far the clock of a site below may be ahead without its lines being missed by a search in time.
-const clocksApart = 24 * time.Hour
+// maxClockSkew is how far the clock of a site below may be ahead without its lines being missed by a search in time.
+const maxClockSkew = 24 * time.Hour
 
 // AuditLines reads the audit as the site took it in, the newest first. reveal adds to a line what only this site knows, before it is judged.
 func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(*api.AuditLine)) AuditLines {
-	return func(take func(*api.AuditLine) error) error {
+	return func(yield func(*api.AuditLine) error) error {
 		for at, end := f.Before, f.Before == 1; !end; {
 			list, next, last, err := r.page(ctx, wire.ClassAudit, at, true)
 			if err = errors.Join(err, ctx.Err()); err != nil {
 				return err
 			}
 			for _, e := range list {
-				if e.ReceivedTime().Add(clocksApart).Before(f.Since) {
+				if e.ReceivedTime().Add(maxClockSkew).Before(f.Since) {
 					return nil
 				}
-				if err := r.auditBatch(e, &f, reveal, take); err != nil {
+				if err := r.auditBatch(e, &f, reveal, yield); err != nil {
 					return err
 				}
 			}
@@ -51,7 +51,7 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 	}
 }
 
-func (r *Reader) auditBatch(e *journal.Entry, f *api.AuditFilter, reveal func(*api.AuditLine), take func(*api.AuditLine) error) error {
+func (r *Reader) auditBatch(e *journal.Entry, f *api.AuditFilter, reveal func(*api.AuditLine), yield func(*api.AuditLine) error) error {
 	if e.Gap != nil || f.Site != "" && f.Site != e.Origin.String() {
 		return nil
 	}
@@ -59,7 +59,7 @@ func (r *Reader) auditBatch(e *journal.Entry, f *api.AuditFilter, reveal func(*a
 	for i := len(records) - 1; i >= 0 && err == nil; i-- {
 		line := r.auditLine(e, uint64(i), &records[i])
 		if reveal(&line); f.Matches(&line) && (f.Before == 0 || line.Position < f.Before) {
-			err = take(&line)
+			err = yield(&line)
 		}
 	}
 	return err
@@ -109,10 +109,10 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	_ = in.Close() // never fails; ends the writer if the reader gave up
 	var changed *proof.Fault
 	var damaged *journal.Unread
-	if wrote := <-written; errors.As(wrote, &changed) || errors.As(wrote, &damaged) {
-		err = wrote
-	} else if wrote != nil && !errors.Is(wrote, io.ErrClosedPipe) {
-		return api.AuditProof{}, wrote
+	if writeErr := <-written; errors.As(writeErr, &changed) || errors.As(writeErr, &damaged) {
+		err = writeErr
+	} else if writeErr != nil && !errors.Is(writeErr, io.ErrClosedPipe) {
+		return api.AuditProof{}, writeErr
 	}
 	if err != nil {
 		return api.AuditProof{Mismatch: err.Error()}, nil
@@ -134,17 +134,17 @@ func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since
 
 // AuditChains tells how far the audit of this site, and of each below, is written and signed for.
 func (r *Reader) AuditChains(top bool) ([]api.AuditChain, error) {
-	books, unbalanced := r.Balance(top)
-	receipts, unsigned := r.Receipts()
-	lives := map[string]api.Balance{r.cfg.Site.String(): {}}
-	for _, l := range books.Streams {
-		if l.Class == wire.ClassAudit.Word() && l.Epoch >= lives[l.Origin].Epoch {
-			lives[l.Origin] = l
+	balances, balanceErr := r.Balance(top)
+	receipts, receiptsErr := r.Receipts()
+	latest := map[string]api.Balance{r.cfg.Site.String(): {}}
+	for _, l := range balances.Streams {
+		if l.Class == wire.ClassAudit.Word() && l.Epoch >= latest[l.Origin].Epoch {
+			latest[l.Origin] = l
 		}
 	}
 	var chains []api.AuditChain
-	for _, site := range slices.Sorted(maps.Keys(lives)) { // a site's code comes before those below it
-		l := lives[site]
+	for _, site := range slices.Sorted(maps.Keys(latest)) { // a site's code comes before those below it
+		l := latest[site]
 		c := api.AuditChain{Site: site, Name: site, Written: l.Produced, Signed: l.Signed, Disputed: l.Disputed > 0, Top: top && site == r.cfg.Site.String()}
 		for _, x := range receipts {
 			if x.Origin == site && x.Class == l.Class && x.Epoch == l.Epoch && (c.Receipt == nil || x.Through > c.Receipt.Through) {
@@ -153,5 +153,5 @@ func (r *Reader) AuditChains(top bool) ([]api.AuditChain, error) {
 		}
 		chains = append(chains, c)
 	}
-	return chains, errors.Join(unbalanced, unsigned)
+	return chains, errors.Join(balanceErr, receiptsErr)
 }

@@ -22,11 +22,11 @@ func (lines AuditLines) First(n int) ([]api.AuditLine, error) {
 	out := []api.AuditLine{}
 	err := lines(func(l *api.AuditLine) error {
 		if out = append(out, *l); len(out) >= n {
-			return errEnough
+			return errStopWalk
 		}
 		return nil
 	})
-	if errors.Is(err, errEnough) {
+	if errors.Is(err, errStopWalk) {
 		err = nil
 	}
 	return out, err

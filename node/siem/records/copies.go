@@ -10,9 +10,9 @@ import (
 
 // Holdings says how far this site holds its own alerts of earlier epochs; nil when it cannot say.
 func (r *Reader) Holdings() *wire.Holdings {
-	epoch, lanes, err := r.alertLanes()
+	epoch, streams, err := r.alertStreams()
 	h := &wire.Holdings{Epoch: epoch}
-	for _, l := range lanes {
+	for _, l := range streams {
 		if l.Origin == r.cfg.Site && l.Epoch != epoch {
 			h.Lanes = append(h.Lanes, &wire.HeldLane{Epoch: l.Epoch, Class: uint32(l.Class), Through: l.Ends.Last()})
 		}
@@ -27,8 +27,8 @@ func (r *Reader) Holdings() *wire.Holdings {
 // The counts name only sites of which there is anything to search.
 func (r *Reader) SearchCopies(ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found)) (map[identity.Site]uint64, error) {
 	matched, beyond := map[identity.Site]uint64{}, map[journal.Lane]uint64{}
-	_, lanes, err := r.alertLanes()
-	for _, l := range lanes {
+	_, streams, err := r.alertStreams()
+	for _, l := range streams {
 		held, wanted := sites[l.Origin]
 		if !wanted || held != nil && held.GetEpoch() == l.Epoch {
 			continue
@@ -50,9 +50,9 @@ func (r *Reader) SearchCopies(ctx context.Context, q Query, sites map[identity.S
 	return matched, err
 }
 
-func heldThrough(h *wire.Holdings, lane journal.Lane) uint64 {
+func heldThrough(h *wire.Holdings, stream journal.Lane) uint64 {
 	for _, l := range h.GetLanes() {
-		if l.GetEpoch() == lane.Epoch && l.GetClass() == uint32(lane.Class) {
+		if l.GetEpoch() == stream.Epoch && l.GetClass() == uint32(stream.Class) {
 			return l.GetThrough()
 		}
 	}

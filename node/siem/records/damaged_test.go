@@ -78,7 +78,7 @@ func TestDamagedRecordsAreMissedAloud(t *testing.T) {
 		}
 	}
 	matched, err := r.Search(t.Context(), Query{}, func(*Found) {})
-	if matched != uint64(len(want)) || !errors.Is(err, ErrCut) || !strings.Contains(err.Error(), "10 records") {
+	if matched != uint64(len(want)) || !errors.Is(err, ErrIncomplete) || !strings.Contains(err.Error(), "10 records") {
 		t.Errorf("a search finds %d and says %v", matched, err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)

@@ -16,8 +16,8 @@ func Expand(expr string) logsql.Expansion {
 	}
 	x := logsql.Expand(expr)
 	_, err := logsql.Parse(x.Signs, now, nil)
-	fields, fault := fieldquery.Choose(x.Signs, now, err == nil)
-	if fields != nil || fault != nil && (x.Err != nil || len(x.Unknown) > 0) {
+	fields, fieldErr := fieldquery.Choose(x.Signs, now, err == nil)
+	if fields != nil || fieldErr != nil && (x.Err != nil || len(x.Unknown) > 0) {
 		return logsql.Expansion{Text: x.Signs}
 	}
 	return x

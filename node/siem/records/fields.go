@@ -11,50 +11,50 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// parseJudge reads an expression in either language: LogsQL, or field=value.
-func parseJudge(expr string) (judge, error) {
+// parseMatcher reads an expression in either language: LogsQL, or field=value.
+func parseMatcher(expr string) (matcher, error) {
 	now, x := time.Now(), Expand(expr)
 	if x.Err != nil {
-		return judge{}, x.Err
+		return matcher{}, x.Err
 	}
 	expr = x.Text
 	filter, err := logsql.ParseFilter(expr, now)
-	fields, fault := fieldquery.Choose(expr, now, err == nil)
+	fields, fieldErr := fieldquery.Choose(expr, now, err == nil)
 	switch {
-	case fault != nil:
-		return judge{}, fault
+	case fieldErr != nil:
+		return matcher{}, fieldErr
 	case fields == nil && err != nil:
-		return judge{}, err
+		return matcher{}, err
 	case fields == nil:
-		return judgeOf(filter), nil
+		return matcherOf(filter), nil
 	}
 	if filter, err = logsql.ParseFilter("*", now); err != nil {
-		return judge{}, err
+		return matcher{}, err
 	}
-	j := judgeOf(filter)
+	j := matcherOf(filter)
 	j.fields = fields
 	return j, nil
 }
 
-// ByFields tells whether an expression is meant as field=value. Only the ledger answers those, not the event store.
-func ByFields(expr string) bool {
+// IsFieldQuery tells whether an expression is meant as field=value. Only the ledger answers those, not the event store.
+func IsFieldQuery(expr string) bool {
 	expr = Expand(expr).Text
 	_, err := logsql.Parse(expr, time.Now(), nil)
-	fields, fault := fieldquery.Choose(expr, time.Now(), err == nil)
-	return fields != nil || fault != nil
+	fields, fieldErr := fieldquery.Choose(expr, time.Now(), err == nil)
+	return fields != nil || fieldErr != nil
 }
 
 // fieldRow is an alert as field=value expressions see it. To them every alert is of the class "alert".
 func fieldRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) *fieldquery.Row {
 	l := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
-	end := func(ip []byte, port uint32) netip.AddrPort {
+	endpoint := func(ip []byte, port uint32) netip.AddrPort {
 		addr, _ := netip.AddrFromSlice(ip) // none: it matches no prefix
 		return netip.AddrPortFrom(addr, uint16(port))
 	}
 	return &fieldquery.Row{
 		Site: l.Origin, Sensor: l.Sensor, Class: wire.ClassAlert.Word(), ID: l.ID, Time: l.Time, Detected: l.Detected, Detector: l.Detector,
 		SID: a.GetSignatureId(), GID: uint64(l.GID), Rev: uint64(l.Rev), Msg: l.Msg, Category: l.Category, Severity: uint64(a.GetSeverity()),
-		Proto: l.Proto, AppProto: l.AppProto, Src: end(a.GetSrcIp(), a.GetSrcPort()), Dst: end(a.GetDestIp(), a.GetDestPort()),
+		Proto: l.Proto, AppProto: l.AppProto, Src: endpoint(a.GetSrcIp(), a.GetSrcPort()), Dst: endpoint(a.GetDestIp(), a.GetDestPort()),
 		FlowID: l.FlowID, Action: l.Action, Indicator: l.Indicator, Count: l.Count,
 	}
 }

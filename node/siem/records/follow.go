@@ -28,18 +28,18 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	if err != nil {
 		return after, err
 	}
-	j := judgeOf(all)
+	j := matcherOf(all)
 	for {
 		changed := r.cfg.Ledger.Watch()
 		w := r.walk(from, false)
-		_, err := w.each(ctx, j.batch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-			if a := r.open(j, e, rec); a != nil {
+		_, err := w.each(ctx, j.mayMatchBatch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
+			if a := r.decodeMatching(j, e, rec); a != nil {
 				alertcodec.FillEvent(j.event, a, e.Origin.String(), e.Class, rec.ID[:])
 				j.event.Str(event.Node, e.Origin.String()+"/"+a.GetNode())
 				b.Add(j.event)
 			}
-			if b.Len() == tailRecords {
-				return errEnough
+			if b.Len() == tailBatchSize {
+				return errStopWalk
 			}
 			return nil
 		})
@@ -57,22 +57,22 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	}
 }
 
-// Alarms is a number that grows with every high or critical alert; 0 while the ledger cannot be read.
-func (r *Reader) Alarms() uint64 {
+// AlarmSequence is a number that grows with every high or critical alert; 0 while the ledger cannot be read.
+func (r *Reader) AlarmSequence() uint64 {
 	c, _ := r.ends()
 	return c[0]
 }
 
 // OfType returns what shows at most so many records of a class and type from a position on, each with its origin, and says where to go on.
 func (r *Reader) OfType(class wire.Class, recordType string) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
-	return func(ctx context.Context, from uint64, most int, show func(identity.Site, []byte)) (uint64, error) {
-		w := &walk{r: r, from: [...]source{{class: class, at: from, next: from}, {end: true}}}
+	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
+		w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, next: from}, {end: true}}}
 		_, err := w.each(ctx, func(*journal.Entry) bool { return true }, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 			if rec.Type == recordType {
-				show(e.Origin, rec.Payload())
+				yield(e.Origin, rec.Payload())
 			}
-			if most--; most == 0 {
-				return errEnough
+			if limit--; limit == 0 {
+				return errStopWalk
 			}
 			return nil
 		})

@@ -22,19 +22,19 @@ func (r *Reader) Watch() <-chan struct{} { return r.cfg.Ledger.Watch() }
 
 // Numbered fills b with up to most alerts of all sites, as events, from a place on. Their sequence number is the position in their journal times two, odd
 // for the less urgent: it names an alert of this ledger. end tells that there are no more now.
-func (r *Reader) Numbered(ctx context.Context, from Place, b *event.Batch, most int) (next Place, end bool, err error) {
+func (r *Reader) Numbered(ctx context.Context, from Place, b *event.Batch, limit int) (next Place, end bool, err error) {
 	b.Reset()
 	w := r.walk(cursor(from), false)
 	var e event.Event
-	any := func(*journal.Entry) bool { return true }
-	end, err = w.each(ctx, any, func(entry *journal.Entry, _ uint64, rec *journal.Record) error {
-		if a := r.open(judge{}, entry, rec); a != nil {
+	acceptAll := func(*journal.Entry) bool { return true }
+	end, err = w.each(ctx, acceptAll, func(entry *journal.Entry, _ uint64, rec *journal.Record) error {
+		if a := r.decodeMatching(matcher{}, entry, rec); a != nil {
 			alertcodec.FillEvent(&e, a, entry.Origin.String(), entry.Class, rec.ID[:])
-			e.Sequence = w.number(entry)
+			e.Sequence = w.alertNumber(entry)
 			b.Add(&e)
 		}
-		if b.Len() >= most {
-			return errEnough
+		if b.Len() >= limit {
+			return errStopWalk
 		}
 		return nil
 	})

@@ -10,21 +10,21 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// LanesOf returns the lanes of one origin that this site holds, and the heads that the origin has signed of them.
-func (r *Reader) LanesOf(origin identity.Site) (lanes []*journal.LaneState, heads []*journal.Signed, err error) {
-	all, err := r.lanes()
+// StreamsOf returns the lanes of one origin that this site holds, and the heads that the origin has signed of them.
+func (r *Reader) StreamsOf(origin identity.Site) (streams []*journal.LaneState, heads []*journal.Signed, err error) {
+	all, err := r.streams()
 	for _, l := range all {
 		if l.Origin != origin {
 			continue
 		}
-		lanes = append(lanes, l.LaneState)
+		streams = append(streams, l.LaneState)
 		for _, s := range l.signed {
 			if s.Kind == journal.Headed {
 				heads = append(heads, s)
 			}
 		}
 	}
-	return lanes, heads, err
+	return streams, heads, err
 }
 
 // BatchesOf shows the batches and gaps of one class that an origin has committed since a time, those that arrived last first.
@@ -35,7 +35,7 @@ func (r *Reader) BatchesOf(ctx context.Context, origin identity.Site, class wire
 			return err
 		}
 		for _, e := range list {
-			if e.ReceivedTime().Add(clocksApart).Before(since) {
+			if e.ReceivedTime().Add(maxClockSkew).Before(since) {
 				return nil
 			}
 			if e.Origin != origin || e.IngestTime().Before(since) {

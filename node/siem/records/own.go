@@ -9,15 +9,15 @@ import (
 
 // Own shows this site's own records of a class and type from a position on, while each returns true. It returns where to go on.
 func (r *Reader) Own(ctx context.Context, class wire.Class, recordType string, from uint64, each func(position uint64, payload []byte) bool) (uint64, error) {
-	w := &walk{r: r, from: [...]source{{class: class, at: from, next: from}, {end: true}}}
+	w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, next: from}, {end: true}}}
 	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site }, func(_ *journal.Entry, _ uint64, rec *journal.Record) error {
 		if rec.Type == recordType && !each(w.from[0].at-1, rec.Payload()) {
-			return errEnough
+			return errStopWalk
 		}
 		return nil
 	})
 	if err == nil && w.unread > 0 { // to go on would lose them for good
-		err = ErrCut
+		err = ErrIncomplete
 	}
 	return w.from[0].at, err
 }

@@ -11,19 +11,19 @@ import (
 
 // Each shows the alerts from a place on in the batches that are wanted, each with its number (see Numbered). It returns where to go on, also with
 // an error.
-func (r *Reader) Each(ctx context.Context, from Place, wanted func(*journal.Entry) bool, show func(a *wire.Alert, in *journal.Entry, number uint64)) (Place, error) {
+func (r *Reader) Each(ctx context.Context, from Place, wanted func(*journal.Entry) bool, yield func(a *wire.Alert, in *journal.Entry, number uint64)) (Place, error) {
 	w := r.walk(cursor(from), false)
 	_, err := w.each(ctx, wanted, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-		if a := r.open(judge{}, e, rec); a != nil {
-			show(a, e, w.number(e))
+		if a := r.decodeMatching(matcher{}, e, rec); a != nil {
+			yield(a, e, w.alertNumber(e))
 		}
 		return nil
 	})
 	return Place(w.cursor()), err
 }
 
-// number is that of the record which a forward walk is showing.
-func (w *walk) number(e *journal.Entry) uint64 {
+// alertNumber is that of the record which a forward walk is showing.
+func (w *walk) alertNumber(e *journal.Entry) uint64 {
 	i := slices.Index(alertClasses[:], e.Class)
 	return (w.from[i].at-1)<<1 | uint64(i)
 }
@@ -33,30 +33,30 @@ func (r *Reader) ByNumber(ctx context.Context, number uint64) (found *api.Placed
 	w := r.walk(cursor{number >> 1, number >> 1}, false)
 	w.from[1-number&1].end = true
 	_, err = w.each(ctx, func(*journal.Entry) bool { return true }, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if w.number(e) == number {
-			found = r.placed(e, seq, rec)
+		if w.alertNumber(e) == number {
+			found = r.placedAlert(e, seq, rec)
 		}
-		return errEnough
+		return errStopWalk
 	})
 	return found, err
 }
 
 // ByID is ByNumber for an alert's id, by which it is looked for from the newest back.
 func (r *Reader) ByID(ctx context.Context, id journal.ID) (found *api.PlacedAlert, err error) {
-	_, err = r.walk(cursor{}, true).each(ctx, judge{id: id}.batch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+	_, err = r.walk(cursor{}, true).each(ctx, matcher{id: id}.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		if rec.ID != id {
 			return nil
 		}
-		found = r.placed(e, seq, rec)
-		return errEnough
+		found = r.placedAlert(e, seq, rec)
+		return errStopWalk
 	})
 	return found, err
 }
 
-func (r *Reader) placed(e *journal.Entry, seq uint64, rec *journal.Record) *api.PlacedAlert {
-	a := r.open(judge{}, e, rec)
+func (r *Reader) placedAlert(e *journal.Entry, seq uint64, rec *journal.Record) *api.PlacedAlert {
+	a := r.decodeMatching(matcher{}, e, rec)
 	if a == nil {
 		return nil
 	}
-	return &api.PlacedAlert{Alert: local(a, e, seq, rec), Committed: e.IngestTime().UTC(), Delivered: r.delivered(e)}
+	return &api.PlacedAlert{Alert: apiAlert(a, e, seq, rec), Committed: e.IngestTime().UTC(), Delivered: r.isDelivered(e)}
 }

@@ -9,22 +9,22 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// lanePositionBytesMax bounds a position that names lanes.
-const lanePositionBytesMax = 96 << 10
+// maxLegacyPositionBytes bounds a position that names lanes.
+const maxLegacyPositionBytes = 96 << 10
 
 // startOf is where a page or a tail begins. Behind a position that names lanes that is the beginning, and the judge passes over what was seen.
-func (j *judge) startOf(after string) (cursor, error) {
-	var byLanes bool
-	if j.seen, byLanes = parseLanePosition(after); byLanes {
+func (m *matcher) startOf(after string) (cursor, error) {
+	var isLegacy bool
+	if m.seen, isLegacy = parseLegacyPosition(after); isLegacy {
 		after = ""
 	}
 	return startOf(after)
 }
 
-// parseLanePosition reads a position as the first release gave them away, so that a program which follows the alerts goes on after the upgrade
+// parseLegacyPosition reads a position as the first release gave them away, so that a program which follows the alerts goes on after the upgrade
 // where it was. It is base64url of 1, then for each lane: n(1) origin(n) class(1), epoch and last sequence seen as varints.
-func parseLanePosition(s string) (seen map[journal.Lane]uint64, ok bool) {
-	if len(s) > lanePositionBytesMax {
+func parseLegacyPosition(s string) (seen map[journal.Lane]uint64, ok bool) {
+	if len(s) > maxLegacyPositionBytes {
 		return nil, false
 	}
 	b, err := base64.RawURLEncoding.DecodeString(s)

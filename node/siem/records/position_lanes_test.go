@@ -11,16 +11,16 @@ import (
 
 func TestLanePositions(t *testing.T) {
 	const whole = "\x01\x06440106\x01\x01\xac\x02"
-	seen, ok := parseLanePosition(base64.RawURLEncoding.EncodeToString([]byte(whole)))
+	seen, ok := parseLegacyPosition(base64.RawURLEncoding.EncodeToString([]byte(whole)))
 	if want := (map[journal.Lane]uint64{{Origin: "440106", Epoch: 1, Class: wire.ClassAlert}: 300}); !ok || !maps.Equal(seen, want) {
 		t.Errorf("read as %v, %v", seen, ok)
 	}
 	for n := 2; n < len(whole); n++ {
-		if _, ok := parseLanePosition(base64.RawURLEncoding.EncodeToString([]byte(whole[:n]))); ok {
+		if _, ok := parseLegacyPosition(base64.RawURLEncoding.EncodeToString([]byte(whole[:n]))); ok {
 			t.Errorf("its first %d bytes are taken for a position", n)
 		}
 	}
-	if _, ok := parseLanePosition("1.1"); ok {
+	if _, ok := parseLegacyPosition("1.1"); ok {
 		t.Error("a position of today is taken for one that names lanes")
 	}
 }

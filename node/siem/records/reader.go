@@ -55,8 +55,8 @@ func New(cfg Config) (*Reader, error) {
 	return &Reader{cfg: cfg}, nil
 }
 
-// judge is what a filter asks of records. It belongs to one goroutine.
-type judge struct {
+// matcher is what a filter asks of records. It belongs to one goroutine.
+type matcher struct {
 	filter       *logsql.Filter
 	fields       *fieldquery.Expr        // instead of a filter
 	seen         map[journal.Lane]uint64 // records up to these are passed over
@@ -67,10 +67,10 @@ type judge struct {
 	id           journal.ID    // zero: any
 }
 
-func newJudge(expr string, since, until time.Time, origin string) (judge, error) {
-	j, err := parseJudge(expr)
+func newMatcher(expr string, since, until time.Time, origin string) (matcher, error) {
+	j, err := parseMatcher(expr)
 	if err != nil {
-		return judge{}, api.Problemf(api.CodeBadRequest, "see: fengsui help query", "%v", err)
+		return matcher{}, api.Problemf(api.CodeBadRequest, "see: fengsui help query", "%v", err)
 	}
 	j.since, j.until = since, until
 	if origin != "" {
@@ -81,36 +81,36 @@ func newJudge(expr string, since, until time.Time, origin string) (judge, error)
 	return j, nil
 }
 
-func judgeOf(f *logsql.Filter) judge {
-	j := judge{filter: f, event: &event.Event{}, row: &logsql.Row{}}
+func matcherOf(f *logsql.Filter) matcher {
+	j := matcher{filter: f, event: &event.Event{}, row: &logsql.Row{}}
 	if id, err := journal.ParseID(f.ID()); err == nil {
 		j.id = id // batches that cannot hold it are passed over
 	}
 	return j
 }
 
-// blind says whether the judge can decide without reading payloads.
-func (j judge) blind() bool { return j.fields == nil && (j.filter == nil || j.filter.All()) }
+// matchesAll says whether the judge can decide without reading payloads.
+func (m matcher) matchesAll() bool { return m.fields == nil && (m.filter == nil || m.filter.All()) }
 
-// fill makes the judge's row that of an alert.
-func (j judge) fill(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
-	alertcodec.FillEvent(j.event, a, e.Origin.String(), e.Class, rec.ID[:])
-	j.row.Set(j.event, e.Origin.String()+"/"+a.GetNode())
+// fillRow makes the judge's row that of an alert.
+func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
+	alertcodec.FillEvent(m.event, a, e.Origin.String(), e.Class, rec.ID[:])
+	m.row.Set(m.event, e.Origin.String()+"/"+a.GetNode())
 }
 
-// batch says whether any record of a batch can be chosen.
-func (j judge) batch(e *journal.Entry) bool {
-	return e.First > j.seen[e.Lane] && (j.origin == "" || j.origin == e.Origin) && (j.id == journal.ID{} || e.Holds(j.id)) && (j.since.IsZero() || e.To >= j.since.UnixNano()) && (j.until.IsZero() || e.From < j.until.UnixNano())
+// mayMatchBatch says whether any record of a batch can be chosen.
+func (m matcher) mayMatchBatch(e *journal.Entry) bool {
+	return e.First > m.seen[e.Lane] && (m.origin == "" || m.origin == e.Origin) && (m.id == journal.ID{} || e.Holds(m.id)) && (m.since.IsZero() || e.To >= m.since.UnixNano()) && (m.until.IsZero() || e.From < m.until.UnixNano())
 }
 
-// times says whether the event's time fits.
-func (j judge) times(r *journal.Record) bool {
-	return (j.since.IsZero() || r.At >= j.since.UnixNano()) && (j.until.IsZero() || r.At < j.until.UnixNano())
+// inTimeRange says whether the event's time fits.
+func (m matcher) inTimeRange(r *journal.Record) bool {
+	return (m.since.IsZero() || r.At >= m.since.UnixNano()) && (m.until.IsZero() || r.At < m.until.UnixNano())
 }
 
-// open returns the alert in a record, nil when the record is not chosen. One whose type is unknown here is passed over: a newer site may send such.
-func (r *Reader) open(j judge, e *journal.Entry, rec *journal.Record) *wire.Alert {
-	if !j.times(rec) || rec.Type != alertcodec.TypeAlert {
+// decodeMatching returns the alert in a record, nil when the record is not chosen. One whose type is unknown here is passed over: a newer site may send such.
+func (r *Reader) decodeMatching(j matcher, e *journal.Entry, rec *journal.Record) *wire.Alert {
+	if !j.inTimeRange(rec) || rec.Type != alertcodec.TypeAlert {
 		return nil
 	}
 	a, err := alertcodec.DecodeAlert(rec.Type, rec.Payload())
@@ -122,8 +122,8 @@ func (r *Reader) open(j judge, e *journal.Entry, rec *journal.Record) *wire.Aler
 	if j.fields != nil && !j.fields.Match(fieldRow(a, e, rec)) {
 		return nil
 	}
-	if !j.blind() {
-		j.fill(a, e, rec)
+	if !j.matchesAll() {
+		j.fillRow(a, e, rec)
 		if !j.filter.Match(j.row) {
 			return nil
 		}
@@ -131,8 +131,8 @@ func (r *Reader) open(j judge, e *journal.Entry, rec *journal.Record) *wire.Aler
 	return a
 }
 
-// local gives an opened record the form of the local API, without its position.
-func local(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api.Alert {
+// apiAlert gives an opened record the form of the local API, without its position.
+func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api.Alert {
 	out := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
 	out.Epoch, out.Class, out.Seq = e.Epoch, e.Class.Word(), seq
 	out.Received = e.ReceivedTime().UTC()
@@ -157,7 +157,7 @@ func startOf(after string) (cursor, error) {
 // Alerts returns a page.
 func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, error) {
 	page := api.AlertPage{Alerts: []api.Alert{}}
-	j, err := newJudge(f.Expr, f.Since, f.Until, f.Origin)
+	j, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
 	if err != nil {
 		return page, err
 	}
@@ -168,16 +168,16 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 		}
 	}
 	w := r.walk(from, f.Newest)
-	end, err := w.each(ctx, j.batch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if a := r.open(j, e, rec); a != nil {
-			out := local(a, e, seq, rec)
+	end, err := w.each(ctx, j.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+		if a := r.decodeMatching(j, e, rec); a != nil {
+			out := apiAlert(a, e, seq, rec)
 			if !f.Newest {
 				out.Position = w.cursor().String()
 			}
 			page.Alerts = append(page.Alerts, out)
 		}
 		if len(page.Alerts) >= f.Limit {
-			return errEnough
+			return errStopWalk
 		}
 		return nil
 	})
@@ -190,7 +190,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 // AlertIDs returns a page of the short form. Without an expression no payload is read.
 func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPage, error) {
 	page := api.AlertIDPage{IDs: []api.AlertID{}}
-	j, err := newJudge(f.Expr, f.Since, f.Until, f.Origin)
+	j, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
 	if err != nil {
 		return page, err
 	}
@@ -199,12 +199,12 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 		return page, err
 	}
 	w := r.walk(from, false)
-	end, err := w.each(ctx, j.batch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if j.blind() && j.times(rec) || r.open(j, e, rec) != nil {
+	end, err := w.each(ctx, j.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+		if j.matchesAll() && j.inTimeRange(rec) || r.decodeMatching(j, e, rec) != nil {
 			page.IDs = append(page.IDs, api.AlertID{ID: rec.ID.String(), Origin: e.Origin.String(), Epoch: e.Epoch, Class: e.Class.Word(), Seq: seq})
 		}
 		if len(page.IDs) >= f.Limit {
-			return errEnough
+			return errStopWalk
 		}
 		return nil
 	})
@@ -214,12 +214,12 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 	return page, err
 }
 
-// tailRecords is how many alerts a tail emits at once.
-const tailRecords = 256
+// tailBatchSize is how many alerts a tail emits at once.
+const tailBatchSize = 256
 
 // Tail emits what is committed from the requested position on, until ctx ends.
 func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.Alert) error) error {
-	j, err := newJudge(req.Expr, time.Time{}, time.Time{}, req.Origin)
+	j, err := newMatcher(req.Expr, time.Time{}, time.Time{}, req.Origin)
 	if err != nil {
 		return err
 	}
@@ -242,14 +242,14 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 		changed := r.cfg.Ledger.Watch()
 		var out []api.Alert
 		w := r.walk(from, false)
-		end, err := w.each(ctx, j.batch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-			if a := r.open(j, e, rec); a != nil {
-				l := local(a, e, seq, rec)
+		end, err := w.each(ctx, j.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+			if a := r.decodeMatching(j, e, rec); a != nil {
+				l := apiAlert(a, e, seq, rec)
 				l.Position = w.cursor().String()
 				out = append(out, l)
 			}
-			if len(out) == tailRecords {
-				return errEnough
+			if len(out) == tailBatchSize {
+				return errStopWalk
 			}
 			return nil
 		})
@@ -278,8 +278,8 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 // searchRecordsMax bounds how many records one search reads; what lies further back is left out and the answer says so.
 const searchRecordsMax = 500_000
 
-// ErrCut means a search ended before it had seen everything; what it found so far is valid.
-var ErrCut = errors.New("not everything was searched")
+// ErrIncomplete means a search ended before it had seen everything; what it found so far is valid.
+var ErrIncomplete = errors.New("not everything was searched")
 
 // Query is what a search looks for: a filter, and times of events.
 type Query struct {
@@ -289,13 +289,13 @@ type Query struct {
 
 // Found is one match of a search. It is good until the callback returns.
 type Found struct {
-	ID     journal.ID
-	At     int64 // ns
-	Type   string
-	record *journal.Record
-	entry  *journal.Entry
-	alert  *wire.Alert
-	judge  judge
+	ID      journal.ID
+	At      int64 // ns
+	Type    string
+	record  *journal.Record
+	entry   *journal.Entry
+	alert   *wire.Alert
+	matcher matcher
 }
 
 // Payload is the record as it travels.
@@ -303,31 +303,31 @@ func (f *Found) Payload() []byte { return f.record.Payload() }
 
 // Get returns a field of the alert by its name as an event, "" when it has none.
 func (f *Found) Get(name string) string {
-	if f.judge.blind() { // else the row was made to judge it
-		f.judge.fill(f.alert, f.entry, f.record)
+	if f.matcher.matchesAll() { // else the row was made to judge it
+		f.matcher.fillRow(f.alert, f.entry, f.record)
 	}
-	return strings.Clone(f.judge.row.Get(name)) // the row is used again
+	return strings.Clone(f.matcher.row.Get(name)) // the row is used again
 }
 
 // Search looks through this site's own alerts, in the order in which they were received, the newest first, and calls found for each match. The error
-// wraps ErrCut when ctx ended or the limit of records was reached first; matched then counts what was seen.
+// wraps ErrIncomplete when ctx ended or the limit of records was reached first; matched then counts what was seen.
 func (r *Reader) Search(ctx context.Context, q Query, found func(*Found)) (matched uint64, err error) {
 	return r.search(ctx, q, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site }, found)
 }
 
 func (r *Reader) search(ctx context.Context, q Query, wanted func(*journal.Entry) bool, found func(*Found)) (matched uint64, err error) {
-	j, err := parseJudge(q.Expr)
+	j, err := parseMatcher(q.Expr)
 	if err != nil {
 		return 0, err
 	}
 	j.since, j.until = q.Since, q.Until
 	seen := 0
 	w := r.walk(cursor{}, true)
-	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && j.batch(e) }, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
+	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && j.mayMatchBatch(e) }, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 		if seen++; seen > searchRecordsMax {
-			return ErrCut
+			return ErrIncomplete
 		}
-		if a := r.open(j, e, rec); a != nil {
+		if a := r.decodeMatching(j, e, rec); a != nil {
 			matched++
 			found(&Found{rec.ID, rec.At, rec.Type, rec, e, a, j})
 		}
@@ -335,9 +335,9 @@ func (r *Reader) search(ctx context.Context, q Query, wanted func(*journal.Entry
 	})
 	switch {
 	case err != nil && ctx.Err() != nil:
-		err = ErrCut
+		err = ErrIncomplete
 	case err == nil && w.unread > 0:
-		err = fmt.Errorf("%w: %d records lie in damaged files", ErrCut, w.unread)
+		err = fmt.Errorf("%w: %d records lie in damaged files", ErrIncomplete, w.unread)
 	}
 	return matched, err
 }

@@ -19,8 +19,8 @@ import (
 // Receipts returns the newest receipts of the sites above, for every lane.
 func (r *Reader) Receipts() ([]api.Receipt, error) {
 	out := []api.Receipt{}
-	lanes, err := r.lanes()
-	for _, l := range lanes {
+	streams, err := r.streams()
+	for _, l := range streams {
 		for _, s := range l.signed {
 			if s.Kind == journal.Receipts {
 				out = append(out, api.Receipt{
@@ -57,21 +57,21 @@ func (r *Reader) Export(ctx context.Context, q api.ExportRequest) (api.Export, e
 }
 
 func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane) bool, q api.ExportRequest, out *api.Export) error {
-	all, err := r.lanes()
+	all, err := r.streams()
 	if err != nil {
 		return err
 	}
-	var lanes []proof.Stream
+	var streams []proof.Stream
 	var classes []wire.Class
 	for _, l := range all {
 		if !want(l.Lane) {
 			continue
 		}
 		one := proof.Stream{Lane: l.Lane, Signed: l.signed}
-		for _, life := range l.lives {
-			one.Lives = append(one.Lives, life.Life)
-			if life.Grant != nil {
-				one.Signed = append(one.Signed, life.Grant)
+		for _, epoch := range l.epochs {
+			one.Lives = append(one.Lives, epoch.Life)
+			if epoch.Grant != nil {
+				one.Signed = append(one.Signed, epoch.Grant)
 			}
 		}
 		// A file verifies under one root: what was signed before the site joined its tree stays out.
@@ -90,12 +90,12 @@ func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane
 			}
 			one.Signed = append(one.Signed, signed)
 		}
-		lanes = append(lanes, one)
+		streams = append(streams, one)
 		if !slices.Contains(classes, l.Class) {
 			classes = append(classes, l.Class)
 		}
 	}
-	w, err := proof.NewWriter(f, r.cfg.Site, time.Now(), lanes)
+	w, err := proof.NewWriter(f, r.cfg.Site, time.Now(), streams)
 	if err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane
 			return err
 		}
 	}
-	out.Streams = len(lanes)
+	out.Streams = len(streams)
 	return w.Close()
 }
 
@@ -137,7 +137,7 @@ func (r *Reader) exportClass(ctx context.Context, w *proof.Writer, class wire.Cl
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: "it cannot be read: " + err.Error()}
 			}
 			if journal.RootOf(journal.Leaves(records)) != e.Root { // in the file only the next batch would show it
-				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changed(len(records))}
+				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
 			}
 			if q.Withhold {
 				for i := range records {
@@ -153,16 +153,16 @@ func (r *Reader) exportClass(ctx context.Context, w *proof.Writer, class wire.Cl
 	return nil
 }
 
-func changed(records int) string {
+func changedText(records int) string {
 	if records == 1 {
 		return "it was changed"
 	}
 	return fmt.Sprintf("it or one of the next %d was changed", records-1)
 }
 
-// lane is a lane with everything that is on record about it.
-type lane struct {
+// streamInfo is a lane with everything that is on record about it.
+type streamInfo struct {
 	*journal.LaneState
 	signed []*journal.Signed // heads and receipts
-	lives  []journal.EpochInfo
+	epochs []journal.EpochInfo
 }

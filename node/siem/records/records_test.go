@@ -255,7 +255,7 @@ func TestSearchFindsOwnAlerts(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := r.Search(ctx, Query{}, func(*Found) {}); !errors.Is(err, ErrCut) {
+	if _, err := r.Search(ctx, Query{}, func(*Found) {}); !errors.Is(err, ErrIncomplete) {
 		t.Fatalf("cut: %v", err)
 	}
 	if _, err := r.Search(t.Context(), Query{Expr: "rule.id:("}, func(*Found) {}); err == nil {

@@ -11,9 +11,9 @@ import (
 // Sweep hands over every alert once, a portion at a time. It works outward from where the ledger ended when it was first asked: what comes later goes
 // first, then the past from the newest back, so that the last hour is known long before the last month. It belongs to one goroutine at a time.
 type Sweep struct {
-	r     *Reader
-	ahead cursor // zero: not asked yet
-	past  *walk  // nil: done
+	r       *Reader
+	forward cursor // zero: not asked yet
+	past    *walk  // nil: done
 
 	ownOnly    bool   // alerts of other sites are skipped
 	oldBatches int    // batches in a row that were received too long ago
@@ -33,33 +33,33 @@ func (r *Reader) SweepOwn() *Sweep { return &Sweep{r: r, ownOnly: true} }
 func (s *Sweep) Unread() uint64 { return s.unread }
 
 // Next hands over about most alerts, and does not go back beyond what was received at since. whole says that there are no more now.
-func (s *Sweep) Next(ctx context.Context, since time.Time, most int, take func(*api.Alert)) (whole bool, err error) {
-	if s.ahead == (cursor{}) {
+func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func(*api.Alert)) (done bool, err error) {
+	if s.forward == (cursor{}) {
 		end, err := s.r.ends()
 		if err != nil {
 			return false, err
 		}
-		s.ahead, s.past = end, s.r.walk(end, true)
+		s.forward, s.past = end, s.r.walk(end, true)
 	}
 	wanted := func(e *journal.Entry) bool { return !s.ownOnly || e.Origin == s.r.cfg.Site }
-	hand := func(e *journal.Entry, seq uint64, rec *journal.Record) {
-		if a := s.r.open(judge{}, e, rec); a != nil {
-			out := local(a, e, seq, rec)
-			take(&out)
+	emit := func(e *journal.Entry, seq uint64, rec *journal.Record) {
+		if a := s.r.decodeMatching(matcher{}, e, rec); a != nil {
+			out := apiAlert(a, e, seq, rec)
+			yield(&out)
 		}
-		most--
+		limit--
 	}
 
-	w := s.r.walk(s.ahead, false)
-	whole, err = w.each(ctx, wanted, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if hand(e, seq, rec); most <= 0 {
-			return errEnough
+	w := s.r.walk(s.forward, false)
+	done, err = w.each(ctx, wanted, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+		if emit(e, seq, rec); limit <= 0 {
+			return errStopWalk
 		}
 		return nil
 	})
 	s.unread += w.unread
-	if s.ahead = w.cursor(); !whole || s.past == nil {
-		return whole, err
+	if s.forward = w.cursor(); !done || s.past == nil {
+		return done, err
 	}
 
 	wantedPast := func(e *journal.Entry) bool {
@@ -71,18 +71,18 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, most int, take func(*
 		return wanted(e)
 	}
 	tooOld := false
-	whole, err = s.past.each(ctx, wantedPast, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+	done, err = s.past.each(ctx, wantedPast, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		if tooOld = e.ReceivedTime().Before(since); tooOld {
-			return errEnough
+			return errStopWalk
 		}
-		if hand(e, seq, rec); most <= 0 && seq == e.First { // a walk back can pause between batches only
-			return errEnough
+		if emit(e, seq, rec); limit <= 0 && seq == e.First { // a walk back can pause between batches only
+			return errStopWalk
 		}
 		return nil
 	})
 	s.unread += s.past.unread
 	s.past.unread = 0
-	if whole || tooOld {
+	if done || tooOld {
 		s.past = nil
 	}
 	return s.past == nil, err

@@ -38,9 +38,9 @@ func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back boo
 		case r.cfg.Archive == nil:
 			return nil, at, false, fmt.Errorf("run %d of %s lies in a segment, and nobody reads segments here", run.Number, class.Word())
 		case back:
-			return r.away(ctx, run, page.Next-1, func(e *journal.Entry) bool { return e.Position < page.Next }, back)
+			return r.readArchived(ctx, run, page.Next-1, func(e *journal.Entry) bool { return e.Position < page.Next }, back)
 		default:
-			return r.away(ctx, run, page.Next, func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }, back)
+			return r.readArchived(ctx, run, page.Next, func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }, back)
 		}
 		if at <= 1 && back {
 			return nil, 1, true, nil
@@ -48,8 +48,8 @@ func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back boo
 	}
 }
 
-// away reads the entries that lie in a segment together with a position.
-func (r *Reader) away(ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool) (list []*journal.Entry, next uint64, end bool, err error) {
+// readArchived reads the entries that lie in a segment together with a position.
+func (r *Reader) readArchived(ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool) (list []*journal.Entry, next uint64, end bool, err error) {
 	all, err := r.cfg.Archive.Around(ctx, run, position)
 	if err != nil {
 		return nil, 0, false, fmt.Errorf("reading run %d of %s: %w", run.Number, run.Class.Word(), err)
@@ -88,22 +88,22 @@ func (r *Reader) ends() (c cursor, err error) {
 	return c, err
 }
 
-// delivered tells whether the parent is known to hold a batch.
-func (r *Reader) delivered(e *journal.Entry) (yes bool) {
+// isDelivered tells whether the parent is known to hold a batch.
+func (r *Reader) isDelivered(e *journal.Entry) (yes bool) {
 	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // what cannot be read is not known
-		lane, err := journal.StreamOf(b, e.Lane)
-		yes = lane != nil && lane.Above.Spans(e.Link())
+		stream, err := journal.StreamOf(b, e.Lane)
+		yes = stream != nil && stream.Above.Spans(e.Link())
 		return err
 	})
 	return yes
 }
 
-// lanes reads every lane with what was signed about it.
-func (r *Reader) lanes() (list []lane, err error) {
+// streams reads every lane with what was signed about it.
+func (r *Reader) streams() (list []streamInfo, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		states, err := journal.Streams(b, 0)
 		for _, s := range states {
-			l := lane{LaneState: s}
+			l := streamInfo{LaneState: s}
 			for _, kind := range []byte{journal.Headed, journal.Receipts} {
 				signed, err := journal.Statements(b, kind, s.Lane)
 				if err != nil {
@@ -111,13 +111,13 @@ func (r *Reader) lanes() (list []lane, err error) {
 				}
 				l.signed = append(l.signed, signed...)
 			}
-			lives, err := journal.Epochs(b, s.Origin)
+			epochs, err := journal.Epochs(b, s.Origin)
 			if err != nil {
 				return err
 			}
-			for _, life := range lives {
-				if life.Epoch == s.Epoch {
-					l.lives = append(l.lives, life)
+			for _, epoch := range epochs {
+				if epoch.Epoch == s.Epoch {
+					l.epochs = append(l.epochs, epoch)
 				}
 			}
 			list = append(list, l)
@@ -130,8 +130,8 @@ func (r *Reader) lanes() (list []lane, err error) {
 // Balance returns the account of every lane: what its origin has signed for, what is here, what the parent has.
 func (r *Reader) Balance(top bool) (api.Balances, error) {
 	out := api.Balances{Site: r.cfg.Site.String(), Root: top, Streams: []api.Balance{}}
-	lanes, err := r.lanes()
-	for _, l := range lanes {
+	streams, err := r.streams()
+	for _, l := range streams {
 		a := api.Balance{
 			Origin: l.Origin.String(), Epoch: l.Epoch, Class: l.Class.Word(), Produced: l.Produced(), Delivered: l.Delivered(), Shed: l.Shed, Pending: l.Pending(), Branches: len(l.Ends), Disputed: l.Disputed, Halted: l.Halted(),
 		}
@@ -152,18 +152,18 @@ func (r *Reader) Balance(top bool) (api.Balances, error) {
 	return out, err
 }
 
-// alertLanes reads this site's present epoch, and the lanes of alerts of all origins.
-func (r *Reader) alertLanes() (epoch uint32, all []*journal.LaneState, err error) {
+// alertStreams reads this site's present epoch, and the lanes of alerts of all origins.
+func (r *Reader) alertStreams() (epoch uint32, all []*journal.LaneState, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
 		if _, epoch, _, err = journal.Own(b); err != nil {
 			return err
 		}
 		for _, class := range alertClasses {
-			lanes, err := journal.Streams(b, class)
+			streams, err := journal.Streams(b, class)
 			if err != nil {
 				return err
 			}
-			all = append(all, lanes...)
+			all = append(all, streams...)
 		}
 		return nil
 	})

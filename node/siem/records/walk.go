@@ -8,8 +8,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// source is one journal on the way through it.
-type source struct {
+// journalCursor is one journal on the way through it.
+type journalCursor struct {
 	class wire.Class
 	at    uint64 // position of the next record forward; the one before which to go on backward
 	list  []*journal.Entry
@@ -21,7 +21,7 @@ type source struct {
 type walk struct {
 	r    *Reader
 	back bool
-	from [len(alertClasses)]source
+	from [len(alertClasses)]journalCursor
 
 	unread uint64 // records passed over because their file is damaged
 }
@@ -29,7 +29,7 @@ type walk struct {
 func (r *Reader) walk(c cursor, back bool) *walk {
 	w := &walk{r: r, back: back}
 	for i, class := range alertClasses {
-		w.from[i] = source{class: class, at: c[i], next: c[i]}
+		w.from[i] = journalCursor{class: class, at: c[i], next: c[i]}
 	}
 	return w
 }
@@ -43,17 +43,17 @@ func (w *walk) cursor() (c cursor) {
 }
 
 // next returns the next batch of any journal, nil at the end. Gaps are passed over.
-func (w *walk) next(ctx context.Context) (*source, *journal.Entry, error) {
+func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error) {
 	for {
 		if err := ctx.Err(); err != nil {
 			return nil, nil, err
 		}
-		var first *source
+		var first *journalCursor
 		for i := range w.from {
 			s := &w.from[i]
 			for len(s.list) == 0 && !s.end {
 				list, next, end, err := w.r.page(ctx, s.class, s.next, w.back)
-				if w.passOver(s, err) {
+				if w.skipUnreadable(s, err) {
 					continue
 				}
 				if err != nil {
@@ -73,24 +73,24 @@ func (w *walk) next(ctx context.Context) (*source, *journal.Entry, error) {
 		if e.Gap == nil {
 			return first, e, nil
 		}
-		first.pass(e, w.back)
+		first.advancePast(e, w.back)
 	}
 }
 
-// passOver goes on behind records that cannot be read now. They are counted, so that whoever asked learns that something is missing.
-func (w *walk) passOver(s *source, err error) bool {
-	var gone *journal.Unread
-	if !errors.As(err, &gone) {
+// skipUnreadable goes on behind records that cannot be read now. They are counted, so that whoever asked learns that something is missing.
+func (w *walk) skipUnreadable(s *journalCursor, err error) bool {
+	var unread *journal.Unread
+	if !errors.As(err, &unread) {
 		return false
 	}
-	s.next = gone.End
+	s.next = unread.End
 	if w.back {
-		s.next = gone.First
+		s.next = unread.First
 		s.end = s.next <= 1
 	}
 	s.at = s.next
-	w.unread += gone.End - gone.First
-	w.r.unread.Add(gone.End - gone.First)
+	w.unread += unread.End - unread.First
+	w.r.unread.Add(unread.End - unread.First)
 	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", s.class.Word(), "error", err)
 	return true
 }
@@ -102,17 +102,17 @@ func (w *walk) before(a, b *journal.Entry) bool {
 	return a.Received < b.Received
 }
 
-// pass moves behind an entry.
-func (s *source) pass(e *journal.Entry, back bool) {
-	if s.at = e.Position + uint64(e.Records); back {
-		s.at = e.Position
+// advancePast moves behind an entry.
+func (c *journalCursor) advancePast(e *journal.Entry, back bool) {
+	if c.at = e.Position + uint64(e.Records); back {
+		c.at = e.Position
 	}
 }
 
-// errEnough ends a walk.
-var errEnough = errors.New("enough")
+// errStopWalk ends a walk.
+var errStopWalk = errors.New("enough")
 
-// each calls f for every record, with its place, until f returns errEnough or fails; wanted decides whether a batch is opened at all. end tells that all
+// each calls f for every record, with its place, until f returns errStopWalk or fails; wanted decides whether a batch is opened at all. end tells that all
 // there is was seen. The walk's cursor is behind the record when f is called.
 func (w *walk) each(ctx context.Context, wanted func(*journal.Entry) bool, f func(e *journal.Entry, seq uint64, rec *journal.Record) error) (end bool, err error) {
 	for {
@@ -121,14 +121,14 @@ func (w *walk) each(ctx context.Context, wanted func(*journal.Entry) bool, f fun
 			return e == nil && err == nil, err
 		}
 		if !wanted(e) {
-			s.pass(e, w.back)
+			s.advancePast(e, w.back)
 			continue
 		}
 		records, err := w.r.cfg.Codec.Records(e, w.r.cfg.Sealer)
 		if err != nil {
 			// One batch that cannot be read must not hide the rest.
 			w.r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First, "records", e.Records, "error", err)
-			s.pass(e, w.back)
+			s.advancePast(e, w.back)
 			continue
 		}
 		for i := range records {
@@ -143,7 +143,7 @@ func (w *walk) each(ctx context.Context, wanted func(*journal.Entry) bool, f fun
 				s.at++
 			}
 			if err := f(e, e.First+uint64(i), &records[i]); err != nil {
-				if errors.Is(err, errEnough) {
+				if errors.Is(err, errStopWalk) {
 					err = nil
 				}
 				return false, err

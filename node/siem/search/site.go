@@ -51,7 +51,7 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 	var err error
 	switch q.GetStore() {
 	case "", Alerts:
-		if q.GetLimit() == 0 && s.Mirror != nil && !s.inSeals(q) && !records.ByFields(q.GetExpr()) && s.Mirror.Current(ctx) { // the store counts faster than the ledger is read
+		if q.GetLimit() == 0 && s.Mirror != nil && !s.inSeals(q) && !records.IsFieldQuery(q.GetExpr()) && s.Mirror.Current(ctx) { // the store counts faster than the ledger is read
 			own := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
 			n, sums, err = s.events(ctx, event.ClassAlert, q, found, own)
 		} else {
@@ -168,7 +168,7 @@ func alerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query
 			}
 		}
 	})
-	if errors.Is(err, records.ErrCut) {
+	if errors.Is(err, records.ErrIncomplete) {
 		err = errors.Join(query.ErrCut, err)
 	}
 	p.sort()

@@ -71,7 +71,7 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 // Findings reads only high and critical alerts, so a mere connection to a honeypot is not a finding.
 func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit func(sharing.Finding)) (uint64, error) {
 	reader := l.m.records.Reader
-	end := reader.Alarms()
+	end := reader.AlarmSequence()
 	if from = max(from, 1); limit > 0 && end > from+limit {
 		from = end - limit
 	}
@@ -90,7 +90,7 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit f
 		}
 		return position < end // a flood must not keep the other work waiting
 	})
-	if errors.Is(err, records.ErrCut) { // the reader has reported the damaged file
+	if errors.Is(err, records.ErrIncomplete) { // the reader has reported the damaged file
 		err = nil
 	}
 	return next, err

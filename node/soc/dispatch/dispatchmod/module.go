@@ -60,7 +60,7 @@ func (m *Module) open(h *module.Host) error {
 		Plan:          func() (*plan.Plan, error) { return m.Plan(), nil },
 		Accounts:      func() ([]user.Account, error) { return m.People.Accounts() },
 		GroupNetworks: func() (map[string][]netip.Prefix, error) { return m.People.GroupNetworks() },
-		Alerts:        m.Alerts, Alarms: m.records.Reader.Alarms, Addresses: m.enrich.Assets.Set,
+		Alerts:        m.Alerts, Alarms: m.records.Reader.AlarmSequence, Addresses: m.enrich.Assets.Set,
 		Parent: func() string { return m.Parent().GetSite() },
 		Mask: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
