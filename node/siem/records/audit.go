@@ -18,18 +18,19 @@ import (
 	"fengsui/node/auth/audit"
 )
 
-// auditContext binds what a command says of its actor to its purpose.
+// auditContext is the additional authenticated data for the encrypted actor details of a command.
 const auditContext = "fengsui audit detail v1"
 
-// SealActor seals what the audit keeps of an actor beyond its number.
+// SealActor encrypts the details that the audit trail stores about an actor in addition to its number.
 func (r *Reader) SealActor(name string) []byte {
 	return r.cfg.Sealer.Seal(nil, []byte(name), []byte(auditContext))
 }
 
-// maxClockSkew is how far the clock of a site below may be ahead without its lines being missed by a search in time.
+// maxClockSkew is how far the clock of a site below may be ahead without its records being missed by a search by time.
 const maxClockSkew = 24 * time.Hour
 
-// AuditLines reads the audit as the site took it in, the newest first. reveal adds to a line what only this site knows, before it is judged.
+// AuditLines returns the audit entries in order of arrival, newest first. reveal adds details that only this site knows
+// to each entry, before the filter is applied.
 func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(*api.AuditLine)) AuditLines {
 	return func(yield func(*api.AuditLine) error) error {
 		for at, end := f.Before, f.Before == 1; !end; {
@@ -75,7 +76,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 		return out
 	}
 	l, err := audit.Decode(rec.Parts[0].Data)
-	if err != nil { // one bad line, of whichever site, must not hide the rest
+	if err != nil { // one bad entry, from any site, must not hide the rest
 		out.What, out.Topics = "unreadable", []string{audit.TopicNotable}
 		return out
 	}
@@ -86,7 +87,7 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	} else if l.Number != 0 || len(rec.Parts) > 1 {
 		out.Actor = fmt.Sprintf("%s %d", out.Actor, l.Number)
 	}
-	if len(rec.Parts) > 1 && e.Origin == r.cfg.Site { // of other sites only they know it
+	if len(rec.Parts) > 1 && e.Origin == r.cfg.Site { // only the origin can decrypt the actor's name
 		if name, err := r.cfg.Sealer.Open(nil, rec.Parts[1].Data, []byte(auditContext)); err == nil {
 			out.Name, out.From = audit.SplitActor(string(name))
 		}
@@ -94,8 +95,8 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	return out
 }
 
-// VerifyAudit checks this site's audit as a stranger would check an export of it: every line against its hash, the hashes against the chain, the
-// chain against what the site has signed.
+// VerifyAudit checks this site's audit trail as a third party would check an export of it: every entry against its
+// hash, the hashes against the chain, and the chain against the site's signatures.
 func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	in, out := io.Pipe()
 	written := make(chan error, 1)
@@ -124,7 +125,7 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	return p, nil
 }
 
-// ProveAudit writes the audit from a time on, with what proves it.
+// ProveAudit writes the audit entries from the time since on, with their proofs.
 func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since time.Time) error {
 	want := func(l journal.Lane) bool {
 		return l.Class == wire.ClassAudit && (site == "" || site == l.Origin.String())
@@ -132,7 +133,7 @@ func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since
 	return r.export(ctx, w, want, api.ExportRequest{Since: since}, &api.Export{})
 }
 
-// AuditChains tells how far the audit of this site, and of each below, is written and signed for.
+// AuditChains returns how far the audit trail of this site, and of each site below, has been written and signed.
 func (r *Reader) AuditChains(top bool) ([]api.AuditChain, error) {
 	balances, balanceErr := r.Balance(top)
 	receipts, receiptsErr := r.Receipts()
@@ -143,7 +144,7 @@ func (r *Reader) AuditChains(top bool) ([]api.AuditChain, error) {
 		}
 	}
 	var chains []api.AuditChain
-	for _, site := range slices.Sorted(maps.Keys(latest)) { // a site's code comes before those below it
+	for _, site := range slices.Sorted(maps.Keys(latest)) { // a site's code sorts before those below it
 		l := latest[site]
 		c := api.AuditChain{Site: site, Name: site, Written: l.Produced, Signed: l.Signed, Disputed: l.Disputed > 0, Top: top && site == r.cfg.Site.String()}
 		for _, x := range receipts {

@@ -14,10 +14,10 @@ import (
 	"fengsui/node/infra/spreadsheet"
 )
 
-// AuditLines hands lines to take until there are no more, or take fails.
+// AuditLines iterates over audit entries. It calls take for each one until there are no more or take fails.
 type AuditLines func(take func(*api.AuditLine) error) error
 
-// First returns the first n of them.
+// First returns the first n entries.
 func (lines AuditLines) First(n int) ([]api.AuditLine, error) {
 	out := []api.AuditLine{}
 	err := lines(func(l *api.AuditLine) error {
@@ -32,7 +32,7 @@ func (lines AuditLines) First(n int) ([]api.AuditLine, error) {
 	return out, err
 }
 
-// Count counts them by topic.
+// Count counts the entries by topic.
 func (lines AuditLines) Count() (api.AuditSummary, error) {
 	sum, locked := api.AuditSummary{Topics: map[string]int{}}, map[string]bool{}
 	err := lines(func(l *api.AuditLine) error {
@@ -49,9 +49,9 @@ func (lines AuditLines) Count() (api.AuditSummary, error) {
 	return sum, err
 }
 
-// WriteJSON writes them one a line.
+// WriteJSON writes the entries as JSON, one per line.
 func (lines AuditLines) WriteJSON(w io.Writer) error {
-	// The API checks the caller's rights before each write, so lines are written together.
+	// Buffer the output, because the API checks the caller's rights before each write.
 	buffered := bufio.NewWriter(w)
 	out := json.NewEncoder(buffered)
 	if err := lines(func(l *api.AuditLine) error { return out.Encode(l) }); err != nil {
@@ -61,7 +61,7 @@ func (lines AuditLines) WriteJSON(w io.Writer) error {
 	return buffered.Flush()
 }
 
-// WriteCSV writes them as a table, with Beijing time.
+// WriteCSV writes the entries as CSV, with times in Beijing time.
 func (lines AuditLines) WriteCSV(w io.Writer) error {
 	out, err := spreadsheet.NewCSVWriter(w)
 	if err != nil {

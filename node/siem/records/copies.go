@@ -8,7 +8,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Holdings says how far this site holds its own alerts of earlier epochs; nil when it cannot say.
+// Holdings returns how far this site holds its own alerts of earlier epochs, or nil if that cannot be determined.
 func (r *Reader) Holdings() *wire.Holdings {
 	epoch, streams, err := r.alertStreams()
 	h := &wire.Holdings{Epoch: epoch}
@@ -23,8 +23,9 @@ func (r *Reader) Holdings() *wire.Holdings {
 	return h
 }
 
-// SearchCopies is Search over what other sites have delivered: all of a site with nil holdings, else what lies beyond its holdings.
-// The counts name only sites of which there is anything to search.
+// SearchCopies is like Search, but searches the alerts that other sites have delivered. For a site with nil holdings it
+// searches all of them, and otherwise only those beyond the site's holdings. The returned counts include only sites
+// that have anything to search.
 func (r *Reader) SearchCopies(ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found)) (map[identity.Site]uint64, error) {
 	matched, beyond := map[identity.Site]uint64{}, map[journal.Lane]uint64{}
 	_, streams, err := r.alertStreams()
@@ -59,5 +60,5 @@ func heldThrough(h *wire.Holdings, stream journal.Lane) uint64 {
 	return 0
 }
 
-// Origin is the site that raised the alert.
+// Origin returns the site that raised the alert.
 func (f *Found) Origin() identity.Site { return f.entry.Origin }

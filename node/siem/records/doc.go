@@ -1,18 +1,21 @@
-// Package records reads the alert records of a site's ledger: pages and tails for the local API, answers for queries, and the accounts.
+// Package records reads the records of a site's ledger: pages and tails of alerts for the local API, answers to
+// queries, and the reconciliation counts.
 //
-// It opens sealed batches with the site's key, turns their records into what the caller works with, and judges them by a filter of node/storage/eventstore/logsql.
+// It decrypts batches with the site's key, converts their records to the caller's types, and selects them with a filter
+// of node/storage/eventstore/logsql.
 //
 // # Positions
 //
-// A site keeps one journal a class, in the order in which it took things, own and from below. Alerts lie in two of them, alarms and the rest. A position is
-// one number for each: neither a clock that steps nor a county that catches up after an outage makes a reader miss a record or see one twice. The two
-// journals are merged by the time received.
+// A site keeps one journal per record class, with its own records and those from below in order of arrival. Alerts are
+// in two journals, one for alarms and one for the rest. A position has one number for each, so a reader never misses a
+// record or sees one twice, even if the clock steps or a county catches up after an outage. The two journals are merged
+// by the time of receipt.
 //
-// # What it does not do
+// # Scope
 //
-// It writes nothing, keeps nothing, and knows no network.
+// The package does not write to the ledger, caches nothing, and does not use the network.
 //
 // # Concurrency
 //
-// A Reader may be used by any number of goroutines. Batches are opened outside the read transaction.
+// A Reader is safe for concurrent use. Batches are decrypted outside the read transaction.
 package records

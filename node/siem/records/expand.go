@@ -8,7 +8,8 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Expand is logsql.Expand for alerts: what is meant in their older field=value language stays in it, with its own error messages.
+// Expand is logsql.Expand for alerts. An expression in the older field=value language stays in that language, and keeps
+// its error messages.
 func Expand(expr string) logsql.Expansion {
 	now := time.Now()
 	if fields, _ := fieldquery.Choose(expr, now, true); fields != nil || strings.HasPrefix(expr, fieldquery.Mark("")) {

@@ -11,7 +11,7 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// parseMatcher reads an expression in either language: LogsQL, or field=value.
+// parseMatcher parses an expression in either language: LogsQL, or field=value.
 func parseMatcher(expr string) (matcher, error) {
 	now, x := time.Now(), Expand(expr)
 	if x.Err != nil {
@@ -36,7 +36,8 @@ func parseMatcher(expr string) (matcher, error) {
 	return j, nil
 }
 
-// IsFieldQuery tells whether an expression is meant as field=value. Only the ledger answers those, not the event store.
+// IsFieldQuery reports whether an expression is in the field=value language. Only the ledger answers such queries, not
+// the event store.
 func IsFieldQuery(expr string) bool {
 	expr = Expand(expr).Text
 	_, err := logsql.Parse(expr, time.Now(), nil)
@@ -44,11 +45,12 @@ func IsFieldQuery(expr string) bool {
 	return fields != nil || fieldErr != nil
 }
 
-// fieldRow is an alert as field=value expressions see it. To them every alert is of the class "alert".
+// fieldRow converts an alert to the row that field=value expressions match. In that row, every alert has the class
+// "alert".
 func fieldRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) *fieldquery.Row {
 	l := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
 	endpoint := func(ip []byte, port uint32) netip.AddrPort {
-		addr, _ := netip.AddrFromSlice(ip) // none: it matches no prefix
+		addr, _ := netip.AddrFromSlice(ip) // a missing address matches no prefix
 		return netip.AddrPortFrom(addr, uint16(port))
 	}
 	return &fieldquery.Row{

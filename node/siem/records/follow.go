@@ -12,13 +12,14 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// End is the position behind the newest alert.
+// End returns the position after the newest alert.
 func (r *Reader) End() (string, error) {
 	c, err := r.ends()
 	return c.String(), err
 }
 
-// Events adds the next alerts behind a position to b, as events, and returns the position behind them. It waits until there are some.
+// Events adds the alerts after a position to b, as events, and returns the position after them. It blocks until there
+// is at least one.
 func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next string, err error) {
 	from, err := startOf(after)
 	if err != nil {
@@ -57,13 +58,15 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	}
 }
 
-// AlarmSequence is a number that grows with every high or critical alert; 0 while the ledger cannot be read.
+// AlarmSequence returns a number that grows with every high or critical alert. It returns 0 while the ledger cannot be
+// read.
 func (r *Reader) AlarmSequence() uint64 {
 	c, _ := r.ends()
 	return c[0]
 }
 
-// OfType returns what shows at most so many records of a class and type from a position on, each with its origin, and says where to go on.
+// OfType returns a function that reads the records of one class and type. That function scans at most limit records
+// from a position, yields the origin and payload of those of the type, and returns the position to continue from.
 func (r *Reader) OfType(class wire.Class, recordType string) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
 	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
 		w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, next: from}, {end: true}}}

@@ -8,10 +8,10 @@ import (
 	"fengsui/node/siem/alertcodec"
 )
 
-// Place is how far somebody has read each of the journals of alerts: the positions from which to go on, 1 for the first.
+// Place is a reader's position in each of the alert journals: the position of the next record to read, starting at 1.
 type Place cursor
 
-// Place returns where the ledger ends now.
+// Place returns the position of the current end of the alert journals.
 func (r *Reader) Place() (Place, error) {
 	c, err := r.ends()
 	return Place(c), err
@@ -20,8 +20,9 @@ func (r *Reader) Place() (Place, error) {
 // Watch returns a channel that is closed when the ledger changes.
 func (r *Reader) Watch() <-chan struct{} { return r.cfg.Ledger.Watch() }
 
-// Numbered fills b with up to most alerts of all sites, as events, from a place on. Their sequence number is the position in their journal times two, odd
-// for the less urgent: it names an alert of this ledger. end tells that there are no more now.
+// Numbered fills b with up to limit alerts of all sites, as events, starting at from. An event's sequence number
+// identifies the alert in this ledger: it is twice the position in its journal, plus one for the less urgent journal.
+// end reports whether the end of the journals was reached.
 func (r *Reader) Numbered(ctx context.Context, from Place, b *event.Batch, limit int) (next Place, end bool, err error) {
 	b.Reset()
 	w := r.walk(cursor(from), false)
@@ -41,5 +42,5 @@ func (r *Reader) Numbered(ctx context.Context, from Place, b *event.Batch, limit
 	return Place(w.cursor()), end, err
 }
 
-// After is the place behind an alert of that sequence number, as far as its own journal is concerned.
+// After advances p past the alert with that sequence number, in that alert's journal only.
 func (p *Place) After(sequence uint64) { p[sequence&1] = sequence>>1 + 1 }

@@ -10,7 +10,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// StreamsOf returns the lanes of one origin that this site holds, and the heads that the origin has signed of them.
+// StreamsOf returns the streams of one origin that this site holds, and their chain heads signed by the origin.
 func (r *Reader) StreamsOf(origin identity.Site) (streams []*journal.LaneState, heads []*journal.Signed, err error) {
 	all, err := r.streams()
 	for _, l := range all {
@@ -27,7 +27,8 @@ func (r *Reader) StreamsOf(origin identity.Site) (streams []*journal.LaneState, 
 	return streams, heads, err
 }
 
-// BatchesOf shows the batches and gaps of one class that an origin has committed since a time, those that arrived last first.
+// BatchesOf calls each for the batches and gaps of one class that an origin has committed since a time, in reverse
+// order of arrival.
 func (r *Reader) BatchesOf(ctx context.Context, origin identity.Site, class wire.Class, since time.Time, each func(*journal.Entry) error) error {
 	for at, end := uint64(0), false; !end; {
 		list, next, last, err := r.page(ctx, class, at, true)

@@ -7,7 +7,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Own shows this site's own records of a class and type from a position on, while each returns true. It returns where to go on.
+// Own calls each for this site's own records of a class and type, starting at from, until each returns false. It
+// returns the position to continue from.
 func (r *Reader) Own(ctx context.Context, class wire.Class, recordType string, from uint64, each func(position uint64, payload []byte) bool) (uint64, error) {
 	w := &walk{r: r, from: [...]journalCursor{{class: class, at: from, next: from}, {end: true}}}
 	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site }, func(_ *journal.Entry, _ uint64, rec *journal.Record) error {
@@ -16,7 +17,7 @@ func (r *Reader) Own(ctx context.Context, class wire.Class, recordType string, f
 		}
 		return nil
 	})
-	if err == nil && w.unread > 0 { // to go on would lose them for good
+	if err == nil && w.unread > 0 { // continuing would skip the unreadable records permanently
 		err = ErrIncomplete
 	}
 	return w.from[0].at, err

@@ -9,8 +9,8 @@ import (
 	"fengsui/node/api"
 )
 
-// Each shows the alerts from a place on in the batches that are wanted, each with its number (see Numbered). It returns where to go on, also with
-// an error.
+// Each calls yield for every alert from a position on in the wanted batches, with its number (see Numbered). It returns
+// the position to continue from, even after an error.
 func (r *Reader) Each(ctx context.Context, from Place, wanted func(*journal.Entry) bool, yield func(a *wire.Alert, in *journal.Entry, number uint64)) (Place, error) {
 	w := r.walk(cursor(from), false)
 	_, err := w.each(ctx, wanted, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
@@ -22,13 +22,13 @@ func (r *Reader) Each(ctx context.Context, from Place, wanted func(*journal.Entr
 	return Place(w.cursor()), err
 }
 
-// alertNumber is that of the record which a forward walk is showing.
+// alertNumber returns the number of the current record of a forward walk.
 func (w *walk) alertNumber(e *journal.Entry) uint64 {
 	i := slices.Index(alertClasses[:], e.Class)
 	return (w.from[i].at-1)<<1 | uint64(i)
 }
 
-// ByNumber returns an alert and how far it has got; nil when the ledger has it no longer.
+// ByNumber returns an alert with its delivery state, or nil if the ledger no longer has it.
 func (r *Reader) ByNumber(ctx context.Context, number uint64) (found *api.PlacedAlert, err error) {
 	w := r.walk(cursor{number >> 1, number >> 1}, false)
 	w.from[1-number&1].end = true
@@ -41,7 +41,7 @@ func (r *Reader) ByNumber(ctx context.Context, number uint64) (found *api.Placed
 	return found, err
 }
 
-// ByID is ByNumber for an alert's id, by which it is looked for from the newest back.
+// ByID is like ByNumber, but searches for the alert's ID, newest first.
 func (r *Reader) ByID(ctx context.Context, id journal.ID) (found *api.PlacedAlert, err error) {
 	_, err = r.walk(cursor{}, true).each(ctx, matcher{id: id}.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		if rec.ID != id {

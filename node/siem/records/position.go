@@ -9,19 +9,19 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// alertClasses are the journals in which alerts lie, the more urgent first.
+// alertClasses are the classes of the journals that hold alerts, the more urgent first.
 var alertClasses = [...]wire.Class{wire.ClassAlarm, wire.ClassAlert}
 
-// cursor is the position in each of the journals from which to go on.
+// cursor is the position to continue from in each alert journal.
 type cursor [len(alertClasses)]uint64
 
-// errPosition means a text is not a position this program made.
+// errPosition means that a text is not a position created by this program.
 var errPosition = errors.New("not a position of this site's ledger")
 
-// String writes a cursor as the API gives it away.
+// String encodes the cursor for the API.
 func (c cursor) String() string { return fmt.Sprintf("%d.%d", c[0], c[1]) }
 
-// parseCursor reads what String wrote; it comes back from outside, so nothing in it is believed.
+// parseCursor parses the output of String. The input comes from clients, and is untrusted.
 func parseCursor(s string) (c cursor, err error) {
 	parts := strings.Split(s, ".")
 	if len(parts) != len(c) {

@@ -9,10 +9,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// maxLegacyPositionBytes bounds a position that names lanes.
+// maxLegacyPositionBytes limits the size of a legacy position, which lists streams.
 const maxLegacyPositionBytes = 96 << 10
 
-// startOf is where a page or a tail begins. Behind a position that names lanes that is the beginning, and the judge passes over what was seen.
+// startOf returns the cursor at which a page or a tail begins. For a legacy position that is the start of the journals,
+// and the matcher skips the records already seen.
 func (m *matcher) startOf(after string) (cursor, error) {
 	var isLegacy bool
 	if m.seen, isLegacy = parseLegacyPosition(after); isLegacy {
@@ -21,8 +22,9 @@ func (m *matcher) startOf(after string) (cursor, error) {
 	return startOf(after)
 }
 
-// parseLegacyPosition reads a position as the first release gave them away, so that a program which follows the alerts goes on after the upgrade
-// where it was. It is base64url of 1, then for each lane: n(1) origin(n) class(1), epoch and last sequence seen as varints.
+// parseLegacyPosition parses a position issued by the first release, so that a program that follows the alerts resumes
+// at the same place after an upgrade. The format is base64url of the byte 1, followed for each stream by n(1) origin(n)
+// class(1), and the epoch and the last sequence seen as varints.
 func parseLegacyPosition(s string) (seen map[journal.Lane]uint64, ok bool) {
 	if len(s) > maxLegacyPositionBytes {
 		return nil, false

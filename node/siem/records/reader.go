@@ -20,15 +20,15 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Config is what a Reader needs; Signer, Archive and Logger may be nil.
+// Config configures a Reader. Signer, Archive and Logger may be nil.
 type Config struct {
 	Site    identity.Site
 	Ledger  *ledger.Handle // the journal's table
 	Codec   *journal.Codec
 	Sealer  journal.Sealer
-	Signer  journal.Signer   // vouches for exports; nil: there are none
-	Trust   journal.Verifier // an export leaves out what was signed under another root; nil: nothing
-	Archive journal.Archive  // has what has left the state
+	Signer  journal.Signer   // signs exports; nil: exports are not possible
+	Trust   journal.Verifier // exports omit signatures made under another root; nil: omit none
+	Archive journal.Archive  // holds the records that have moved out of the Raft state
 	Logger  *slog.Logger
 }
 
@@ -38,10 +38,10 @@ type Reader struct {
 	unread atomic.Uint64
 }
 
-// Unread counts records that were left out of answers because their files are damaged.
+// Unread returns the number of records that were left out of answers because their files are damaged.
 func (r *Reader) Unread() uint64 { return r.unread.Load() }
 
-// Site is the site whose ledger it reads.
+// Site returns the site whose ledger the Reader reads.
 func (r *Reader) Site() identity.Site { return r.cfg.Site }
 
 // New returns a Reader.
@@ -55,11 +55,11 @@ func New(cfg Config) (*Reader, error) {
 	return &Reader{cfg: cfg}, nil
 }
 
-// matcher is what a filter asks of records. It belongs to one goroutine.
+// matcher selects records by a filter. It is not safe for concurrent use.
 type matcher struct {
 	filter       *logsql.Filter
-	fields       *fieldquery.Expr        // instead of a filter
-	seen         map[journal.Lane]uint64 // records up to these are passed over
+	fields       *fieldquery.Expr        // used instead of filter if set
+	seen         map[journal.Lane]uint64 // records up to these sequence numbers are skipped
 	event        *event.Event
 	row          *logsql.Row
 	since, until time.Time
@@ -84,38 +84,39 @@ func newMatcher(expr string, since, until time.Time, origin string) (matcher, er
 func matcherOf(f *logsql.Filter) matcher {
 	j := matcher{filter: f, event: &event.Event{}, row: &logsql.Row{}}
 	if id, err := journal.ParseID(f.ID()); err == nil {
-		j.id = id // batches that cannot hold it are passed over
+		j.id = id // lets batches that cannot hold it be skipped
 	}
 	return j
 }
 
-// matchesAll says whether the judge can decide without reading payloads.
+// matchesAll reports whether the expression matches every alert, so that payloads need not be read.
 func (m matcher) matchesAll() bool { return m.fields == nil && (m.filter == nil || m.filter.All()) }
 
-// fillRow makes the judge's row that of an alert.
+// fillRow sets the matcher's row from an alert.
 func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
 	alertcodec.FillEvent(m.event, a, e.Origin.String(), e.Class, rec.ID[:])
 	m.row.Set(m.event, e.Origin.String()+"/"+a.GetNode())
 }
 
-// mayMatchBatch says whether any record of a batch can be chosen.
+// mayMatchBatch reports whether any record of a batch can match.
 func (m matcher) mayMatchBatch(e *journal.Entry) bool {
 	return e.First > m.seen[e.Lane] && (m.origin == "" || m.origin == e.Origin) && (m.id == journal.ID{} || e.Holds(m.id)) && (m.since.IsZero() || e.To >= m.since.UnixNano()) && (m.until.IsZero() || e.From < m.until.UnixNano())
 }
 
-// inTimeRange says whether the event's time fits.
+// inTimeRange reports whether the record's event time is within the range.
 func (m matcher) inTimeRange(r *journal.Record) bool {
 	return (m.since.IsZero() || r.At >= m.since.UnixNano()) && (m.until.IsZero() || r.At < m.until.UnixNano())
 }
 
-// decodeMatching returns the alert in a record, nil when the record is not chosen. One whose type is unknown here is passed over: a newer site may send such.
+// decodeMatching returns the alert in a record, or nil if the record does not match. Records of unknown types are
+// skipped, because a newer site may send them.
 func (r *Reader) decodeMatching(j matcher, e *journal.Entry, rec *journal.Record) *wire.Alert {
 	if !j.inTimeRange(rec) || rec.Type != alertcodec.TypeAlert {
 		return nil
 	}
 	a, err := alertcodec.DecodeAlert(rec.Type, rec.Payload())
 	if err != nil {
-		// It was accepted from a child as bytes; one bad payload must not hide the rest.
+		// The payload was accepted from a child as opaque bytes. One bad payload must not hide the rest.
 		r.cfg.Logger.Warn("a record cannot be read", "lane", e.Lane.String(), "id", rec.ID.String(), "error", err)
 		return nil
 	}
@@ -131,7 +132,7 @@ func (r *Reader) decodeMatching(j matcher, e *journal.Entry, rec *journal.Record
 	return a
 }
 
-// apiAlert gives an opened record the form of the local API, without its position.
+// apiAlert converts a decoded alert to the form of the local API, without its position.
 func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api.Alert {
 	out := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
 	out.Epoch, out.Class, out.Seq = e.Epoch, e.Class.Word(), seq
@@ -142,7 +143,7 @@ func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) 
 	return out
 }
 
-// startOf is where a page or a tail begins.
+// startOf returns the cursor at which a page or a tail begins.
 func startOf(after string) (cursor, error) {
 	if after == "" {
 		return cursor{1, 1}, nil
@@ -154,7 +155,7 @@ func startOf(after string) (cursor, error) {
 	return c, nil
 }
 
-// Alerts returns a page.
+// Alerts returns one page of the alerts that match f.
 func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, error) {
 	page := api.AlertPage{Alerts: []api.Alert{}}
 	j, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
@@ -187,7 +188,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 	return page, err
 }
 
-// AlertIDs returns a page of the short form. Without an expression no payload is read.
+// AlertIDs returns one page of alert IDs. Without an expression, no payload is decoded.
 func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPage, error) {
 	page := api.AlertIDPage{IDs: []api.AlertID{}}
 	j, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
@@ -214,10 +215,10 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 	return page, err
 }
 
-// tailBatchSize is how many alerts a tail emits at once.
+// tailBatchSize is the maximum number of alerts that a tail emits at once.
 const tailBatchSize = 256
 
-// Tail emits what is committed from the requested position on, until ctx ends.
+// Tail emits alerts as they are committed, from the requested position on, until ctx ends.
 func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.Alert) error) error {
 	j, err := newMatcher(req.Expr, time.Time{}, time.Time{}, req.Origin)
 	if err != nil {
@@ -275,22 +276,23 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	return nil
 }
 
-// searchRecordsMax bounds how many records one search reads; what lies further back is left out and the answer says so.
+// searchRecordsMax limits how many records one search reads. Older records are left out, and the result is marked as
+// incomplete.
 const searchRecordsMax = 500_000
 
-// ErrIncomplete means a search ended before it had seen everything; what it found so far is valid.
+// ErrIncomplete means that a search ended before it had seen all records. The results so far are valid.
 var ErrIncomplete = errors.New("not everything was searched")
 
-// Query is what a search looks for: a filter, and times of events.
+// Query selects alerts by an expression and a range of event times.
 type Query struct {
 	Expr         string
 	Since, Until time.Time // zero = not bounded
 }
 
-// Found is one match of a search. It is good until the callback returns.
+// Found is one match of a search. It is valid only until the callback returns.
 type Found struct {
 	ID      journal.ID
-	At      int64 // ns
+	At      int64 // Unix nanoseconds
 	Type    string
 	record  *journal.Record
 	entry   *journal.Entry
@@ -298,19 +300,19 @@ type Found struct {
 	matcher matcher
 }
 
-// Payload is the record as it travels.
+// Payload returns the record's payload in its wire format.
 func (f *Found) Payload() []byte { return f.record.Payload() }
 
-// Get returns a field of the alert by its name as an event, "" when it has none.
+// Get returns a field of the alert by its event field name, or "" if the alert has no such field.
 func (f *Found) Get(name string) string {
-	if f.matcher.matchesAll() { // else the row was made to judge it
+	if f.matcher.matchesAll() { // otherwise the row was already filled for matching
 		f.matcher.fillRow(f.alert, f.entry, f.record)
 	}
-	return strings.Clone(f.matcher.row.Get(name)) // the row is used again
+	return strings.Clone(f.matcher.row.Get(name)) // the row is reused
 }
 
-// Search looks through this site's own alerts, in the order in which they were received, the newest first, and calls found for each match. The error
-// wraps ErrIncomplete when ctx ended or the limit of records was reached first; matched then counts what was seen.
+// Search searches this site's own alerts in order of receipt, newest first, and calls found for each match. The error
+// wraps ErrIncomplete if ctx ended or the record limit was reached first; matched then counts the matches so far.
 func (r *Reader) Search(ctx context.Context, q Query, found func(*Found)) (matched uint64, err error) {
 	return r.search(ctx, q, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site }, found)
 }

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/api"
 )
 
-// Receipts returns the newest receipts of the sites above, for every lane.
+// Receipts returns the newest receipts from the sites above, for every stream.
 func (r *Reader) Receipts() ([]api.Receipt, error) {
 	out := []api.Receipt{}
 	streams, err := r.streams()
@@ -32,7 +32,7 @@ func (r *Reader) Receipts() ([]api.Receipt, error) {
 	return out, err
 }
 
-// Export writes records of all classes, with what proves them, into a new file on this machine.
+// Export writes records of all classes, with their proofs, to a new file on this machine.
 func (r *Reader) Export(ctx context.Context, q api.ExportRequest) (api.Export, error) {
 	out := api.Export{File: q.To}
 	want := func(l journal.Lane) bool {
@@ -74,11 +74,12 @@ func (r *Reader) export(ctx context.Context, f io.Writer, want func(journal.Lane
 				one.Signed = append(one.Signed, epoch.Grant)
 			}
 		}
-		// A file verifies under one root: what was signed before the site joined its tree stays out.
+		// A file is verified under one root, so signatures from before the site joined its tree are omitted.
 		one.Signed = slices.DeleteFunc(one.Signed, func(s *journal.Signed) bool {
 			return r.cfg.Trust != nil && errors.Is(s.Verify(r.cfg.Trust), identity.ErrUntrusted)
 		})
-		// What its origin has not signed yet, this site vouches for: its own records as their origin, those of others as who has them.
+		// This site signs the end of each branch, which the origin may not have signed yet: with a head for its own
+		// records, and with a receipt for those of other sites.
 		for _, e := range l.Ends {
 			s := journal.Statement{Kind: journal.Receipts, By: r.cfg.Site, Lane: l.Lane, Seq: e.Last, Head: e.After, At: time.Now().UnixNano()}
 			if l.Origin == r.cfg.Site {
@@ -136,7 +137,7 @@ func (r *Reader) exportClass(ctx context.Context, w *proof.Writer, class wire.Cl
 			if err != nil {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: "it cannot be read: " + err.Error()}
 			}
-			if journal.RootOf(journal.Leaves(records)) != e.Root { // in the file only the next batch would show it
+			if journal.RootOf(journal.Leaves(records)) != e.Root { // in the file, only the next batch would reveal the change
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
 			}
 			if q.Withhold {
@@ -160,7 +161,7 @@ func changedText(records int) string {
 	return fmt.Sprintf("it or one of the next %d was changed", records-1)
 }
 
-// streamInfo is a lane with everything that is on record about it.
+// streamInfo is the state of a stream, with its signed statements and epoch records.
 type streamInfo struct {
 	*journal.LaneState
 	signed []*journal.Signed // heads and receipts

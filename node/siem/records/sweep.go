@@ -8,12 +8,13 @@ import (
 	"fengsui/node/api"
 )
 
-// Sweep hands over every alert once, a portion at a time. It works outward from where the ledger ended when it was first asked: what comes later goes
-// first, then the past from the newest back, so that the last hour is known long before the last month. It belongs to one goroutine at a time.
+// Sweep yields every alert once, in portions. It works outward from the end of the ledger at its first call: newer
+// alerts come first, and then older ones from newest to oldest, so that the last hour is available long before the last
+// month. It is not safe for concurrent use.
 type Sweep struct {
 	r       *Reader
-	forward cursor // zero: not asked yet
-	past    *walk  // nil: done
+	forward cursor // zero before the first call
+	past    *walk  // the backward walk; nil when it is done
 
 	ownOnly    bool   // alerts of other sites are skipped
 	oldBatches int    // batches in a row that were received too long ago
@@ -23,7 +24,7 @@ type Sweep struct {
 // maxOldBatches is how many batches in a row must be too old for a sweep to end. A few may have been received while the clock was behind.
 const maxOldBatches = 1000
 
-// Sweep returns a new one.
+// Sweep returns a Sweep over the alerts of all sites.
 func (r *Reader) Sweep() *Sweep { return &Sweep{r: r} }
 
 // SweepOwn returns a Sweep over the alerts that this site has raised itself.
@@ -32,7 +33,8 @@ func (r *Reader) SweepOwn() *Sweep { return &Sweep{r: r, ownOnly: true} }
 // Unread is the number of records that the sweep has skipped because their files are damaged.
 func (s *Sweep) Unread() uint64 { return s.unread }
 
-// Next hands over about most alerts, and does not go back beyond what was received at since. whole says that there are no more now.
+// Next yields about limit alerts, and does not go back to alerts received before since. done reports whether there are
+// currently no more.
 func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func(*api.Alert)) (done bool, err error) {
 	if s.forward == (cursor{}) {
 		end, err := s.r.ends()
@@ -75,7 +77,7 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		if tooOld = e.ReceivedTime().Before(since); tooOld {
 			return errStopWalk
 		}
-		if emit(e, seq, rec); limit <= 0 && seq == e.First { // a walk back can pause between batches only
+		if emit(e, seq, rec); limit <= 0 && seq == e.First { // a backward walk can pause only between batches
 			return errStopWalk
 		}
 		return nil

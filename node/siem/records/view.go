@@ -11,10 +11,11 @@ import (
 	"fengsui/node/api"
 )
 
-// pageBytes is what is read from a journal at once.
+// pageBytes is the amount read from a journal at once.
 const pageBytes = 256 << 10
 
-// page reads entries of a class from a position on, or before it; next is where to go on, end tells that there is nothing more now.
+// page reads entries of a class from a position on or, if back is set, before it. next is the position to continue
+// from, and end reports whether the end of the journal was reached.
 func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back bool) (list []*journal.Entry, next uint64, end bool, err error) {
 	read := journal.Read
 	if back {
@@ -48,7 +49,7 @@ func (r *Reader) page(ctx context.Context, class wire.Class, at uint64, back boo
 	}
 }
 
-// readArchived reads the entries that lie in a segment together with a position.
+// readArchived reads the entries around a position from an archive segment.
 func (r *Reader) readArchived(ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool) (list []*journal.Entry, next uint64, end bool, err error) {
 	all, err := r.cfg.Archive.Around(ctx, run, position)
 	if err != nil {
@@ -73,7 +74,7 @@ func (r *Reader) readArchived(ctx context.Context, run *journal.Run, position ui
 	return list, next, next <= 1, nil
 }
 
-// ends is the cursor behind everything there is now.
+// ends returns the cursor after the newest records.
 func (r *Reader) ends() (c cursor, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		for i, class := range alertClasses {
@@ -88,9 +89,9 @@ func (r *Reader) ends() (c cursor, err error) {
 	return c, err
 }
 
-// isDelivered tells whether the parent is known to hold a batch.
+// isDelivered reports whether the parent is known to hold a batch.
 func (r *Reader) isDelivered(e *journal.Entry) (yes bool) {
-	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // what cannot be read is not known
+	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // on a read error, delivery is not known
 		stream, err := journal.StreamOf(b, e.Lane)
 		yes = stream != nil && stream.Above.Spans(e.Link())
 		return err
@@ -98,7 +99,7 @@ func (r *Reader) isDelivered(e *journal.Entry) (yes bool) {
 	return yes
 }
 
-// streams reads every lane with what was signed about it.
+// streams reads every stream with its signed statements.
 func (r *Reader) streams() (list []streamInfo, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		states, err := journal.Streams(b, 0)
@@ -127,7 +128,8 @@ func (r *Reader) streams() (list []streamInfo, err error) {
 	return list, err
 }
 
-// Balance returns the account of every lane: what its origin has signed for, what is here, what the parent has.
+// Balance returns the reconciliation counts of every stream: the records that its origin has signed, those held here,
+// and those that the parent has.
 func (r *Reader) Balance(top bool) (api.Balances, error) {
 	out := api.Balances{Site: r.cfg.Site.String(), Root: top, Streams: []api.Balance{}}
 	streams, err := r.streams()
@@ -135,7 +137,7 @@ func (r *Reader) Balance(top bool) (api.Balances, error) {
 		a := api.Balance{
 			Origin: l.Origin.String(), Epoch: l.Epoch, Class: l.Class.Word(), Produced: l.Produced(), Delivered: l.Delivered(), Shed: l.Shed, Pending: l.Pending(), Branches: len(l.Ends), Disputed: l.Disputed, Halted: l.Halted(),
 		}
-		if top { // there is nobody to deliver to
+		if top { // the top site has no parent to deliver to
 			a.Delivered, a.Pending = l.Produced()-l.Shed, 0
 		}
 		for _, s := range l.signed {
@@ -144,7 +146,7 @@ func (r *Reader) Balance(top bool) (api.Balances, error) {
 			}
 		}
 		if l.Origin == r.cfg.Site {
-			a.Signed = l.Ends.Last() // whoever asks for a signature here gets one
+			a.Signed = l.Ends.Last() // this site signs its own head on demand
 		}
 		out.Streams = append(out.Streams, a)
 		out.Alerts.Add(a)
@@ -152,7 +154,7 @@ func (r *Reader) Balance(top bool) (api.Balances, error) {
 	return out, err
 }
 
-// alertStreams reads this site's present epoch, and the lanes of alerts of all origins.
+// alertStreams returns this site's current epoch, and the alert streams of all origins.
 func (r *Reader) alertStreams() (epoch uint32, all []*journal.LaneState, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
 		if _, epoch, _, err = journal.Own(b); err != nil {

@@ -8,22 +8,22 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// journalCursor is one journal on the way through it.
+// journalCursor is the state of a walk in one journal.
 type journalCursor struct {
 	class wire.Class
-	at    uint64 // position of the next record forward; the one before which to go on backward
+	at    uint64 // forward: position of the next record; backward: position before which to continue
 	list  []*journal.Entry
 	next  uint64
 	end   bool
 }
 
-// walk goes through the journals of alerts, merged by the time received: upward from a cursor, or back from its end.
+// walk iterates over the alert journals, merged by the time of receipt, either forward from a cursor or backward.
 type walk struct {
 	r    *Reader
 	back bool
 	from [len(alertClasses)]journalCursor
 
-	unread uint64 // records passed over because their file is damaged
+	unread uint64 // records skipped because their file is damaged
 }
 
 func (r *Reader) walk(c cursor, back bool) *walk {
@@ -34,7 +34,7 @@ func (r *Reader) walk(c cursor, back bool) *walk {
 	return w
 }
 
-// cursor is where to go on.
+// cursor returns the position to continue from.
 func (w *walk) cursor() (c cursor) {
 	for i := range w.from {
 		c[i] = w.from[i].at
@@ -42,7 +42,7 @@ func (w *walk) cursor() (c cursor) {
 	return c
 }
 
-// next returns the next batch of any journal, nil at the end. Gaps are passed over.
+// next returns the next batch of any journal, or nil at the end. Gaps are skipped.
 func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error) {
 	for {
 		if err := ctx.Err(); err != nil {
@@ -77,7 +77,8 @@ func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error)
 	}
 }
 
-// skipUnreadable goes on behind records that cannot be read now. They are counted, so that whoever asked learns that something is missing.
+// skipUnreadable advances past the records that err reports as unreadable, and reports whether it did. The records are
+// counted, so that the caller can report an incomplete result.
 func (w *walk) skipUnreadable(s *journalCursor, err error) bool {
 	var unread *journal.Unread
 	if !errors.As(err, &unread) {
@@ -102,18 +103,19 @@ func (w *walk) before(a, b *journal.Entry) bool {
 	return a.Received < b.Received
 }
 
-// advancePast moves behind an entry.
+// advancePast moves the position past an entry.
 func (c *journalCursor) advancePast(e *journal.Entry, back bool) {
 	if c.at = e.Position + uint64(e.Records); back {
 		c.at = e.Position
 	}
 }
 
-// errStopWalk ends a walk.
+// errStopWalk is returned by a callback to end a walk without an error.
 var errStopWalk = errors.New("enough")
 
-// each calls f for every record, with its place, until f returns errStopWalk or fails; wanted decides whether a batch is opened at all. end tells that all
-// there is was seen. The walk's cursor is behind the record when f is called.
+// each calls f for every record, with its batch and sequence number, until f returns errStopWalk or fails. Only batches
+// for which wanted returns true are decrypted. end reports whether all records were seen. When f is called, the walk's
+// cursor is already past the record.
 func (w *walk) each(ctx context.Context, wanted func(*journal.Entry) bool, f func(e *journal.Entry, seq uint64, rec *journal.Record) error) (end bool, err error) {
 	for {
 		s, e, err := w.next(ctx)
