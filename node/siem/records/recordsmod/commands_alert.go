@@ -72,14 +72,14 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 		if err != nil {
 			return err
 		}
-		leftOut := !*all && len(page.Alerts) == filter.Limit && hasMore(ctx, c, filter, page.Alerts[filter.Limit-1])
+		truncated := !*all && len(page.Alerts) == filter.Limit && hasMore(ctx, c, filter, page.Alerts[filter.Limit-1])
 		if filter.Newest {
 			slices.Reverse(page.Alerts) // the newest next to the prompt
 		}
 		if err := command.PrintAll(f, page.Alerts, command.AlertHeader, func(a api.Alert) []any { return AlertRow(e, a) }); err != nil {
 			return err
 		}
-		if leftOut {
+		if truncated {
 			e.Notef("only %d alerts are shown: --all prints the rest too\n", filter.Limit)
 		}
 		shown, unread, filter.After = shown+len(page.Alerts), unread+page.Unread, page.Next

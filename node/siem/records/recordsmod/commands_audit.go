@@ -24,7 +24,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			filter := api.AuditFilter{}
-			auditRange(f, &filter.Since, &filter.Until, &filter.Site)
+			addAuditRangeFlags(f, &filter.Since, &filter.Until, &filter.Site)
 			f.StringVar(&filter.Topic, "topic", "", "only lines of this topic")
 			f.StringVar(&filter.Text, "text", "", "only lines with this in a name, an address, the object or what was done")
 			f.StringVar(&filter.Actor, "actor", "", "only by these: a kind, a number or a name")
@@ -34,7 +34,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 				return err
 			}
 			var err error
-			if filter.Kind, err = kindOf(*kind); err != nil {
+			if filter.Kind, err = parseKind(*kind); err != nil {
 				return err
 			}
 			c, err := f.Client()
@@ -61,8 +61,8 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 	}
 }
 
-// kindOf finds a command by its number or by words of its name.
-func kindOf(text string) (uint16, error) {
+// parseKind finds a command by its number or by words of its name.
+func parseKind(text string) (uint16, error) {
 	var found []string
 	var number uint16
 	for _, k := range schema.Kinds() {
@@ -115,9 +115,9 @@ export it: fengsui audit export --format fsx --reason TEXT.
 	}
 }
 
-// auditRange adds the flags that say which part of the audit is meant.
-func auditRange(f *command.Flags, since, until *time.Time, site *string) {
-	moment := func(to *time.Time) func(string) error {
+// addAuditRangeFlags adds the flags that say which part of the audit is meant.
+func addAuditRangeFlags(f *command.Flags, since, until *time.Time, site *string) {
+	timeFlag := func(to *time.Time) func(string) error {
 		return func(text string) (err error) {
 			if *to, err = time.Parse(time.RFC3339, text); err != nil {
 				return errors.New("it is no time like 2027-01-01T00:00:00+08:00")
@@ -125,8 +125,8 @@ func auditRange(f *command.Flags, since, until *time.Time, site *string) {
 			return nil
 		}
 	}
-	f.Func("since", "only lines from then on", moment(since))
-	f.Func("until", "only lines before", moment(until))
+	f.Func("since", "only lines from then on", timeFlag(since))
+	f.Func("until", "only lines before", timeFlag(until))
 	f.StringVar(site, "site", "", "only the lines of this site")
 }
 
@@ -139,12 +139,12 @@ is itself audited.
     fengsui audit export --reason "annual inspection" > audit.csv`,
 	}, "", func(f *command.Flags) command.Action {
 		var r AuditExport
-		auditRange(f, &r.Since, &r.Until, &r.Site)
+		addAuditRangeFlags(f, &r.Since, &r.Until, &r.Site)
 		f.StringVar(&r.Format, "format", "csv", "csv, jsonl or fsx")
-		f.StringVar(&r.Why, "why", "", "written into the audit")
+		f.StringVar(&r.Reason, "why", "", "written into the audit")
 		f.Alias("reason", "why")
 		return func(ctx context.Context, c *api.Client) error {
-			if r.Why == "" {
+			if r.Reason == "" {
 				return command.Usagef("want --reason")
 			}
 			return ExportAudit(ctx, c, r, f.Env.Stdout)

@@ -54,14 +54,14 @@ standard error, and is "alerts" with --json.
 				}
 			}
 			return command.PrintAll(f, b.Streams, []string{"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>"}, func(l api.Balance) []any {
-				return []any{l.Origin, command.Word(l.Class), life(e, l.Epoch), l.Signed, l.Produced, l.Delivered, l.Shed, l.Pending, l.Branches}
+				return []any{l.Origin, command.Word(l.Class), formatEpoch(e, l.Epoch), l.Signed, l.Produced, l.Delivered, l.Shed, l.Pending, l.Branches}
 			})
 		},
 	}
 }
 
-// life is how an epoch is written for people: the second in which it began.
-func life(e command.Env, epoch uint32) string {
+// formatEpoch is how an epoch is written for people: the second in which it began.
+func formatEpoch(e command.Env, epoch uint32) string {
 	if epoch < 1<<16 { // format 1 counted its lives
 		return e.Sprintf("epoch %d", epoch)
 	}
@@ -78,7 +78,7 @@ investigate the site that altered them, and resume the stream. The altered recor
     fengsui ledger resume 440106/1797498479/alert --reason "the disk of 440100 was broken"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			why := f.String("why", "", "the reason, for the audit")
+			reason := f.String("why", "", "the reason, for the audit")
 			f.Alias("reason", "why")
 			c, err := f.ParseAndDial(args, 1, 1, "a record stream")
 			if err != nil {
@@ -87,7 +87,7 @@ investigate the site that altered them, and resume the stream. The altered recor
 			if err := f.Confirm("The stream %s will be accepted again, although records of it were altered in transit. Those stay marked.", f.Args[0]); err != nil {
 				return err
 			}
-			l, err := Resume(ctx, c, ResumeRequest{Lane: f.Args[0], Why: *why})
+			l, err := Resume(ctx, c, ResumeRequest{Stream: f.Args[0], Reason: *reason})
 			if err != nil {
 				return err
 			}
@@ -118,7 +118,7 @@ sixteen of each stream are kept.
 				return err
 			}
 			return command.PrintAll(f, list, []string{"origin", "class", "life", "through>", "by", "at", "head"}, func(r api.Receipt) []any {
-				return []any{r.Origin, command.Word(r.Class), life(e, r.Epoch), r.Through, r.By, command.FormatTime(r.At), r.Head[:min(len(r.Head), 16)]}
+				return []any{r.Origin, command.Word(r.Class), formatEpoch(e, r.Epoch), r.Through, r.By, command.FormatTime(r.At), r.Head[:min(len(r.Head), 16)]}
 			})
 		},
 	}
@@ -211,7 +211,7 @@ printed when it was created, or give it with --root.
 				return command.PrintJSON(e.Stdout, r)
 			}
 			if err := command.PrintAll(f, r.Lanes, []string{"origin", "class", "life", "from>", "to>", "records>", "given up>", "signed to>", "receipts"}, func(l *proof.StreamReport) []any {
-				return []any{l.Origin, command.Word(l.Class.Word()), life(e, l.Epoch), l.First, l.Last, l.Records, l.GivenUp, l.Signed, receipts(e, l)}
+				return []any{l.Origin, command.Word(l.Class.Word()), formatEpoch(e, l.Epoch), l.First, l.Last, l.Records, l.GivenUp, l.Signed, formatLastReceipt(e, l)}
 			}); err != nil {
 				return err
 			}
@@ -221,7 +221,7 @@ printed when it was created, or give it with --root.
 	}
 }
 
-func receipts(e command.Env, l *proof.StreamReport) string {
+func formatLastReceipt(e command.Env, l *proof.StreamReport) string {
 	if len(l.Receipts) == 0 {
 		return "-"
 	}

@@ -32,11 +32,11 @@ type AlertParams struct {
 	Newest bool      `query:"newest" doc:"the newest first, without a next page"`
 }
 
-func (f *AlertParams) filter(limit int) (api.AlertFilter, error) {
-	if f.Newest && f.After != "" {
+func (p *AlertParams) filter(limit int) (api.AlertFilter, error) {
+	if p.Newest && p.After != "" {
 		return api.AlertFilter{}, api.Problemf(api.CodeBadRequest, "", "newest and after exclude each other")
 	}
-	return api.AlertFilter{Newest: f.Newest, Origin: f.Origin, Expr: f.Expr, Since: f.Since, Until: f.Until, After: f.After, Limit: limit}, nil
+	return api.AlertFilter{Newest: p.Newest, Origin: p.Origin, Expr: p.Expr, Since: p.Since, Until: p.Until, After: p.After, Limit: limit}, nil
 }
 
 // AlertRoutes declares the routes that list and tail alerts.
@@ -83,10 +83,10 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 			if in.Last != "" {
 				in.After = in.Last
 			}
-			out := stream{w: w, events: in.Accept == eventStream}
+			out := alertStream{w: w, isSSE: in.Accept == eventStream}
 			err := alerts.Tail(ctx.Context(), api.TailRequest{After: in.After, Origin: in.Origin, Expr: in.Expr}, out.send)
 			switch {
-			case err != nil && !out.stands:
+			case err != nil && !out.started:
 				api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
 			case err != nil && ctx.Context().Err() == nil:
 				s.Log.Debug("alert tail ended", "error", err)
@@ -97,18 +97,18 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 
 const eventStream = "text/event-stream"
 
-// stream writes alerts to somebody who goes on listening.
-type stream struct {
-	w      http.ResponseWriter
-	events bool
-	stands bool
+// alertStream writes alerts to somebody who goes on listening.
+type alertStream struct {
+	w       http.ResponseWriter
+	isSSE   bool
+	started bool
 }
 
-func (s *stream) send(list []api.Alert) error {
-	if !s.stands {
-		s.stands = true
+func (s *alertStream) send(list []api.Alert) error {
+	if !s.started {
+		s.started = true
 		kind := "application/x-ndjson"
-		if s.events {
+		if s.isSSE {
 			kind = eventStream
 		}
 		s.w.Header().Set("Content-Type", kind)
@@ -122,14 +122,14 @@ func (s *stream) send(list []api.Alert) error {
 		if err != nil {
 			return err
 		}
-		if s.events {
+		if s.isSSE {
 			b = append([]byte("id: "+list[i].Position+"\ndata: "), b...)
 			b = append(b, '\n')
 		}
 		batch = append(batch, b...)
 		batch = append(batch, '\n')
 	}
-	if len(list) == 0 && s.events { // a browser sees at once that the stream stands
+	if len(list) == 0 && s.isSSE { // a browser sees at once that the stream stands
 		batch = []byte(":\n\n")
 	}
 	if _, err := s.w.Write(batch); err != nil {

@@ -13,29 +13,29 @@ import (
 
 // ResumeRequest lets a halted lane go on.
 type ResumeRequest struct {
-	Lane string `json:"lane"` // origin/life/class, as the reason of the halt names it
-	Why  string `json:"why"`  // written into the audit
+	Stream string `json:"lane"` // origin/life/class, as the reason of the halt names it
+	Reason string `json:"why"`  // written into the audit
 }
 
 // LedgerRoutes declares the routes of balances, receipts, exports and the audit.
-func LedgerRoutes(s *api.Router, balance func(context.Context) (api.Balances, error), books LedgerService, trail *Module) {
+func LedgerRoutes(s *api.Router, balance func(context.Context) (api.Balances, error), svc LedgerService, trail *Module) {
 	const tag = "books"
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteBalance, ID: "balance", Need: user.RightLook, Summary: "The ledger's accounts: produced = delivered + shed + pending"}, func(ctx context.Context, _ *api.NoInput) (api.Balances, error) {
 		return balance(ctx)
 	})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteReceipts, ID: "receipts", Need: user.RightLook, Summary: "What the sites above have signed for"}, func(ctx context.Context, _ *api.NoInput) ([]api.Receipt, error) {
-		return books.Receipts(ctx)
+		return svc.Receipts(ctx)
 	})
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteExports, ID: "export-records", Need: user.RightAudit, Waits: true, Summary: "Write records with their proofs into a file on the node's machine"}, func(ctx context.Context, in *api.Body[api.ExportRequest]) (api.Export, error) {
 		if err := s.CheckPath(ctx, in.Body.To); err != nil {
 			return api.Export{}, err
 		}
-		return books.Export(ctx, in.Body)
+		return svc.Export(ctx, in.Body)
 	})
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: api.RouteResume, ID: "resume-lane", Need: user.RightSites, Summary: "Let a disputed lane go on"}, func(ctx context.Context, in *api.Body[ResumeRequest]) (api.Balance, error) {
-		return books.Resume(ctx, in.Body)
+		return svc.Resume(ctx, in.Body)
 	})
-	auditRoutes(s, books, trail)
+	auditRoutes(s, svc, trail)
 }
 
 // LedgerService proves what the ledger says.
@@ -54,19 +54,19 @@ type AuditExport struct {
 	Since  time.Time `json:"since,omitzero"`
 	Until  time.Time `json:"until,omitzero"`
 	Site   string    `json:"site,omitempty" maxLength:"16"`
-	Why    string    `json:"why"` // written into the audit
+	Reason string    `json:"why"` // written into the audit
 }
 
-func auditRoutes(s *api.Router, books LedgerService, trail *Module) {
+func auditRoutes(s *api.Router, svc LedgerService, trail *Module) {
 	const tag = "audit"
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAudit, ID: "audit", Need: user.RightAudit, Audited: true, Summary: "Who asked for what, the newest first"}, func(ctx context.Context, in *api.AuditFilter) ([]api.AuditLine, error) {
-		return books.Audit(ctx, *in)
+		return svc.Audit(ctx, *in)
 	})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAuditSummary, ID: "audit-summary", Need: user.RightAudit, Summary: "Lines counted by topic, and how far each chain is signed for"}, func(ctx context.Context, in *api.AuditFilter) (api.AuditSummary, error) {
 		return trail.AuditSummary(ctx, *in)
 	})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RouteAuditProof, ID: "verify-audit", Need: user.RightAudit, Summary: "Check the site's audit from the first line to the last"}, func(ctx context.Context, _ *api.NoInput) (api.AuditProof, error) {
-		return books.VerifyAudit(ctx)
+		return svc.VerifyAudit(ctx)
 	})
 	o := api.Operation{Method: "POST", Path: api.RouteAuditExport, ID: "export-audit", Need: user.RightAudit, Waits: true, Summary: "Lines as a file, for who says why"}
 	huma.Register(s.Huma, o.Describe(tag), func(ctx context.Context, in *api.Body[AuditExport]) (*huma.StreamResponse, error) {

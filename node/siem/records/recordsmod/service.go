@@ -29,39 +29,39 @@ func (m *Module) Receipts(context.Context) ([]api.Receipt, error) { return m.Rea
 
 // Audit says who asked for what.
 func (m *Module) Audit(ctx context.Context, f api.AuditFilter) ([]api.AuditLine, error) {
-	return m.lines(ctx, f).First(f.Limit)
+	return m.auditLines(ctx, f).First(f.Limit)
 }
 
-// lines reads the audit with what this site can open of its own: whom somebody has looked for, and whose a number is.
-func (m *Module) lines(ctx context.Context, f api.AuditFilter) records.AuditLines {
-	whom := m.People.AuditNameResolver()
+// auditLines reads the audit with what this site can open of its own: whom somebody has looked for, and whose a number is.
+func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.AuditLines {
+	nameOf := m.People.AuditNameResolver()
 	return m.Reader.AuditLines(ctx, f, func(l *api.AuditLine) {
 		if l.Site == m.Site.String() {
-			l.What, l.ObjectName = m.masking.Seals.Open(l.What), whom(l.Object)
+			l.What, l.ObjectName = m.masking.Seals.Open(l.What), nameOf(l.Object)
 		}
 	})
 }
 
 // AuditSummary counts lines, and says how the chains stand.
 func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.AuditSummary, error) {
-	sum, uncounted := m.lines(ctx, f).Count()
-	chains, unchained := m.Reader.AuditChains(m.Parent() == nil)
-	tree, unnamed := m.tree.Subtree()
+	sum, countErr := m.auditLines(ctx, f).Count()
+	chains, chainsErr := m.Reader.AuditChains(m.Parent() == nil)
+	tree, treeErr := m.tree.Subtree()
 	for _, s := range tree.GetSites() {
 		if i := slices.IndexFunc(chains, func(c api.AuditChain) bool { return c.Site == s.GetSite() }); i >= 0 {
 			chains[i].Name = cmp.Or(s.GetName(), s.GetSite())
 		}
 	}
 	sum.Chains = chains
-	return sum, errors.Join(uncounted, unchained, unnamed)
+	return sum, errors.Join(countErr, chainsErr, treeErr)
 }
 
 // ExportAudit writes down who takes the audit away, and returns what writes the file.
 func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer) error, error) {
-	if err := m.Disclose(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format, r.Why); err != nil {
+	if err := m.Disclose(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format, r.Reason); err != nil {
 		return nil, err
 	}
-	switch lines := m.lines(ctx, api.AuditFilter{Since: r.Since, Until: r.Until, Site: r.Site}); r.Format {
+	switch lines := m.auditLines(ctx, api.AuditFilter{Since: r.Since, Until: r.Until, Site: r.Site}); r.Format {
 	case "csv":
 		return lines.WriteCSV, nil
 	case "jsonl":
@@ -77,21 +77,21 @@ func (m *Module) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 
 // Resume lets a halted lane go on.
 func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, err error) {
-	lane, err := journal.ParseStream(r.Lane)
+	stream, err := journal.ParseStream(r.Stream)
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	if _, err := m.Table(schema.TableJournal).Propose(ctx, ledger.Command{Kind: journal.KindResume, Body: journal.ResumeBody(lane, r.Why)}); err != nil {
-		var no *ledger.Refusal
-		if errors.As(err, &no) {
-			return out, api.Problemf(api.CodeConflict, "look at: fengsui ledger balance", "%v", no)
+	if _, err := m.Table(schema.TableJournal).Propose(ctx, ledger.Command{Kind: journal.KindResume, Body: journal.ResumeBody(stream, r.Reason)}); err != nil {
+		var refusal *ledger.Refusal
+		if errors.As(err, &refusal) {
+			return out, api.Problemf(api.CodeConflict, "look at: fengsui ledger balance", "%v", refusal)
 		}
 		return out, api.LedgerProblem(err)
 	}
 	m.Settle(ctx)
 	all, err := m.Reader.Balance(m.Parent() == nil)
 	for _, l := range all.Streams {
-		if l.Origin == lane.Origin.String() && l.Epoch == lane.Epoch && l.Class == lane.Class.Word() {
+		if l.Origin == stream.Origin.String() && l.Epoch == stream.Epoch && l.Class == stream.Class.Word() {
 			out = l
 		}
 	}
