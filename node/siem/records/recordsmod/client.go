@@ -9,12 +9,12 @@ import (
 	"fengsui/node/api"
 )
 
-// ExportAudit writes lines of the audit to w.
+// ExportAudit writes audit entries to w.
 func ExportAudit(ctx context.Context, c *api.Client, r AuditExport, w io.Writer) error {
 	return c.Download(ctx, api.RouteAuditExport, r, w)
 }
 
-// Audit returns lines of the audit, the newest first.
+// Audit returns audit entries, newest first.
 func Audit(ctx context.Context, c *api.Client, f api.AuditFilter) ([]api.AuditLine, error) {
 	v := api.Values("actor", f.Actor, "site", f.Site, "topic", f.Topic, "q", f.Text)
 	if f.Before != 0 {
@@ -35,12 +35,12 @@ func Audit(ctx context.Context, c *api.Client, f api.AuditFilter) ([]api.AuditLi
 	return api.Get[[]api.AuditLine](ctx, c, api.RouteAudit, v)
 }
 
-// Resume lets a halted lane go on.
+// Resume resumes a halted stream.
 func Resume(ctx context.Context, c *api.Client, r ResumeRequest) (api.Balance, error) {
 	return api.Post[api.Balance](ctx, c, api.RouteResume, r)
 }
 
-// VerifyAudit has the site's audit checked.
+// VerifyAudit makes the node verify the site's audit trail.
 func VerifyAudit(ctx context.Context, c *api.Client) (api.AuditProof, error) {
 	return api.Get[api.AuditProof](ctx, c, api.RouteAuditProof, nil)
 }

@@ -74,7 +74,7 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 		}
 		truncated := !*all && len(page.Alerts) == filter.Limit && hasMore(ctx, c, filter, page.Alerts[filter.Limit-1])
 		if filter.Newest {
-			slices.Reverse(page.Alerts) // the newest next to the prompt
+			slices.Reverse(page.Alerts) // print the newest next to the prompt
 		}
 		if err := command.PrintAll(f, page.Alerts, command.AlertHeader, func(a api.Alert) []any { return AlertRow(e, a) }); err != nil {
 			return err
@@ -98,7 +98,8 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 
 const alertPageMax = 1000
 
-// hasMore tells whether alerts follow the last of a page: then another is at the far end of the list. If a second does not tell, they are assumed to.
+// hasMore reports whether more alerts follow the last one of a page, by checking whether a different alert is at the
+// far end of the list. If that takes more than a second, it assumes that there are more.
 func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last api.Alert) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
@@ -107,7 +108,8 @@ func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last ap
 	return err != nil || len(end.Alerts) > 0 && end.Alerts[0].ID != last.ID
 }
 
-// AlertRow is command.AlertRow for the reader. In Chinese it has the alert's Chinese title, and its level in the place of the rule's priority.
+// AlertRow is a localized command.AlertRow. In Chinese it shows the alert's Chinese title, and its level instead of the
+// rule's priority.
 func AlertRow(e command.Env, a api.Alert) []any {
 	a.Msg, a.Outcome = alertTitle(e, a), alert.Outcome(outcomeWord(e, a.Outcome))
 	row := command.AlertRow(a)
@@ -130,7 +132,8 @@ func levelWord(e command.Env, a api.Alert) string {
 	return localize.T(localize.WithContext(e.Stdout, "alert"), level.String())
 }
 
-// alertWarnings says why a list may not be what was meant. A field counts as unknown if a search of at most a second shows that no alert has it.
+// alertWarnings returns warnings about likely mistakes in expr. A field counts as unknown if a search of at most one
+// second shows that no alert has it.
 func alertWarnings(ctx context.Context, c *api.Client, expr string) []logsql.Warning {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
@@ -168,7 +171,7 @@ sensor) and the content of the last of these.
 	}
 }
 
-// showAlert prints what an alert has, and leaves out what it has not.
+// showAlert prints the non-empty fields of an alert.
 func showAlert(e command.Env, a api.Alert) error {
 	rule := a.Rule
 	if a.SID != 0 {

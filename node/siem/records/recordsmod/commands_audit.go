@@ -61,7 +61,7 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 	}
 }
 
-// parseKind finds a command by its number or by words of its name.
+// parseKind finds a ledger command kind by its number or by a part of its name.
 func parseKind(text string) (uint16, error) {
 	var found []string
 	var number uint16
@@ -115,7 +115,7 @@ export it: fengsui audit export --format fsx --reason TEXT.
 	}
 }
 
-// addAuditRangeFlags adds the flags that say which part of the audit is meant.
+// addAuditRangeFlags adds the flags that select a part of the audit trail.
 func addAuditRangeFlags(f *command.Flags, since, until *time.Time, site *string) {
 	timeFlag := func(to *time.Time) func(string) error {
 		return func(text string) (err error) {

@@ -43,7 +43,7 @@ standard error, and is "alerts" with --json.
 			if b.Root {
 				e.Notef("%s is the top of the tree: it delivers to nobody\n", b.Site)
 			}
-			var total api.AlertTotal // summed here: a node of an earlier release sends none
+			var total api.AlertTotal // summed here, because a node of an earlier release sends no total
 			for _, l := range b.Streams {
 				total.Add(l)
 			}
@@ -60,9 +60,9 @@ standard error, and is "alerts" with --json.
 	}
 }
 
-// formatEpoch is how an epoch is written for people: the second in which it began.
+// formatEpoch formats an epoch for display, as the time at which it began.
 func formatEpoch(e command.Env, epoch uint32) string {
-	if epoch < 1<<16 { // format 1 counted its lives
+	if epoch < 1<<16 { // in format 1, epochs were numbered consecutively
 		return e.Sprintf("epoch %d", epoch)
 	}
 	return beijing.Format(time.Unix(int64(epoch), 0), time.DateTime)

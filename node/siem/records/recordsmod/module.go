@@ -1,4 +1,5 @@
-// Package recordsmod reads the ledger for people: alerts, balances, receipts, exports and the audit trail.
+// Package recordsmod is the module that gives users read access to the ledger: alerts, reconciliation, receipts,
+// exports and the audit trail.
 package recordsmod
 
 import (

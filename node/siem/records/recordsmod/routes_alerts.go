@@ -17,12 +17,12 @@ import (
 type AlertService interface {
 	Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, error)
 	AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPage, error)
-	// Tail calls emit with nothing as soon as its position is fixed, then with what is committed, in order, until ctx ends (nil) or emit
-	// returns an error (that error).
+	// Tail calls emit with nil as soon as its start position is fixed, and then with alerts as they are committed, in
+	// order. It returns nil when ctx ends, or the first error from emit.
 	Tail(ctx context.Context, r api.TailRequest, emit func([]api.Alert) error) error
 }
 
-// AlertParams are an AlertFilter as it travels in a URL.
+// AlertParams is an AlertFilter in the form of URL query parameters.
 type AlertParams struct {
 	Origin string    `query:"origin" doc:"site code"`
 	Expr   string    `query:"q" maxLength:"4096" doc:"query expression"`
@@ -67,7 +67,8 @@ func AlertRoutes(s *api.Router, alerts AlertService) {
 	tailRoute(s, alerts, tag)
 }
 
-// tailRoute streams alerts as they are committed: one JSON value a line, or server-sent events for who asks for those.
+// tailRoute registers the route that streams alerts as they are committed: one JSON value per line, or server-sent
+// events if the client asks for them.
 func tailRoute(s *api.Router, alerts AlertService, tag string) {
 	type from struct {
 		After  string `query:"after" doc:"position to go on behind; \"start\": the oldest; nothing: from now on"`
@@ -97,7 +98,7 @@ func tailRoute(s *api.Router, alerts AlertService, tag string) {
 
 const eventStream = "text/event-stream"
 
-// alertStream writes alerts to somebody who goes on listening.
+// alertStream writes alerts to a long-lived HTTP response.
 type alertStream struct {
 	w       http.ResponseWriter
 	isSSE   bool
@@ -129,7 +130,7 @@ func (s *alertStream) send(list []api.Alert) error {
 		batch = append(batch, b...)
 		batch = append(batch, '\n')
 	}
-	if len(list) == 0 && s.isSSE { // a browser sees at once that the stream stands
+	if len(list) == 0 && s.isSSE { // a comment line shows a browser immediately that the stream is open
 		batch = []byte(":\n\n")
 	}
 	if _, err := s.w.Write(batch); err != nil {

@@ -11,9 +11,9 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// ResumeRequest lets a halted lane go on.
+// ResumeRequest is a request to resume a halted stream.
 type ResumeRequest struct {
-	Stream string `json:"lane"` // origin/life/class, as the reason of the halt names it
+	Stream string `json:"lane"` // origin/epoch/class, as given in the reason for the halt
 	Reason string `json:"why"`  // written into the audit
 }
 
@@ -38,17 +38,18 @@ func LedgerRoutes(s *api.Router, balance func(context.Context) (api.Balances, er
 	auditRoutes(s, svc, trail)
 }
 
-// LedgerService proves what the ledger says.
+// LedgerService provides the ledger's receipts, exports and audit trail.
 type LedgerService interface {
 	Receipts(ctx context.Context) ([]api.Receipt, error)
 	Export(ctx context.Context, r api.ExportRequest) (api.Export, error)
-	// Resume lets a lane go on that was halted because its origin signed another head than the one here.
+	// Resume resumes a stream that was halted because its origin signed a chain head that differs from the one stored
+	// here.
 	Resume(ctx context.Context, r ResumeRequest) (api.Balance, error)
 	Audit(ctx context.Context, f api.AuditFilter) ([]api.AuditLine, error)
 	VerifyAudit(ctx context.Context) (api.AuditProof, error)
 }
 
-// AuditExport asks for lines as a file.
+// AuditExport is a request to export audit entries as a file.
 type AuditExport struct {
 	Format string    `json:"format" enum:"csv,jsonl,fsx" doc:"fsx proves itself to fengsui ledger verify, and so goes on to the newest line"`
 	Since  time.Time `json:"since,omitzero"`

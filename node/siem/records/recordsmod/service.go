@@ -19,20 +19,21 @@ func (m *Module) openReaders() (err error) {
 	return err
 }
 
-// Balance returns the accounts.
+// Balance returns the reconciliation counts of all streams.
 func (m *Module) Balance(context.Context) (api.Balances, error) {
 	return m.Reader.Balance(m.Parent() == nil)
 }
 
-// Receipts returns what the sites above have signed for.
+// Receipts returns the signed receipts from the sites above.
 func (m *Module) Receipts(context.Context) ([]api.Receipt, error) { return m.Reader.Receipts() }
 
-// Audit says who asked for what.
+// Audit returns the audit entries that match f, newest first.
 func (m *Module) Audit(ctx context.Context, f api.AuditFilter) ([]api.AuditLine, error) {
 	return m.auditLines(ctx, f).First(f.Limit)
 }
 
-// auditLines reads the audit with what this site can open of its own: whom somebody has looked for, and whose a number is.
+// auditLines reads the audit trail. In this site's own entries it decrypts the values that users searched for, and
+// resolves account numbers to names.
 func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.AuditLines {
 	nameOf := m.People.AuditNameResolver()
 	return m.Reader.AuditLines(ctx, f, func(l *api.AuditLine) {
@@ -42,7 +43,7 @@ func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.Audi
 	})
 }
 
-// AuditSummary counts lines, and says how the chains stand.
+// AuditSummary counts the audit entries, and returns the state of each site's audit chain.
 func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.AuditSummary, error) {
 	sum, countErr := m.auditLines(ctx, f).Count()
 	chains, chainsErr := m.Reader.AuditChains(m.Parent() == nil)
@@ -56,7 +57,7 @@ func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.Audit
 	return sum, errors.Join(countErr, chainsErr, treeErr)
 }
 
-// ExportAudit writes down who takes the audit away, and returns what writes the file.
+// ExportAudit records the export in the audit trail, and returns a function that writes the file.
 func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer) error, error) {
 	if err := m.Disclose(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format, r.Reason); err != nil {
 		return nil, err
@@ -70,12 +71,12 @@ func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer
 	return func(w io.Writer) error { return m.Reader.ProveAudit(ctx, w, r.Site, r.Since) }, nil
 }
 
-// VerifyAudit checks it.
+// VerifyAudit verifies this site's audit trail.
 func (m *Module) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	return m.Reader.VerifyAudit(ctx)
 }
 
-// Resume lets a halted lane go on.
+// Resume resumes a halted stream.
 func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, err error) {
 	stream, err := journal.ParseStream(r.Stream)
 	if err != nil {
