@@ -34,7 +34,7 @@ const (
 // Errors of a Service. Others say that the ledger takes nothing now.
 var (
 	ErrUnknown = errors.New("there is no such saved search of yours")
-	ErrFull    = fmt.Errorf("%d saved searches are as many as one may have: remove one", ownMax)
+	ErrFull    = fmt.Errorf("%d saved searches are as many as one may have: remove one", maxPerOwner)
 )
 
 // Service keeps saved searches.
@@ -53,7 +53,7 @@ type content struct {
 }
 
 // Save keeps a search, or a newer form of one, in the name of the actor of ctx, and returns its ID.
-func (b *Service) Save(ctx context.Context, s Search) (string, error) {
+func (svc *Service) Save(ctx context.Context, s Search) (string, error) {
 	s.Name = strings.TrimSpace(s.Name)
 	if s.Name == "" || utf8.RuneCountInString(s.Name) > nameMax || len(s.Body) > bodyMax {
 		return "", fmt.Errorf("a saved search has a name of at most %d letters, and at most %d bytes", nameMax, bodyMax)
@@ -72,21 +72,21 @@ func (b *Service) Save(ctx context.Context, s Search) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("write a saved search: %w", err)
 	}
-	err = b.propose(ctx, command{ID: id, Fresh: s.ID == "", Shared: s.Shared, Sealed: b.Sealer.Seal(nil, plain, []byte(sealContext))})
+	err = svc.propose(ctx, command{ID: id, IsNew: s.ID == "", Shared: s.Shared, Sealed: svc.Sealer.Seal(nil, plain, []byte(sealContext))})
 	return hex.EncodeToString(id), err
 }
 
 // Remove forgets a search of the actor of ctx.
-func (b *Service) Remove(ctx context.Context, id string) error {
+func (svc *Service) Remove(ctx context.Context, id string) error {
 	known, err := hex.DecodeString(id)
 	if err != nil || len(known) != idBytes {
 		return ErrUnknown
 	}
-	return b.propose(ctx, command{ID: known})
+	return svc.propose(ctx, command{ID: known})
 }
 
-func (b *Service) propose(ctx context.Context, c command) error {
-	_, err := b.Ledger.ProposeJSON(ctx, KindSaved, c)
+func (svc *Service) propose(ctx context.Context, c command) error {
+	_, err := svc.Ledger.ProposeJSON(ctx, KindSaved, c)
 	var refused *ledger.Refusal
 	if errors.As(err, &refused) {
 		switch refused.Code {
@@ -96,8 +96,8 @@ func (b *Service) propose(ctx context.Context, c command) error {
 			return ErrFull
 		}
 	}
-	if err == nil && b.Settle != nil {
-		b.Settle(ctx)
+	if err == nil && svc.Settle != nil {
+		svc.Settle(ctx)
 	}
 	return err
 }

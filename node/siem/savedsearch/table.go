@@ -18,10 +18,10 @@ func Kinds() []uint16 { return []uint16{KindSaved} }
 
 // Bounds of what is kept.
 const (
-	idBytes   = 16
-	ownMax    = 200 // of one person
-	allMax    = 20_000
-	sealedMax = 2 * bodyMax
+	idBytes     = 16
+	maxPerOwner = 200 // of one person
+	maxPerSite  = 20_000
+	sealedMax   = 2 * bodyMax
 )
 
 // record is a search as it lies in the bucket under its id.
@@ -35,7 +35,7 @@ type record struct {
 // command keeps a search; without Sealed it forgets one.
 type command struct {
 	ID     []byte `json:"id"`
-	Fresh  bool   `json:"fresh,omitempty"`
+	IsNew  bool   `json:"fresh,omitempty"`
 	Shared bool   `json:"shared,omitempty"`
 	Sealed []byte `json:"sealed,omitempty"`
 }
@@ -81,13 +81,13 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		owner = r.Owner
 	}
 	switch {
-	case present == nil && !body.Fresh:
+	case present == nil && !body.IsNew:
 		return nil, &ledger.Refusal{Code: codeUnknown, Text: "there is none"}
 	case body.Sealed == nil:
 		return nil, b.Delete(body.ID)
 	case present == nil:
 		own, all := 0, 0
-		if err := each(b, func(_ []byte, r *record) error {
+		if err := forEachRecord(b, func(_ []byte, r *record) error {
 			if all++; r.Owner == owner {
 				own++
 			}
@@ -95,7 +95,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		}); err != nil {
 			return nil, err
 		}
-		if own >= ownMax || all >= allMax {
+		if own >= maxPerOwner || all >= maxPerSite {
 			return nil, &ledger.Refusal{Code: codeFull, Text: "there are too many"}
 		}
 	}
@@ -106,7 +106,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, b.Put(body.ID, v)
 }
 
-func each(b *bbolt.Bucket, f func(id []byte, r *record) error) error {
+func forEachRecord(b *bbolt.Bucket, f func(id []byte, r *record) error) error {
 	return b.ForEach(func(k, v []byte) error {
 		var r record
 		if err := json.Unmarshal(v, &r); err != nil {

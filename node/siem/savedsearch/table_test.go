@@ -51,7 +51,7 @@ func TestTable(t *testing.T) {
 }
 
 func change(id []byte, fresh bool, sealed string) command {
-	c := command{ID: id, Fresh: fresh}
+	c := command{ID: id, IsNew: fresh}
 	if sealed != "" {
 		c.Sealed = []byte(sealed)
 	}
@@ -103,9 +103,9 @@ func TestEverybodyHasTheirOwnAndWhatIsShared(t *testing.T) {
 		t.Error(names(1))
 	}
 	for i := 1; ; i++ {
-		if _, err := b.Save(zhang, Search{Name: "more"}); errors.Is(err, ErrFull) && i == ownMax {
+		if _, err := b.Save(zhang, Search{Name: "more"}); errors.Is(err, ErrFull) && i == maxPerOwner {
 			break
-		} else if err != nil || i > ownMax {
+		} else if err != nil || i > maxPerOwner {
 			t.Fatalf("search %d: %v", i, err)
 		}
 	}

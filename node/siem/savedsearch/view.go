@@ -12,15 +12,15 @@ import (
 )
 
 // List returns what somebody has saved and what is shared, by name.
-func (b *Service) List(owner uint32) ([]Search, error) {
+func (svc *Service) List(owner uint32) ([]Search, error) {
 	var out []Search
-	err := b.Ledger.View(func(bucket *bbolt.Bucket) error {
-		return each(bucket, func(id []byte, r *record) error {
+	err := svc.Ledger.View(func(bucket *bbolt.Bucket) error {
+		return forEachRecord(bucket, func(id []byte, r *record) error {
 			if r.Owner != owner && !r.Shared {
 				return nil
 			}
 			s := Search{ID: hex.EncodeToString(id), Shared: r.Shared, Owner: r.Owner, Changed: time.Unix(0, r.Changed).UTC()}
-			plain, err := b.Sealer.Open(nil, r.Sealed, []byte(sealContext))
+			plain, err := svc.Sealer.Open(nil, r.Sealed, []byte(sealContext))
 			var c content
 			if err == nil {
 				err = json.Unmarshal(plain, &c)
