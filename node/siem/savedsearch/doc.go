@@ -1,9 +1,9 @@
-// Package savedsearch keeps the searches that people have saved: their own, and those they share with the site.
+// Package savedsearch stores the searches that users have saved, either privately or shared with the site.
 //
-// They lie in the ledger, so every node of the site has them. What is searched for is sealed before it is proposed, like every text of a person there: it may
-// name people.
+// They are stored in the ledger, so every node of the site has them. A search is encrypted before it is proposed, like
+// all user-entered text in the ledger, because it may name people.
 //
-// It runs no search and does not read queries.
+// The package neither runs nor parses queries.
 //
-// Concurrency: a Service may be used by any number of goroutines.
+// A Service is safe for concurrent use.
 package savedsearch

@@ -19,40 +19,40 @@ import (
 type Search struct {
 	ID      string // 32 hex digits; "" = a new one
 	Name    string
-	Body    []byte // what is asked, as its owner's program writes it
-	Shared  bool   // with everybody of the site who may search
+	Body    []byte // the query, in a form that the owner's client defines
+	Shared  bool   // visible to every user of the site who may search
 	Owner   uint32 // number of the account; 0: the command line
 	Changed time.Time
 }
 
 // Limits of one search.
 const (
-	nameMax = 100 // letters
+	nameMax = 100 // characters
 	bodyMax = 24 << 10
 )
 
-// Errors of a Service. Others say that the ledger takes nothing now.
+// Errors of a Service. Other errors mean that the ledger is currently unavailable.
 var (
 	ErrUnknown = errors.New("there is no such saved search of yours")
 	ErrFull    = fmt.Errorf("%d saved searches are as many as one may have: remove one", maxPerOwner)
 )
 
-// Service keeps saved searches.
+// Service stores saved searches.
 type Service struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
-	Settle func(ctx context.Context) // waits until this node holds what was committed; nil: it always does
+	Settle func(ctx context.Context) // waits until this node has applied committed writes; nil: no wait is needed
 }
 
 const sealContext = "fengsui saved search v1"
 
-// content is what is sealed.
+// content is the encrypted part of a saved search.
 type content struct {
 	Name string `json:"name"`
 	Body []byte `json:"body"`
 }
 
-// Save keeps a search, or a newer form of one, in the name of the actor of ctx, and returns its ID.
+// Save creates or updates a search on behalf of the actor of ctx, and returns its ID.
 func (svc *Service) Save(ctx context.Context, s Search) (string, error) {
 	s.Name = strings.TrimSpace(s.Name)
 	if s.Name == "" || utf8.RuneCountInString(s.Name) > nameMax || len(s.Body) > bodyMax {
@@ -76,7 +76,7 @@ func (svc *Service) Save(ctx context.Context, s Search) (string, error) {
 	return hex.EncodeToString(id), err
 }
 
-// Remove forgets a search of the actor of ctx.
+// Remove deletes a search that belongs to the actor of ctx.
 func (svc *Service) Remove(ctx context.Context, id string) error {
 	known, err := hex.DecodeString(id)
 	if err != nil || len(known) != idBytes {

@@ -10,21 +10,21 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindSaved is the command that keeps a search, changes or forgets it. The number is a file format.
+// KindSaved is the command that creates, updates or deletes a search. The number is stored on disk and must not change.
 const KindSaved uint16 = 560
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindSaved} }
 
-// Bounds of what is kept.
+// Storage limits.
 const (
 	idBytes     = 16
-	maxPerOwner = 200 // of one person
+	maxPerOwner = 200
 	maxPerSite  = 20_000
 	sealedMax   = 2 * bodyMax
 )
 
-// record is a search as it lies in the bucket under its id.
+// record is a search as stored in the bucket, under its ID.
 type record struct {
 	Owner   uint32 `json:"owner"` // 0: the command line
 	Shared  bool   `json:"shared,omitempty"`
@@ -32,7 +32,7 @@ type record struct {
 	Sealed  []byte `json:"sealed"`
 }
 
-// command keeps a search; without Sealed it forgets one.
+// command stores a search, or deletes it if Sealed is nil.
 type command struct {
 	ID     []byte `json:"id"`
 	IsNew  bool   `json:"fresh,omitempty"`
@@ -46,13 +46,13 @@ const (
 	codeFull
 )
 
-// Table keeps saved searches. It has no state of its own: all of it lies in the bucket.
+// Table is the ledger table of saved searches. All of its state is in its bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command. Only its owner changes a search; the command line may change any.
+// Apply applies one command. Only its owner may change a search, except that the command line may change any.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindSaved || c.Version > 1 {
 		return nil, fmt.Errorf("command kind %d, version %d, does not belong to saved searches: upgrade this node", c.Kind, c.Version)
@@ -116,7 +116,7 @@ func forEachRecord(b *bbolt.Bucket, f func(id []byte, r *record) error) error {
 	})
 }
 
-// About says of a command which search it concerns and what it does, for the audit.
+// About returns the search that a command concerns and the action taken, for the audit trail.
 func About(body []byte) (object, what string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {

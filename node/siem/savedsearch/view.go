@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// List returns what somebody has saved and what is shared, by name.
+// List returns the owner's searches and the shared ones, sorted by name.
 func (svc *Service) List(owner uint32) ([]Search, error) {
 	var out []Search
 	err := svc.Ledger.View(func(bucket *bbolt.Bucket) error {
