@@ -12,15 +12,15 @@ import (
 
 // Limits are what one caller may ask for.
 type Limits struct {
-	Deadline time.Duration // of a question
-	AtOnce   int           // questions under way
-	Rows     int           // of a page
-	Range    time.Duration // of what reads everything: a top list or a computation without a filter
+	Deadline   time.Duration // of a question
+	Concurrent int           // questions under way
+	Rows       int           // of a page
+	Range      time.Duration // of what reads everything: a top list or a computation without a filter
 }
 
-// Person limits somebody who waits for the answer; Program, one that asks again and again.
-func Person() Limits  { return Limits{30 * time.Second, 2, 10_000, 7 * 24 * time.Hour} }
-func Program() Limits { return Limits{5 * time.Second, 1, 1000, 24 * time.Hour} }
+// InteractiveLimits limits somebody who waits for the answer; Program, one that asks again and again.
+func InteractiveLimits() Limits { return Limits{30 * time.Second, 2, 10_000, 7 * 24 * time.Hour} }
+func ProgramLimits() Limits     { return Limits{5 * time.Second, 1, 1000, 24 * time.Hour} }
 
 // Check refuses a question that would read everything, with what to do about it. One that is not understood is left to who answers it.
 func (l Limits) Check(q *wire.Query, now time.Time) error {
@@ -43,26 +43,26 @@ func (l Limits) Check(q *wire.Query, now time.Time) error {
 
 // ConcurrencyLimit counts the questions of each caller.
 type ConcurrencyLimit struct {
-	mu  sync.Mutex
-	who map[string]int
+	mu     sync.Mutex
+	active map[string]int
 }
 
-// Take begins a question of somebody who may have so many at once. The caller calls done when it has ended.
-func (t *ConcurrencyLimit) Take(who string, most int) (done func(), ok bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.who[who] >= most {
+// Acquire begins a question of somebody who may have so many at once. The caller calls done when it has ended.
+func (l *ConcurrencyLimit) Acquire(caller string, limit int) (done func(), ok bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.active[caller] >= limit {
 		return nil, false
 	}
-	if t.who == nil {
-		t.who = map[string]int{}
+	if l.active == nil {
+		l.active = map[string]int{}
 	}
-	t.who[who]++
+	l.active[caller]++
 	return func() {
-		t.mu.Lock()
-		defer t.mu.Unlock()
-		if t.who[who]--; t.who[who] == 0 {
-			delete(t.who, who)
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if l.active[caller]--; l.active[caller] == 0 {
+			delete(l.active, caller)
 		}
 	}, true
 }

@@ -27,7 +27,7 @@ func TestQuestionsThatReadEverythingAreRefused(t *testing.T) {
 		{&wire.Query{Expr: "*", Store: Events, Figure: top, Until: now.UnixNano() - 7*day}, false},
 		{&wire.Query{Expr: "(", Store: Events, Figure: top}, true},
 	} {
-		if err := Person().Check(c.q, now); (err == nil) != c.good {
+		if err := InteractiveLimits().Check(c.q, now); (err == nil) != c.good {
 			t.Errorf("%v: %v", c.q, err)
 		}
 	}
@@ -35,12 +35,12 @@ func TestQuestionsThatReadEverythingAreRefused(t *testing.T) {
 
 func TestTurns(t *testing.T) {
 	var turns ConcurrencyLimit
-	first, _ := turns.Take("a", 2)
-	_, second := turns.Take("a", 2)
-	_, third := turns.Take("a", 2)
-	_, other := turns.Take("b", 1)
+	first, _ := turns.Acquire("a", 2)
+	_, second := turns.Acquire("a", 2)
+	_, third := turns.Acquire("a", 2)
+	_, other := turns.Acquire("b", 1)
 	first()
-	if _, again := turns.Take("a", 2); !second || third || !other || !again {
+	if _, again := turns.Acquire("a", 2); !second || third || !other || !again {
 		t.Errorf("second %t, third %t, another caller %t, after one has ended %t", second, third, other, again)
 	}
 }

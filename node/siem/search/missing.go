@@ -9,13 +9,13 @@ func (e missingError) Error() string { return string(e) }
 
 func (missingError) Is(target error) bool { return target == query.ErrBehind }
 
-// missing says that an answer lacks logs that are only in their copies.
-func (s *Site) missing() error {
+// checkMissing says that an answer lacks logs that are only in their copies.
+func (s *Site) checkMissing() error {
 	if s.Missing == nil {
 		return nil
 	}
-	if why := s.Missing(); why != "" {
-		return missingError(why)
+	if reason := s.Missing(); reason != "" {
+		return missingError(reason)
 	}
 	return nil
 }

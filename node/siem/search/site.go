@@ -34,7 +34,7 @@ type Site struct {
 	Mirror  Mirror                     // nil: the store has no alerts of the ledger
 	Node    string                     // site/node, as the store names this one
 	Seals   *privacy.Seals             // of values in the store; nil: there are none
-	Leaving func() *privacy.Transforms // what events read for those who ask from outside; nil: the same
+	Masking func() *privacy.Transforms // what events read for those who ask from outside; nil: the same
 	Stuck   func(event.Class) uint64   // events that the store should have and does not take; nil: none
 	Missing func() string              // why logs that exist as copies are not searched; nil or "": none are
 }
@@ -47,46 +47,46 @@ type Mirror interface {
 // Search implements query.Searcher.
 func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) bool) (uint64, *wire.Figures, error) {
 	var n uint64
-	var sums *wire.Figures
+	var stats *wire.Figures
 	var err error
 	switch q.GetStore() {
 	case "", Alerts:
-		if q.GetLimit() == 0 && s.Mirror != nil && !s.inSeals(q) && !records.IsFieldQuery(q.GetExpr()) && s.Mirror.Current(ctx) { // the store counts faster than the ledger is read
+		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) && s.Mirror.Current(ctx) { // the store counts faster than the ledger is read
 			own := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
-			n, sums, err = s.events(ctx, event.ClassAlert, q, found, own)
+			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, own)
 		} else {
-			sums, err = alerts(q, found, func(question records.Query, each func(*records.Found)) (err error) {
-				n, err = s.Records.Search(ctx, question, each)
+			stats, err = searchAlerts(q, found, func(recordQuery records.Query, each func(*records.Found)) (err error) {
+				n, err = s.Records.Search(ctx, recordQuery, each)
 				return err
 			})
 		}
 	case Events:
-		n, sums, err = s.events(ctx, event.ClassTraffic, q, found)
-		err = cmp.Or(err, s.behind(event.ClassTraffic))
+		n, stats, err = s.searchEvents(ctx, event.ClassTraffic, q, found)
+		err = cmp.Or(err, s.checkBacklog(event.ClassTraffic))
 	case Logs:
-		n, sums, err = s.events(ctx, event.ClassLog, q, found)
-		err = cmp.Or(err, s.behind(event.ClassLog), s.missing())
+		n, stats, err = s.searchEvents(ctx, event.ClassLog, q, found)
+		err = cmp.Or(err, s.checkBacklog(event.ClassLog), s.checkMissing())
 	default:
 		return 0, nil, wire.Refuse(wire.CodeQuery, "there is no store %q: ask %s, %s or %s", q.GetStore(), Alerts, Events, Logs)
 	}
-	var wrong *logsql.Error
-	var wrongFields *fieldquery.Error
+	var parseErr *logsql.Error
+	var fieldsErr *fieldquery.Error
 	var refusal *victorialogs.Refusal
 	switch {
-	case errors.As(err, &wrongFields):
-		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(wrongFields.Error()))
-	case errors.As(err, &wrong):
-		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wrong.Error())
+	case errors.As(err, &fieldsErr):
+		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(fieldsErr.Error()))
+	case errors.As(err, &parseErr):
+		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", parseErr.Error())
 	case errors.As(err, &refusal):
 		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(refusal.Text))
 	case errors.Is(err, victorialogs.ErrDown):
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "%s", victorialogs.ErrDown.Error())
 	}
-	return n, sums, err
+	return n, stats, err
 }
 
-// behind says that an answer lacks what waits in the journal.
-func (s *Site) behind(c event.Class) error {
+// checkBacklog says that an answer lacks what waits in the journal.
+func (s *Site) checkBacklog(c event.Class) error {
 	if s.Stuck == nil {
 		return nil
 	}
@@ -96,16 +96,16 @@ func (s *Site) behind(c event.Class) error {
 	return nil
 }
 
-// moment is a bound of time, zero when there is none.
-func moment(ns int64) time.Time {
+// timeFromNanos is a bound of time, zero when there is none.
+func timeFromNanos(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
 	}
 	return time.Unix(0, ns)
 }
 
-// order is how rows stand in an answer.
-func order(a, b *wire.Row) int {
+// compareRows is how rows stand in an answer.
+func compareRows(a, b *wire.Row) int {
 	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()), bytes.Compare(a.GetId(), b.GetId()))
 }
 
@@ -119,7 +119,7 @@ type page struct {
 
 // wants tells whether a row belongs to the page so far, before its payload is made.
 func (p *page) wants(r *wire.Row) bool {
-	return p.limit > 0 && (p.after == nil || order(p.after, r) < 0) && (p.last == nil || order(r, p.last) < 0)
+	return p.limit > 0 && (p.after == nil || compareRows(p.after, r) < 0) && (p.last == nil || compareRows(r, p.last) < 0)
 }
 
 func (p *page) add(r *wire.Row) {
@@ -129,7 +129,7 @@ func (p *page) add(r *wire.Row) {
 }
 
 func (p *page) sort() {
-	slices.SortFunc(p.rows, order)
+	slices.SortFunc(p.rows, compareRows)
 	if len(p.rows) >= p.limit && p.limit > 0 {
 		p.rows = p.rows[:p.limit]
 		p.last = p.rows[p.limit-1]
@@ -139,21 +139,21 @@ func (p *page) sort() {
 // SearchCopies implements query.Copies.
 func (s *Site) SearchCopies(
 	ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, found func(*wire.Row) bool,
-) (matched map[identity.Site]uint64, sums *wire.Figures, err error) {
-	sums, err = alerts(q, found, func(question records.Query, each func(*records.Found)) (err error) {
-		matched, err = s.Records.SearchCopies(ctx, question, sites, each)
+) (matched map[identity.Site]uint64, stats *wire.Figures, err error) {
+	stats, err = searchAlerts(q, found, func(recordQuery records.Query, each func(*records.Found)) (err error) {
+		matched, err = s.Records.SearchCopies(ctx, recordQuery, sites, each)
 		return err
 	})
-	return matched, sums, err
+	return matched, stats, err
 }
 
-// alerts makes rows and figures of what a search of the ledger finds.
-func alerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error) (*wire.Figures, error) {
+// searchAlerts makes rows and figures of what a search of the ledger finds.
+func searchAlerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error) (*wire.Figures, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
 	f := q.GetFigure()
 	counts, steps := map[string]uint64{}, map[int64]uint64{}
-	question := records.Query{Expr: q.GetExpr(), Since: moment(q.GetSince()), Until: moment(q.GetUntil())}
-	err := search(question, func(m *records.Found) {
+	recordQuery := records.Query{Expr: q.GetExpr(), Since: timeFromNanos(q.GetSince()), Until: timeFromNanos(q.GetUntil())}
+	err := search(recordQuery, func(m *records.Found) {
 		row := &wire.Row{Origin: m.Origin().String(), Id: m.ID[:], Type: m.Type, At: m.At}
 		if p.wants(row) {
 			row.Id, row.Payload = bytes.Clone(row.Id), m.Payload()
@@ -161,7 +161,7 @@ func alerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query
 		}
 		switch {
 		case f.GetStep() > 0:
-			steps[begin(m.At, f)]++
+			steps[stepStart(m.At, f)]++
 		case f != nil:
 			if v := m.Get(f.GetField()); v != "" {
 				counts[v]++
@@ -183,11 +183,11 @@ func alerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query
 	case f.GetStep() == 0:
 		return query.AggregateCounts(f, counts), err
 	}
-	sums := &wire.Figures{}
+	stats := &wire.Figures{}
 	for at, count := range steps {
-		sums.Steps = append(sums.Steps, &wire.Step{At: at, Count: count})
+		stats.Steps = append(stats.Steps, &wire.Step{At: at, Count: count})
 	}
-	return newestSteps(sums), err
+	return newestSteps(stats), err
 }
 
 // newestSteps sorts steps by time and leaves as many as may travel.
@@ -197,8 +197,8 @@ func newestSteps(f *wire.Figures) *wire.Figures {
 	return f
 }
 
-// begin is where the step of a moment begins.
-func begin(at int64, f *wire.Figure) int64 {
+// stepStart is where the step of a moment begins.
+func stepStart(at int64, f *wire.Figure) int64 {
 	into := (at - f.GetOffset()) % f.GetStep()
 	if into < 0 {
 		into += f.GetStep()
@@ -214,12 +214,12 @@ func rowID(node string, sequence uint64) []byte {
 	for i := range 8 {
 		id[i] = byte(^sequence >> (56 - 8*i))
 	}
-	copy(id[8:], nodeMark(node))
+	copy(id[8:], nodeName(node))
 	return id
 }
 
-// nodeMark tells nodes of one site apart.
-func nodeMark(node string) []byte {
+// nodeName tells nodes of one site apart.
+func nodeName(node string) []byte {
 	_, name, _ := bytes.Cut([]byte(node), []byte("/"))
 	return name
 }

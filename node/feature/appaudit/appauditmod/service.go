@@ -149,7 +149,7 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 	return &trace.Tracer{
 		Systems: m.svc.Systems(),
 		Search: func(ctx context.Context, s trace.Search) (rows []trace.Row, all bool, err error) {
-			r := api.QueryRequest{Store: s.Store, Expr: s.Expr, Since: s.Since, Until: s.Until, Limit: s.Limit, Deadline: search.Person().Deadline}
+			r := api.QueryRequest{Store: s.Store, Expr: s.Expr, Since: s.Since, Until: s.Until, Limit: s.Limit, Deadline: search.InteractiveLimits().Deadline}
 			page, err := m.search.Turn(ctx, r)
 			for _, e := range page.Events {
 				rows = append(rows, m.search.Unseal(e, seals))

@@ -44,7 +44,7 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 		}
 		ids = append(ids, fmt.Sprintf("event.id:=%q", id))
 	}
-	found, err := m.ask(ctx, api.QueryRequest{Expr: strings.Join(ids, " or "), Store: r.Store, Deadline: search.Person().Deadline, Limit: len(ids)})
+	found, err := m.ask(ctx, api.QueryRequest{Expr: strings.Join(ids, " or "), Store: r.Store, Deadline: search.InteractiveLimits().Deadline, Limit: len(ids)})
 	if err != nil {
 		return out, err
 	}

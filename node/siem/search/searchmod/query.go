@@ -22,7 +22,7 @@ import (
 
 // answers is what this node says of its site when it is asked.
 func (m *Module) answers() *search.Site {
-	s := &search.Site{Records: m.records.Reader, Store: m.events.Store, Node: m.Site.String() + "/" + m.Config.Node, Seals: m.masking.Seals, Leaving: m.masking.Answers}
+	s := &search.Site{Records: m.records.Reader, Store: m.events.Store, Node: m.Site.String() + "/" + m.Config.Node, Seals: m.masking.Seals, Masking: m.masking.Answers}
 	if m.events.Pump != nil {
 		s.Stuck, s.Missing = m.events.Pump.Stuck, m.events.MissingLogs
 	}
@@ -36,13 +36,13 @@ func (m *Module) answers() *search.Site {
 func limitsOf(c *api.Caller) (search.Limits, string) {
 	switch {
 	case c == nil:
-		return search.Person(), ""
+		return search.InteractiveLimits(), ""
 	case c.Session == nil:
-		return search.Person(), "uid " + strconv.Itoa(c.UID)
+		return search.InteractiveLimits(), "uid " + strconv.Itoa(c.UID)
 	case c.Session.Token != "":
-		return search.Program(), c.Session.Account.Name + " " + c.Session.Token
+		return search.ProgramLimits(), c.Session.Account.Name + " " + c.Session.Token
 	}
-	return search.Person(), c.Session.Account.Name
+	return search.InteractiveLimits(), c.Session.Account.Name
 }
 
 // Query asks the tree. Who looks through raw logs stands in the audit.
@@ -96,9 +96,9 @@ func incomplete(r *api.QueryResult) error {
 
 func (m *Module) askBy(ctx context.Context, r api.QueryRequest, ask func(context.Context, *wire.Query) (*query.Answer, error)) (api.QueryResult, error) {
 	limits, who := limitsOf(api.CallerOf(ctx))
-	done, ok := m.turns.Take(who, limits.AtOnce)
+	done, ok := m.turns.Acquire(who, limits.Concurrent)
 	if !ok {
-		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.AtOnce)
+		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.Concurrent)
 	}
 	defer done()
 	r.Deadline, r.Limit = min(r.Deadline, limits.Deadline), min(r.Limit, limits.Rows)

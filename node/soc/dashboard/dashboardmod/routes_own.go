@@ -24,10 +24,10 @@ type ownAlertParams struct {
 // ownAlerts returns a page of the caller's own alerts, within the limits of a search.
 func (m *Module) ownAlerts(ctx context.Context, in *ownAlertParams) (api.OwnAlerts, error) {
 	account := &api.CallerOf(ctx).Session.Account
-	limits := search.Person()
-	done, ok := m.ownAlertCalls.Take(account.Name, limits.AtOnce)
+	limits := search.InteractiveLimits()
+	done, ok := m.ownAlertCalls.Acquire(account.Name, limits.Concurrent)
 	if !ok {
-		return api.OwnAlerts{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.AtOnce)
+		return api.OwnAlerts{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.Concurrent)
 	}
 	defer done()
 	ctx, cancel := context.WithTimeout(ctx, limits.Deadline)
