@@ -1,10 +1,11 @@
-// Package search answers questions about what this site has seen: from its ledger, where alerts are, and from the event store, where flows,
-// transactions and logs are. Both understand the same language (node/storage/eventstore/logsql), and give rows, counts, top lists and histograms of one form,
-// so that cascade/query can merge them over a tree.
+// Package search answers queries about this site's data: alerts from its ledger, and flows, transactions and logs from
+// the event store. Both understand the same language (node/storage/eventstore/logsql), and return rows, counts, top
+// lists and histograms in one form, so that cascade/query can merge the results over a tree of sites.
 //
-// Rows have one order everywhere: the newest first, then by their ids. So a page can be continued behind its last row, whoever answers.
+// Rows have the same order everywhere: newest first, then by ID. Any node can therefore continue a page after its last
+// row.
 //
-// It does not decide who may ask.
+// The package does not authorize callers.
 //
-// Concurrency: a Site may be asked by any number of goroutines.
+// A Site is safe for concurrent use.
 package search

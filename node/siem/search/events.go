@@ -19,11 +19,11 @@ import (
 
 // Types of rows that are not alerts.
 const (
-	TypeEvent = "event" // a flat JSON object of texts
-	TypeGroup = "group" // the same, of what a query computed
+	TypeEvent = "event" // a flat JSON object of strings
+	TypeGroup = "group" // the same form, for a row that a query computed
 )
 
-// searchEvents asks the event store.
+// searchEvents queries the event store.
 func (s *Site) searchEvents(ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, only ...string) (n uint64, stats *wire.Figures, err error) {
 	if s.Store == nil {
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "it keeps no events")
@@ -45,7 +45,7 @@ func (s *Site) searchEvents(ctx context.Context, c event.Class, q *wire.Query, f
 	if fast, ok := logsql.Indexed(x.Text, now, sealed); ok {
 		storeQuery.Query, storeQuery.Indexed = fast, true
 	}
-	if masking == nil { // from outside the fields are needed, to know what to cover in the others
+	if masking == nil { // for other sites, the hidden fields are needed to mask their values in other fields
 		storeQuery.Hidden = columns(q.GetHidden())
 	}
 	a := eventSearch{s, ctx, c, q, storeQuery, found, masking}
@@ -75,7 +75,7 @@ func (s *Site) searchEvents(ctx context.Context, c event.Class, q *wire.Query, f
 	return n, stats, err
 }
 
-// eventSearch is a question on its way.
+// eventSearch holds the state of one query to the event store.
 type eventSearch struct {
 	site       *Site
 	ctx        context.Context
@@ -83,10 +83,11 @@ type eventSearch struct {
 	q          *wire.Query
 	storeQuery victorialogs.Query
 	found      func(*wire.Row) bool
-	masking    *privacy.Transforms // what rows read for somebody outside; nil: as they are
+	masking    *privacy.Transforms // masking rules for a query from another site; nil: no masking
 }
 
-// runPiped is a query that computes something itself. What it gives cannot be merged, so it is for one site.
+// runPiped runs a query with pipes, which computes its own result. Such results cannot be merged, so the query is
+// limited to one site.
 func (s *eventSearch) runPiped() (n uint64, _ *wire.Figures, err error) {
 	if s.masking != nil || s.q.GetSubtree() || s.q.GetFigure() != nil || s.q.GetAfter() != nil {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "what stands behind \"|\" is computed by one site alone: ask site by site, or for a count, top or histogram")
@@ -95,10 +96,10 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Figures, err error) {
 		n, err = s.site.Store.Count(s.ctx, s.class, s.storeQuery)
 		return n, nil, err
 	}
-	s.storeQuery.Limit = int(s.q.GetLimit()) // else a query such as "* | fields x" would read out the whole store
+	s.storeQuery.Limit = int(s.q.GetLimit()) // otherwise a query such as "* | fields x" would read the whole store
 	wanted := true
 	err = s.site.Store.Query(s.ctx, s.class, s.storeQuery, func(r victorialogs.Row) error {
-		id := rowID("", ^n) // keeps the order they came in
+		id := rowID("", ^n) // preserves the order of the rows
 		if n++; wanted {
 			wanted = s.found(&wire.Row{Origin: s.site.Records.Site().String(), Id: id, Type: TypeGroup, Payload: encodeRow(r)})
 		}
@@ -107,12 +108,12 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Figures, err error) {
 	return n, nil, err
 }
 
-// withoutStream leaves out what we do not show. The engine learns the names of a new stream a moment after its rows, and leaves out rows whose stream it is
-// to name and cannot.
+// withoutStream removes the _stream field, which is not shown. The engine indexes a new stream's name shortly after its
+// rows, and if asked for that field it drops the rows whose stream it cannot name yet.
 const withoutStream = "\n| delete _stream"
 
-// newest returns the page that is asked for. The engine cuts where it likes among rows of one moment, so those of the last one are asked for again,
-// in order.
+// newest returns the requested page. The engine applies its limit arbitrarily among rows with equal timestamps, so the
+// rows with the last timestamp are queried again, in order.
 func (s *eventSearch) newest() ([]*wire.Row, error) {
 	remaining := int(s.q.GetLimit())
 	if remaining == 0 {
@@ -157,17 +158,17 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	return append(append(rows, p.rows...), same...), err
 }
 
-// rowsAt returns the first rows of one moment, behind one of them.
+// rowsAt returns the first rows with the timestamp at that follow the row after.
 func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row, error) {
 	storeQuery := s.storeQuery
 	storeQuery.Start, storeQuery.End = time.Unix(0, at), time.Unix(0, at+1)
-	if after != nil && after.GetOrigin() == s.site.Records.Site().String() { // numbers of other sites say nothing of ours
+	if after != nil && after.GetOrigin() == s.site.Records.Site().String() { // sequence numbers of other sites are unrelated to this site's
 		var sequence uint64
 		for _, b := range after.GetId()[:8] {
 			sequence = sequence<<8 | uint64(b)
 		}
 		storeQuery.Only = append(slices.Clip(storeQuery.Only), "event.sequence:<="+strconv.FormatUint(^sequence, 10))
-		limit++ // the row itself may be among them
+		limit++ // the row after may itself be among them
 	}
 	storeQuery.Query += fmt.Sprintf("\n| sort by (event.sequence desc) | limit %d", limit) + withoutStream
 	p := page{after: after, limit: limit}
@@ -187,12 +188,13 @@ func (s *eventSearch) row(r victorialogs.Row) (*wire.Row, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the time of an event: %w", err)
 	}
-	sequence, _ := strconv.ParseUint(r.Get("event.sequence"), 10, 64) // a foreign row may have none
+	sequence, _ := strconv.ParseUint(r.Get("event.sequence"), 10, 64) // a row from another program may have none
 	id := rowID(r.Get(event.Node.String()), sequence)
 	return &wire.Row{Origin: s.site.Records.Site().String(), Id: id, Type: TypeEvent, At: at.UnixNano(), Payload: encodeRow(s.maskRow(r))}, nil
 }
 
-// encodeRow writes a row as a flat JSON object with our names. Where that is more than a link carries, the longest texts are cut.
+// encodeRow encodes a row as a flat JSON object with this program's field names. If the result is too large for a link,
+// the longest values are truncated.
 func encodeRow(r victorialogs.Row) []byte {
 	b := []byte{'{'}
 	for limit := wire.RecordPayloadBytesMax; ; limit /= 2 {
@@ -202,7 +204,7 @@ func encodeRow(r victorialogs.Row) []byte {
 	}
 }
 
-// appendMembers appends the fields of a row, no more than most of them and of each no more than most bytes.
+// appendMembers appends at most limit fields of a row, each truncated to limit bytes.
 func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 	for _, v := range r[:min(len(r), limit)] {
 		name := v.Name
@@ -210,7 +212,7 @@ func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 		case name == "_time":
 			name = "@timestamp"
 		case name == "_msg":
-			if name = "message"; v.Text == "-" { // the engine's word for none
+			if name = "message"; v.Text == "-" { // the engine's placeholder for an empty message
 				continue
 			}
 		case strings.HasPrefix(name, "_stream"):

@@ -5,7 +5,7 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Expand writes what somebody typed for a store in the plain language that every release understands.
+// Expand rewrites a user's expression for a store into the basic language that every release understands.
 func Expand(store, expr string) logsql.Expansion {
 	if store == "" || store == Alerts {
 		return records.Expand(expr)

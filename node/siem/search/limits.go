@@ -10,19 +10,21 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Limits are what one caller may ask for.
+// Limits restricts the queries of one caller.
 type Limits struct {
-	Deadline   time.Duration // of a question
-	Concurrent int           // questions under way
-	Rows       int           // of a page
-	Range      time.Duration // of what reads everything: a top list or a computation without a filter
+	Deadline   time.Duration // per query
+	Concurrent int           // queries in progress
+	Rows       int           // per page
+	Range      time.Duration // time range of a full scan: a top list or a computation without a filter
 }
 
-// InteractiveLimits limits somebody who waits for the answer; Program, one that asks again and again.
+// InteractiveLimits returns the limits for a user who waits for the answer. ProgramLimits returns those for a program
+// that queries repeatedly.
 func InteractiveLimits() Limits { return Limits{30 * time.Second, 2, 10_000, 7 * 24 * time.Hour} }
 func ProgramLimits() Limits     { return Limits{5 * time.Second, 1, 1000, 24 * time.Hour} }
 
-// Check refuses a question that would read everything, with what to do about it. One that is not understood is left to who answers it.
+// Check rejects a query that would scan all rows of too long a time range, with advice on how to narrow it. A query
+// that cannot be parsed is accepted, so that the site that runs it reports the error.
 func (l Limits) Check(q *wire.Query, now time.Time) error {
 	parsed, err := logsql.Parse(logsql.Expand(q.GetExpr()).Text, now, nil)
 	if err != nil || parsed.Selective || !parsed.Piped && q.GetFigure().GetField() == "" || q.GetStore() == "" || q.GetStore() == Alerts {
@@ -41,13 +43,14 @@ func (l Limits) Check(q *wire.Query, now time.Time) error {
 	return fmt.Errorf("this reads every row of more than %d days: add a filter, or a time such as _time:%dd", l.Range/(24*time.Hour), l.Range/(24*time.Hour))
 }
 
-// ConcurrencyLimit counts the questions of each caller.
+// ConcurrencyLimit counts the queries in progress for each caller.
 type ConcurrencyLimit struct {
 	mu     sync.Mutex
 	active map[string]int
 }
 
-// Acquire begins a question of somebody who may have so many at once. The caller calls done when it has ended.
+// Acquire starts a query for a caller that may run limit queries at once. If ok is true, done must be called when the
+// query has ended.
 func (l *ConcurrencyLimit) Acquire(caller string, limit int) (done func(), ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -2,14 +2,14 @@ package search
 
 import "fengsui/cascade/query"
 
-// missingError makes an answer partial, in its own words.
+// missingError marks an answer as partial. Its text is the reason.
 type missingError string
 
 func (e missingError) Error() string { return string(e) }
 
 func (missingError) Is(target error) bool { return target == query.ErrBehind }
 
-// checkMissing says that an answer lacks logs that are only in their copies.
+// checkMissing returns an error if the answer lacks logs that exist only as copies.
 func (s *Site) checkMissing() error {
 	if s.Missing == nil {
 		return nil

@@ -12,7 +12,7 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// maskingFor returns what becomes of events that are asked for from outside; nil for this site's own questions.
+// maskingFor returns the masking rules for a query from another site, or nil for this site's own queries.
 func (s *Site) maskingFor(q *wire.Query) *privacy.Transforms {
 	if s.Masking == nil || q.GetAsker() == "" || q.GetAsker() == s.Records.Site().String() {
 		return nil
@@ -20,7 +20,8 @@ func (s *Site) maskingFor(q *wire.Query) *privacy.Transforms {
 	return s.Masking()
 }
 
-// sealedValues says as what the store has the values that are asked for; nil: as they are. Who may not read a value may not guess it either.
+// sealedValues returns the mapping from searched values to their encrypted form in the store, or nil if values are
+// stored in clear. Hidden kinds are excluded, so that a caller who may not read a value cannot confirm a guess either.
 func (s *Site) sealedValues(q *wire.Query, masking *privacy.Transforms) logsql.Sealed {
 	if s.Seals == nil {
 		return nil
@@ -32,7 +33,8 @@ func (s *Site) sealedValues(q *wire.Query, masking *privacy.Transforms) logsql.S
 	return privacy.SearchExpander{Seals: s.Seals, ForbiddenKinds: never}
 }
 
-// needsLedgerSearch tells that a question about alerts is better put to the ledger: in the store, a part of a sealed value is not found.
+// needsLedgerSearch reports whether an alert query must go to the ledger because it matches parts of values. The event
+// store cannot find a part of an encrypted value.
 func (s *Site) needsLedgerSearch(q *wire.Query) bool {
 	if s.Seals == nil {
 		return false
@@ -41,7 +43,8 @@ func (s *Site) needsLedgerSearch(q *wire.Query) bool {
 	return err == nil && parsed.Parts
 }
 
-// checkAllowedFields refuses questions from outside about fields that do not leave the site: a count tells as much as a row.
+// checkAllowedFields refuses queries from other sites about fields that may not leave this site, because a count
+// reveals as much as a row.
 func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *privacy.Transforms) error {
 	if masking == nil {
 		return nil
@@ -71,12 +74,12 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 	return nil
 }
 
-// isWholeLine tells that a field repeats what the others say.
+// isWholeLine reports whether a field holds the whole log line, and so repeats the other fields.
 func isWholeLine(name string) bool {
 	return name == event.EventOriginal.String() || logsql.Column(name) == "_msg"
 }
 
-// columns are fields by the engine's names.
+// columns converts field names to the engine's column names.
 func columns(names []string) []string {
 	var list []string
 	for _, n := range names {
@@ -85,13 +88,13 @@ func columns(names []string) []string {
 	return list
 }
 
-// privacyRow lets package privacy read what the engine gave.
+// privacyRow adapts a row of the engine for package privacy.
 type privacyRow victorialogs.Row
 
 func (r privacyRow) Len() int          { return len(r) }
 func (r privacyRow) Text(i int) string { return r[i].Text }
 
-// Name is the field's own, not the engine's.
+// Name returns the field's name in this program, not the engine's column name.
 func (r privacyRow) Name(i int) string {
 	if r[i].Name == "_msg" {
 		return "message"
@@ -99,7 +102,8 @@ func (r privacyRow) Name(i int) string {
 	return r[i].Name
 }
 
-// maskRow is a row as it leaves the site: what was sealed is opened, and then covered as the site's rules say.
+// maskRow prepares a row for leaving the site. It decrypts the encrypted values, and then masks them according to the
+// site's rules.
 func (s *eventSearch) maskRow(r victorialogs.Row) victorialogs.Row {
 	if s.masking == nil {
 		return r

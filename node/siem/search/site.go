@@ -20,26 +20,26 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Stores a question can be put to.
+// These are the stores that a query can target.
 const (
-	Alerts = "alerts" // also ""
+	Alerts = "alerts" // the default
 	Events = "events" // flows, transactions, files
 	Logs   = "logs"
 )
 
-// Site answers for one node of a site.
+// Site answers queries on one node of a site.
 type Site struct {
 	Records *records.Reader
-	Store   *victorialogs.Store        // nil: this node keeps no events
+	Store   *victorialogs.Store        // nil: this node stores no events
 	Mirror  Mirror                     // nil: the store has no alerts of the ledger
-	Node    string                     // site/node, as the store names this one
-	Seals   *privacy.Seals             // of values in the store; nil: there are none
-	Masking func() *privacy.Transforms // what events read for those who ask from outside; nil: the same
-	Stuck   func(event.Class) uint64   // events that the store should have and does not take; nil: none
+	Node    string                     // site/node, as the store names this node
+	Seals   *privacy.Seals             // encrypts values in the store; nil: none are encrypted
+	Masking func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
+	Stuck   func(event.Class) uint64   // number of events that the store has not accepted yet; nil: none
 	Missing func() string              // why logs that exist as copies are not searched; nil or "": none are
 }
 
-// Mirror knows whether the store has all alerts of the ledger.
+// Mirror reports whether the event store has all alerts of the ledger.
 type Mirror interface {
 	Current(ctx context.Context) bool
 }
@@ -51,7 +51,7 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 	var err error
 	switch q.GetStore() {
 	case "", Alerts:
-		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) && s.Mirror.Current(ctx) { // the store counts faster than the ledger is read
+		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) && s.Mirror.Current(ctx) { // counting in the store is faster than scanning the ledger
 			own := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
 			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, own)
 		} else {
@@ -85,7 +85,7 @@ func (s *Site) Search(ctx context.Context, q *wire.Query, found func(*wire.Row) 
 	return n, stats, err
 }
 
-// checkBacklog says that an answer lacks what waits in the journal.
+// checkBacklog returns an error if the answer lacks events that are still waiting in the journal.
 func (s *Site) checkBacklog(c event.Class) error {
 	if s.Stuck == nil {
 		return nil
@@ -96,7 +96,7 @@ func (s *Site) checkBacklog(c event.Class) error {
 	return nil
 }
 
-// timeFromNanos is a bound of time, zero when there is none.
+// timeFromNanos converts a time bound. 0 means no bound, and gives the zero time.
 func timeFromNanos(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
@@ -104,20 +104,20 @@ func timeFromNanos(ns int64) time.Time {
 	return time.Unix(0, ns)
 }
 
-// compareRows is how rows stand in an answer.
+// compareRows defines the order of rows in an answer.
 func compareRows(a, b *wire.Row) int {
 	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()), bytes.Compare(a.GetId(), b.GetId()))
 }
 
-// page keeps the first rows, in order, of what it is shown.
+// page keeps the first limit rows, in order, of the rows added to it.
 type page struct {
 	after *wire.Row
 	limit int
 	rows  []*wire.Row
-	last  *wire.Row // of a full page: what stands behind it is not wanted
+	last  *wire.Row // last row of a full page; later rows are not needed
 }
 
-// wants tells whether a row belongs to the page so far, before its payload is made.
+// wants reports whether a row currently belongs on the page, so that its payload is built only if needed.
 func (p *page) wants(r *wire.Row) bool {
 	return p.limit > 0 && (p.after == nil || compareRows(p.after, r) < 0) && (p.last == nil || compareRows(r, p.last) < 0)
 }
@@ -147,7 +147,7 @@ func (s *Site) SearchCopies(
 	return matched, stats, err
 }
 
-// searchAlerts makes rows and figures of what a search of the ledger finds.
+// searchAlerts builds rows and statistics from the matches of a ledger search.
 func searchAlerts(q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error) (*wire.Figures, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
 	f := q.GetFigure()
@@ -190,14 +190,14 @@ func searchAlerts(q *wire.Query, found func(*wire.Row) bool, search func(records
 	return newestSteps(stats), err
 }
 
-// newestSteps sorts steps by time and leaves as many as may travel.
+// newestSteps sorts histogram steps by time, and keeps the newest ones that fit in a message.
 func newestSteps(f *wire.Figures) *wire.Figures {
 	slices.SortFunc(f.Steps, func(a, b *wire.Step) int { return cmp.Compare(a.At, b.At) })
 	f.Steps = f.Steps[max(0, len(f.Steps)-wire.AggregateStepsMax):]
 	return f
 }
 
-// stepStart is where the step of a moment begins.
+// stepStart returns the start of the histogram step that contains at.
 func stepStart(at int64, f *wire.Figure) int64 {
 	into := (at - f.GetOffset()) % f.GetStep()
 	if into < 0 {
@@ -208,7 +208,7 @@ func stepStart(at int64, f *wire.Figure) int64 {
 
 var _ query.Searcher = (*Site)(nil)
 
-// rowID makes the id of an event's row: rows of one moment stand in the order of their ids, the newest first.
+// rowID returns the ID of an event's row. Rows with equal timestamps are ordered by ID, which puts the newest first.
 func rowID(node string, sequence uint64) []byte {
 	id := make([]byte, wire.IDBytes)
 	for i := range 8 {
@@ -218,7 +218,7 @@ func rowID(node string, sequence uint64) []byte {
 	return id
 }
 
-// nodeName tells nodes of one site apart.
+// nodeName returns the node part of "site/node", which distinguishes the nodes of one site.
 func nodeName(node string) []byte {
 	_, name, _ := bytes.Cut([]byte(node), []byte("/"))
 	return name
