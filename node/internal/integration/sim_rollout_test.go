@@ -199,7 +199,7 @@ func TestADeferredQuestionFillsInAfterARestart(t *testing.T) {
 		}
 		stands := func(id, want string) {
 			s.until(want, func() error {
-				q, err := province.node.search().Question(ctx, id)
+				q, err := province.node.search().GetDeferred(ctx, id)
 				found := uint64(len(q.Result.Rows))
 				for _, step := range q.Result.Steps {
 					found += step.Count

@@ -96,7 +96,7 @@ func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *a
 		return nil, nil, err
 	}
 	terms := strings.Fields(fmt.Sprintln(q.Alert, q.System, q.Account, q.Address, q.Clue))
-	m.search.Note(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(terms, " ")})
+	m.search.AuditSearch(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(terms, " ")})
 	if q.Alert == "" {
 		q.Account = m.masking.Seals.WithoutRaw().Open(q.Account)
 		t, err = tracer.FromQuery(ctx, q, time.Now())
@@ -150,7 +150,7 @@ func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
 		Systems: m.svc.Systems(),
 		Search: func(ctx context.Context, s trace.Search) (rows []trace.Row, all bool, err error) {
 			r := api.QueryRequest{Store: s.Store, Expr: s.Expr, Since: s.Since, Until: s.Until, Limit: s.Limit, Deadline: search.InteractiveLimits().Deadline}
-			page, err := m.search.Turn(ctx, r)
+			page, err := m.search.NextPage(ctx, r)
 			for _, e := range page.Events {
 				rows = append(rows, m.search.Unseal(e, seals))
 			}

@@ -27,22 +27,22 @@ func ExportEvents(ctx context.Context, c *api.Client, r ExportEventsRequest, w i
 
 // Defer asks a question that stays open for the sites that are away.
 func Defer(ctx context.Context, c *api.Client, r DeferRequest) (DeferredQuery, error) {
-	return api.Post[DeferredQuery](ctx, c, RouteQuestions, r)
+	return api.Post[DeferredQuery](ctx, c, RouteDeferredQueries, r)
 }
 
-// Questions lists one's deferred questions.
-func Questions(ctx context.Context, c *api.Client) ([]DeferredQuery, error) {
-	return api.Get[[]DeferredQuery](ctx, c, RouteQuestions, nil)
+// ListDeferred lists one's deferred questions.
+func ListDeferred(ctx context.Context, c *api.Client) ([]DeferredQuery, error) {
+	return api.Get[[]DeferredQuery](ctx, c, RouteDeferredQueries, nil)
 }
 
-// Question returns one with its answer so far.
-func Question(ctx context.Context, c *api.Client, id string) (DeferredQuery, error) {
-	return api.Get[DeferredQuery](ctx, c, api.Fill(RouteQuestion, id), nil)
+// GetDeferred returns one with its answer so far.
+func GetDeferred(ctx context.Context, c *api.Client, id string) (DeferredQuery, error) {
+	return api.Get[DeferredQuery](ctx, c, api.Fill(RouteDeferredQuery, id), nil)
 }
 
-// CancelQuestion ends one and forgets its answer.
-func CancelQuestion(ctx context.Context, c *api.Client, id string) error {
-	_, err := api.Call[struct{}](ctx, c, "DELETE", api.Fill(RouteQuestion, id), nil, nil)
+// CancelDeferred ends one and forgets its answer.
+func CancelDeferred(ctx context.Context, c *api.Client, id string) error {
+	_, err := api.Call[struct{}](ctx, c, "DELETE", api.Fill(RouteDeferredQuery, id), nil, nil)
 	return err
 }
 

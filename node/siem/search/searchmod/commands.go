@@ -49,8 +49,8 @@ With --defer 24h the query stays open that long for offline sites, and their ans
 type queryFlags struct {
 	*command.Flags
 	in, scope, since, until, top, zone, format *string
-	why, saved                                 *string
-	deadline, each, later                      *time.Duration
+	reason, saved                              *string
+	deadline, each, deferFor                   *time.Duration
 	limit                                      *int
 	count, all, clear, strict, excel           *bool
 }
@@ -62,7 +62,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.since = f.String("since", "", "not older than this: a time, or an age such as 15m")
 	f.until = f.String("until", "", "older than this")
 	f.deadline = f.Duration("deadline", 5*time.Second, "when to answer with what there is")
-	f.later = f.Duration("defer", 0, "for how long sites that are away may still answer")
+	f.deferFor = f.Duration("defer", 0, "for how long sites that are away may still answer")
 	f.limit = f.Int("limit", 0, "rows at most (100), or values (10)")
 	f.count = f.Bool("count", false, "only how many match")
 	f.strict = f.Bool("strict", false, "fail unless every site answers in full")
@@ -73,7 +73,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.all = f.Bool("all", false, "with --format: all rows, not the newest only")
 	f.excel = f.Bool("excel", false, "with --format csv: a byte order mark and Beijing time, for a spreadsheet")
 	f.clear = f.Bool("clear", false, "decrypt encrypted values; needs --reason")
-	f.why = f.String("why", "", "why you ask: stands in the audit")
+	f.reason = f.String("why", "", "why you ask: stands in the audit")
 	f.Alias("reason", "why")
 	f.saved = f.String("saved", "", "run the saved search of this name")
 	return f
@@ -81,7 +81,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 
 // request turns flags into a question.
 func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err error) {
-	r = api.QueryRequest{Reason: *f.why, Expr: strings.Join(f.Args, " "), Store: *f.in, Scope: *f.scope, Deadline: *f.deadline, Limit: *f.limit, Count: *f.count, Top: *f.top, Step: *f.each}
+	r = api.QueryRequest{Reason: *f.reason, Expr: strings.Join(f.Args, " "), Store: *f.in, Scope: *f.scope, Deadline: *f.deadline, Limit: *f.limit, Count: *f.count, Top: *f.top, Step: *f.each}
 	zone = beijing.Zone()
 	if *f.zone != "" {
 		f.Env.MarkCustomZone()
@@ -112,13 +112,13 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--deadline %s: want more than 0 and at most 1m", r.Deadline)
 	case r.Step < 0 || r.Step > 0 && r.Step < time.Millisecond:
 		return r, nil, command.Usagef("--each %s: want at least 1ms", r.Step)
-	case *f.later != 0 && (*f.format != "" || *f.clear):
+	case *f.deferFor != 0 && (*f.format != "" || *f.clear):
 		return r, nil, command.Usagef("--defer goes with neither --format nor --clear")
-	case *f.later != 0 && *f.strict:
+	case *f.deferFor != 0 && *f.strict:
 		return r, nil, command.Usagef("--strict does not go with --defer")
 	case *f.all && *f.format == "":
 		return r, nil, command.Usagef("--all goes with --format")
-	case *f.clear && (*f.why == "" || r.Store == "alerts"):
+	case *f.clear && (*f.reason == "" || r.Store == "alerts"):
 		return r, nil, command.Usagef("--clear goes with --reason and with events or logs")
 	}
 	return r, zone, nil
@@ -142,19 +142,19 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if *f.saved != "" {
-		if err := f.fill(ctx, c, &request); err != nil {
+		if err := f.applySavedSearch(ctx, c, &request); err != nil {
 			return err
 		}
 	}
 	if *f.format != "" {
 		return f.export(ctx, c, request)
 	}
-	if *f.later != 0 {
-		q, err := Defer(ctx, c, DeferRequest{QueryRequest: request, Wait: *f.later})
+	if *f.deferFor != 0 {
+		q, err := Defer(ctx, c, DeferRequest{QueryRequest: request, Wait: *f.deferFor})
 		if err != nil {
 			return err
 		}
-		return showQuestion(f.Flags, q, zone)
+		return showDeferred(f.Flags, q, zone)
 	}
 	if member := rowsMember(&request); member != "" {
 		f.Rows(member)
@@ -178,7 +178,7 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 		err = showSites(e, &request, &r)
 	}
 	if err == nil && *f.strict { // judged here, so that what was found is still shown
-		err = incomplete(&r)
+		err = incompleteError(&r)
 	}
 	return err
 }
@@ -227,7 +227,7 @@ func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, 
 			if err == nil {
 				shown = at.In(zone).Format("2006-01-02 15:04:05.000")
 			}
-			t.Row(shown, e["fengsui.site"], e["event.dataset"], summary(e))
+			t.Row(shown, e["fengsui.site"], e["event.dataset"], eventSummary(e))
 		}
 	default:
 		t = terminal.NewTable(command.AlertHeader...)
@@ -238,8 +238,8 @@ func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, 
 	return t.Print(env.Stdout)
 }
 
-// summary is an event in one line: what it says, or its fields.
-func summary(e api.Event) string {
+// eventSummary is an event in one line: what it says, or its fields.
+func eventSummary(e api.Event) string {
 	if m := e["message"]; m != "" {
 		return m
 	}
@@ -282,8 +282,8 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 	return ExportEvents(ctx, c, ExportEventsRequest{QueryRequest: request, Format: *f.format, All: *f.all, Clear: *f.clear, Excel: *f.excel, Warn: warn}, f.Env.Stdout)
 }
 
-// unmaskMost is how many events are asked for at once.
-const unmaskMost = 100
+// unmaskBatchSize is how many events are asked for at once.
+const unmaskBatchSize = 100
 
 // unmask puts events of this site as they came in into the place of those that were found.
 func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *api.QueryResult) error {
@@ -295,8 +295,8 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 			ids, at[id(e)] = append(ids, id(e)), i
 		}
 	}
-	for some := range slices.Chunk(ids, unmaskMost) {
-		clear, err := Unmask(ctx, c, UnmaskRequest{Store: request.Store, Events: some, Why: request.Reason})
+	for batch := range slices.Chunk(ids, unmaskBatchSize) {
+		clear, err := Unmask(ctx, c, UnmaskRequest{Store: request.Store, Events: batch, Why: request.Reason})
 		if err != nil {
 			return err
 		}
@@ -309,15 +309,15 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 	return nil
 }
 
-// questionDigits is how much of a question's id is shown, and enough to name it.
-const questionDigits = 8
+// shortIDDigits is how much of a question's id is shown, and enough to name it.
+const shortIDDigits = 8
 
-func showQuestion(f *command.Flags, q DeferredQuery, zone *time.Location) error {
+func showDeferred(f *command.Flags, q DeferredQuery, zone *time.Location) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, q)
 	}
 	err := errors.Join(showAnswer(f.Env, &q.Request, &q.Result, zone), showSites(f.Env, &q.Request, &q.Result))
-	f.Notef("question %s is %s", fmt.Sprintf("%.*s", questionDigits, q.Result.ID), command.Word(q.State))
+	f.Notef("question %s is %s", fmt.Sprintf("%.*s", shortIDDigits, q.Result.ID), command.Word(q.State))
 	if q.State == "open" {
 		f.Notef(" until %s for %s", q.Until.In(zone).Format(time.DateTime), strings.Join(q.Missing, " "))
 	}
@@ -325,7 +325,7 @@ func showQuestion(f *command.Flags, q DeferredQuery, zone *time.Location) error 
 	return err
 }
 
-func questionListCommand() command.Command {
+func deferredListCommand() command.Command {
 	return command.Command{
 		Name: "question list", Args: "[--json]", Summary: "list deferred queries (those run with --defer)",
 		Help: `Lists the open ones, and the others for a week after they expire.
@@ -337,18 +337,18 @@ func questionListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			list, err := Questions(ctx, c)
+			list, err := ListDeferred(ctx, c)
 			if err != nil {
 				return err
 			}
 			return command.PrintAll(f, list, []string{"id", "asked", "state", "matched>", "missing>", "query…"}, func(q DeferredQuery) []any {
-				return []any{fmt.Sprintf("%.*s", questionDigits, q.Result.ID), command.FormatTime(q.Asked), command.Word(q.State), q.Result.Matched, len(q.Missing), q.Request.Expr}
+				return []any{fmt.Sprintf("%.*s", shortIDDigits, q.Result.ID), command.FormatTime(q.Asked), command.Word(q.State), q.Result.Matched, len(q.Missing), q.Request.Expr}
 			})
 		},
 	}
 }
 
-func questionShowCommand() command.Command {
+func deferredShowCommand() command.Command {
 	return command.Command{
 		Name: "question show", Args: "ID [--wait] [--json]", Summary: "print the results that a deferred query has so far",
 		Help: `--wait waits until all sites have answered or the query expires.
@@ -363,19 +363,19 @@ func questionShowCommand() command.Command {
 			}
 			var q DeferredQuery
 			if err := command.Poll(ctx, e, *wait, func() (awaited string, err error) {
-				if q, err = Question(ctx, c, f.Args[0]); q.State == "open" {
+				if q, err = GetDeferred(ctx, c, f.Args[0]); q.State == "open" {
 					awaited = e.Sprintf("%d matched, %d sites missing", q.Result.Matched, len(q.Missing))
 				}
 				return awaited, err
 			}); err != nil {
 				return err
 			}
-			return showQuestion(f, q, beijing.Zone())
+			return showDeferred(f, q, beijing.Zone())
 		},
 	}
 }
 
-func questionCancelCommand() command.Command {
+func deferredCancelCommand() command.Command {
 	return command.Command{
 		Name: "question cancel", Args: "ID [--yes]", Summary: "cancel a deferred query and delete its results",
 		Help: `Sites that are still offline will not be queried.
@@ -390,7 +390,7 @@ func questionCancelCommand() command.Command {
 			if err := f.Confirm("The deferred query %s will be cancelled, and the results that it has so far will be deleted.", f.Args[0]); err != nil {
 				return err
 			}
-			return CancelQuestion(ctx, c, f.Args[0])
+			return CancelDeferred(ctx, c, f.Args[0])
 		},
 	}
 }

@@ -36,7 +36,7 @@ of the site who may search sees it, also in the console.
 				return err
 			}
 			s := SavedSearch{Name: name, Expr: r.Expr, Store: r.Store, Scope: r.Scope, Span: *last, Top: r.Top, Step: r.Step, Shared: *shared}
-			if old, err := savedSearch(ctx, c, name, true); err != nil {
+			if old, err := findSavedSearch(ctx, c, name, true); err != nil {
 				return err
 			} else if old != nil {
 				if err := f.Confirm("The saved search %q (%s) will be replaced.", name, old.Expr); err != nil {
@@ -73,14 +73,14 @@ func searchListCommand() command.Command {
 				return err
 			}
 			return command.PrintAll(f, list, []string{"name", "in", "last", "shared", "changed", "query…"}, func(s SavedSearch) []any {
-				return []any{s.Name, command.Word(s.Store), age(s.Span), command.Word(fmt.Sprint(s.Shared)), command.FormatTime(s.Changed), s.Expr}
+				return []any{s.Name, command.Word(s.Store), formatSpan(s.Span), command.Word(fmt.Sprint(s.Shared)), command.FormatTime(s.Changed), s.Expr}
 			})
 		},
 	}
 }
 
-// age writes how far back a search looks; nothing for all there is.
-func age(d time.Duration) string {
+// formatSpan writes how far back a search looks; nothing for all there is.
+func formatSpan(d time.Duration) string {
 	if d == 0 {
 		return ""
 	}
@@ -99,7 +99,7 @@ func searchRemoveCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			s, err := savedSearch(ctx, c, f.Args[0], false)
+			s, err := findSavedSearch(ctx, c, f.Args[0], false)
 			if err != nil {
 				return err
 			}
@@ -111,27 +111,27 @@ func searchRemoveCommand() command.Command {
 	}
 }
 
-// savedSearch finds a search by its name, one's own before those of others. With maybe it is nil when there is none of one's own.
-func savedSearch(ctx context.Context, c *api.Client, name string, maybe bool) (*SavedSearch, error) {
+// findSavedSearch finds a search by its name, one's own before those of others. With maybe it is nil when there is none of one's own.
+func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil bool) (*SavedSearch, error) {
 	list, err := SavedSearches(ctx, c)
 	if err != nil {
 		return nil, err
 	}
 	var found *SavedSearch
 	for i := range list {
-		if list[i].Name == name && (list[i].Mine || found == nil && !maybe) {
+		if list[i].Name == name && (list[i].Mine || found == nil && !ownOrNil) {
 			found = &list[i]
 		}
 	}
-	if found == nil && !maybe {
+	if found == nil && !ownOrNil {
 		return nil, api.Problemf(api.CodeNotFound, "`fengsui search list` shows them", "no search is saved as %q", name)
 	}
 	return found, nil
 }
 
-// fill takes a question from a saved search. What the command line says besides narrows it.
-func (f *queryFlags) fill(ctx context.Context, c *api.Client, r *api.QueryRequest) error {
-	s, err := savedSearch(ctx, c, *f.saved, false)
+// applySavedSearch takes a question from a saved search. What the command line says besides narrows it.
+func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api.QueryRequest) error {
+	s, err := findSavedSearch(ctx, c, *f.saved, false)
 	if err != nil {
 		return err
 	}

@@ -14,5 +14,5 @@ func (m *Module) CountByNode(ctx context.Context, store, expr string, since time
 	if err := r.Complete(); err != nil {
 		return api.QueryResult{}, err
 	}
-	return m.ask(ctx, r)
+	return m.runQuery(ctx, r)
 }

@@ -14,7 +14,7 @@ func TestOnlyASearchThatTimedOutAdvisesALongerDeadline(t *testing.T) {
 		site := &wire.SiteAnswer{Site: "440106", Completeness: wire.Partial, Code: code}
 		result := resultOf(&query.Answer{Sites: []*wire.SiteAnswer{site}}, &wire.Query{})
 		var problem *api.Problem
-		if !errors.As(incomplete(&result), &problem) {
+		if !errors.As(incompleteError(&result), &problem) {
 			t.Fatalf("%v: a partial answer counts as complete", code)
 		}
 		if result.Sites[0].TimedOut != want || (problem.Hint == deadlineAdvice) != want {

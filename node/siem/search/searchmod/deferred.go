@@ -28,23 +28,23 @@ func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, erro
 		return DeferredQuery{}, api.Problemf(api.CodeBadRequest, "", "a deferred query cannot be strict: it waits for the sites that are missing")
 	}
 	if r.Store == search.Logs {
-		m.Note(ctx, "searched for", &r.QueryRequest)
+		m.AuditSearch(ctx, "searched for", &r.QueryRequest)
 	}
-	var kept deferred.Query
-	if _, err := m.askBy(ctx, r.QueryRequest, func(ctx context.Context, q *wire.Query) (_ *query.Answer, err error) {
-		kept, err = m.deferredQueries().Ask(ctx, q, accountOf(ctx), r.Wait)
-		return kept.Answer, err
+	var stored deferred.Query
+	if _, err := m.runQueryWith(ctx, r.QueryRequest, func(ctx context.Context, q *wire.Query) (_ *query.Answer, err error) {
+		stored, err = m.deferredQueries().Ask(ctx, q, accountOf(ctx), r.Wait)
+		return stored.Answer, err
 	}); err != nil {
 		return DeferredQuery{}, err
 	}
 	m.Settle(ctx)
-	out := questionOf(kept)
+	out := toDeferredQuery(stored)
 	out.Result.Warnings = m.warnings(ctx, &r.QueryRequest, &out.Result)
 	return out, nil
 }
 
-// mine lists the caller's questions whose ids begin so; for the command line, anybody's.
-func (m *Module) mine(ctx context.Context, id string) ([]deferred.Query, error) {
+// callerDeferred lists the caller's questions whose ids begin so; for the command line, anybody's.
+func (m *Module) callerDeferred(ctx context.Context, id string) ([]deferred.Query, error) {
 	caller := api.CallerOf(ctx)
 	list, err := m.deferredQueries().List(func(h deferred.Head) bool {
 		return strings.HasPrefix(hex.EncodeToString(h.ID), id) && (caller == nil || caller.Session == nil || h.Owner == accountOf(ctx))
@@ -55,42 +55,42 @@ func (m *Module) mine(ctx context.Context, id string) ([]deferred.Query, error) 
 	return list, err
 }
 
-// Questions lists the caller's deferred questions.
-func (m *Module) Questions(ctx context.Context) ([]DeferredQuery, error) {
-	list, err := m.mine(ctx, "")
+// ListDeferred lists the caller's deferred questions.
+func (m *Module) ListDeferred(ctx context.Context) ([]DeferredQuery, error) {
+	list, err := m.callerDeferred(ctx, "")
 	out := []DeferredQuery{}
 	for _, q := range list {
 		q.Answer.Rows, q.Answer.Figures = nil, nil
-		out = append(out, questionOf(q))
+		out = append(out, toDeferredQuery(q))
 	}
 	return out, err
 }
 
-// Question returns one with its answer so far.
-func (m *Module) Question(ctx context.Context, id string) (none DeferredQuery, err error) {
-	list, err := m.mine(ctx, id)
+// GetDeferred returns one with its answer so far.
+func (m *Module) GetDeferred(ctx context.Context, id string) (none DeferredQuery, err error) {
+	list, err := m.callerDeferred(ctx, id)
 	if err != nil {
 		return none, err
 	}
-	if len(list[0].Query.Hidden) < len(hiddenFrom(api.CallerOf(ctx))) {
+	if len(list[0].Query.Hidden) < len(hiddenFields(api.CallerOf(ctx))) {
 		return none, api.Problemf(api.CodeRefused, "ask it again", "this was asked with the right to read raw data, which you do not have now")
 	}
-	return questionOf(list[0]), nil
+	return toDeferredQuery(list[0]), nil
 }
 
 // Cancel ends one.
 func (m *Module) Cancel(ctx context.Context, id string) error {
-	list, err := m.mine(ctx, id)
+	list, err := m.callerDeferred(ctx, id)
 	if err != nil {
 		return err
 	}
 	return m.FinishProposal(ctx, m.deferredQueries().Forget(ctx, list[0].ID))
 }
 
-func questionOf(kept deferred.Query) DeferredQuery {
-	q, figure := kept.Query, kept.Query.GetFigure()
-	out := DeferredQuery{Asked: kept.Asked, Until: kept.Until, State: kept.State(time.Now()), Missing: kept.Missing, Result: resultOf(kept.Answer, q)}
-	out.Request = api.QueryRequest{Expr: logsql.Typed(q.Expr), Store: q.Store, Scope: q.Scope, Count: q.Limit == 0 && figure == nil, Top: figure.GetField(), Step: time.Duration(figure.GetStep())}
-	out.Result.Top = out.Result.Top[:min(len(out.Result.Top), int(figure.GetTop()))]
+func toDeferredQuery(stored deferred.Query) DeferredQuery {
+	q, aggregate := stored.Query, stored.Query.GetFigure()
+	out := DeferredQuery{Asked: stored.Asked, Until: stored.Until, State: stored.State(time.Now()), Missing: stored.Missing, Result: resultOf(stored.Answer, q)}
+	out.Request = api.QueryRequest{Expr: logsql.Typed(q.Expr), Store: q.Store, Scope: q.Scope, Count: q.Limit == 0 && aggregate == nil, Top: aggregate.GetField(), Step: time.Duration(aggregate.GetStep())}
+	out.Result.Top = out.Result.Top[:min(len(out.Result.Top), int(aggregate.GetTop()))]
 	return out
 }

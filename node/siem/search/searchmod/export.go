@@ -17,17 +17,17 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Note writes into the audit who searches raw logs, and who takes events into a file. A search does not wait for a ledger that takes nothing.
-func (m *Module) Note(ctx context.Context, what string, r *api.QueryRequest) {
+// AuditSearch writes into the audit who searches raw logs, and who takes events into a file. A search does not wait for a ledger that takes nothing.
+func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryRequest) {
 	where := r.Store
 	if r.Scope != "" && r.Scope != "site" {
 		where += ", " + r.Scope
 	}
-	m.Recorder.RecordSearch(ctx, audit.Search{Where: where, What: what, Query: m.masking.Quote(r.Expr), Why: r.Reason})
+	m.Recorder.RecordSearch(ctx, audit.Search{Where: where, What: action, Query: m.masking.Quote(r.Expr), Why: r.Reason})
 }
 
-// hiddenFrom lists the fields that a caller may neither read nor ask for.
-func hiddenFrom(c *api.Caller) []string {
+// hiddenFields lists the fields that a caller may neither read nor ask for.
+func hiddenFields(c *api.Caller) []string {
 	if c.May(user.RightRaw) {
 		return nil
 	}
@@ -44,7 +44,7 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 		}
 		ids = append(ids, fmt.Sprintf("event.id:=%q", id))
 	}
-	found, err := m.ask(ctx, api.QueryRequest{Expr: strings.Join(ids, " or "), Store: r.Store, Deadline: search.InteractiveLimits().Deadline, Limit: len(ids)})
+	found, err := m.runQuery(ctx, api.QueryRequest{Expr: strings.Join(ids, " or "), Store: r.Store, Deadline: search.InteractiveLimits().Deadline, Limit: len(ids)})
 	if err != nil {
 		return out, err
 	}
@@ -75,12 +75,12 @@ func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
 	return clear
 }
 
-// exportPage is how many rows of a file are asked for at once.
-const exportPage = 5000
+// exportPageRows is how many rows of a file are asked for at once.
+const exportPageRows = 5000
 
 // ExportEvents writes what a question finds as a file.
 func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error) {
-	limits, _ := limitsOf(api.CallerOf(ctx))
+	limits, _ := limitsFor(api.CallerOf(ctx))
 	switch {
 	case r.Count || r.Top != "" || r.Step > 0:
 		return nil, api.Problemf(api.CodeBadRequest, "", "files are written of rows, not of counts")
@@ -88,18 +88,18 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 		return nil, api.Problemf(api.CodeNotAllowed, "", "events in clear take the right %q, which none of your roles has", user.RightRaw)
 	}
 	r.Store = cmp.Or(r.Store, search.Alerts)
-	what := "taken as " + r.Format + ":"
+	action := "taken as " + r.Format + ":"
 	if r.Clear {
-		if err := m.Disclose(ctx, r.Store, "events in clear, "+what+" "+m.masking.Quote(r.Expr), r.Reason); err != nil {
+		if err := m.Disclose(ctx, r.Store, "events in clear, "+action+" "+m.masking.Quote(r.Expr), r.Reason); err != nil {
 			return nil, err
 		}
 	} else {
-		m.Note(ctx, what, &r.QueryRequest)
+		m.AuditSearch(ctx, action, &r.QueryRequest)
 	}
 	if r.All {
-		r.Limit = min(exportPage, limits.Rows)
+		r.Limit = min(exportPageRows, limits.Rows)
 	}
-	first, err := m.ask(ctx, r.QueryRequest) // a mistake is told before the file begins
+	first, err := m.runQuery(ctx, r.QueryRequest) // a mistake is told before the file begins
 	if err != nil {
 		return nil, err
 	}
@@ -108,10 +108,10 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 			r.Warn(w.Text)
 		}
 	}
-	return func(w io.Writer) error { return m.write(ctx, w, r, first) }, nil
+	return func(w io.Writer) error { return m.writeExport(ctx, w, r, first) }, nil
 }
 
-func (m *Module) write(ctx context.Context, w io.Writer, r ExportEventsRequest, page api.QueryResult) error {
+func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsRequest, page api.QueryResult) error {
 	out, err := eventexport.New(r.Format, w)
 	if err != nil {
 		return err
@@ -142,22 +142,22 @@ func (m *Module) write(ctx context.Context, w io.Writer, r ExportEventsRequest, 
 				rows[i] = m.masking.Exports().Map(m.Unseal(e, seals))
 			}
 		}
-		if err := cmp.Or(out.Write(rows), gapIn(&page)); err != nil {
+		if err := cmp.Or(out.Write(rows), checkComplete(&page)); err != nil {
 			return err
 		}
 		if r.After = page.Next; !r.All || r.After == "" {
 			return out.Close()
 		}
-		if page, err = m.Turn(ctx, r.QueryRequest); err != nil {
+		if page, err = m.NextPage(ctx, r.QueryRequest); err != nil {
 			return err
 		}
 	}
 }
 
-// Turn asks for the next page. Others of the same caller may be in its way for a moment.
-func (m *Module) Turn(ctx context.Context, r api.QueryRequest) (page api.QueryResult, err error) {
+// NextPage asks for the next page. Others of the same caller may be in its way for a moment.
+func (m *Module) NextPage(ctx context.Context, r api.QueryRequest) (page api.QueryResult, err error) {
 	for range 50 {
-		if page, err = m.ask(ctx, r); api.CodeOf(err) != api.CodeBusy {
+		if page, err = m.runQuery(ctx, r); api.CodeOf(err) != api.CodeBusy {
 			break
 		}
 		select {

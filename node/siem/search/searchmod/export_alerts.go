@@ -21,9 +21,9 @@ func (m *Module) writeAlerts(ctx context.Context, out eventexport.Writer, r Expo
 				rows[i] = m.masking.Exports().Map(rows[i])
 			}
 		}
-		return cmp.Or(out.Write(rows), gapIn(&page))
+		return cmp.Or(out.Write(rows), checkComplete(&page))
 	}
-	if !r.All || !first.Truncated || gapIn(&first) != nil {
+	if !r.All || !first.Truncated || checkComplete(&first) != nil {
 		if err := write(first); err != nil {
 			return err
 		}
@@ -32,7 +32,7 @@ func (m *Module) writeAlerts(ctx context.Context, out eventexport.Writer, r Expo
 	for _, s := range first.Sites {
 		r.Scope, r.After = s.Site+"!", ""
 		for more := s.Rows > 0; more; more = r.After != "" {
-			page, err := m.Turn(ctx, r.QueryRequest)
+			page, err := m.NextPage(ctx, r.QueryRequest)
 			if err == nil {
 				err = write(page)
 			}
@@ -45,8 +45,8 @@ func (m *Module) writeAlerts(ctx context.Context, out eventexport.Writer, r Expo
 	return out.Close()
 }
 
-// gapIn names the first site that has not answered in full.
-func gapIn(page *api.QueryResult) error {
+// checkComplete names the first site that has not answered in full.
+func checkComplete(page *api.QueryResult) error {
 	for _, s := range page.Sites {
 		if s.Status != "answered" {
 			return fmt.Errorf("the export is not complete: %s is %s: %s", s.Site, s.Status, s.Reason)

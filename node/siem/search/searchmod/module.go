@@ -29,7 +29,7 @@ type Module struct {
 	records *recordsmod.Module
 	events  *eventsmod.Module
 
-	turns search.ConcurrencyLimit
+	concurrency search.ConcurrencyLimit
 }
 
 // New returns the module, not yet open.
@@ -54,7 +54,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.tree.Searcher, m.tree.Holdings = search.Partial{Site: m.answers()}, m.records.Reader.Holdings
+	m.tree.Searcher, m.tree.Holdings = search.Partial{Site: m.localSearcher()}, m.records.Reader.Holdings
 	return nil
 }
 
@@ -66,6 +66,6 @@ func (m *Module) ready() error {
 func (m *Module) routes(r *api.Router) { QueryRoutes(r, m, m, m) }
 
 func commands() []command.Command {
-	return command.WithOrder(260, queryCommand(), questionListCommand(), questionShowCommand(), questionCancelCommand(), searchSaveCommand(), searchListCommand(),
+	return command.WithOrder(260, queryCommand(), deferredListCommand(), deferredShowCommand(), deferredCancelCommand(), searchSaveCommand(), searchListCommand(),
 		searchRemoveCommand())
 }

@@ -20,8 +20,8 @@ import (
 	"fengsui/node/siem/search"
 )
 
-// answers is what this node says of its site when it is asked.
-func (m *Module) answers() *search.Site {
+// localSearcher is what this node says of its site when it is asked.
+func (m *Module) localSearcher() *search.Site {
 	s := &search.Site{Records: m.records.Reader, Store: m.events.Store, Node: m.Site.String() + "/" + m.Config.Node, Seals: m.masking.Seals, Masking: m.masking.Answers}
 	if m.events.Pump != nil {
 		s.Stuck, s.Missing = m.events.Pump.Stuck, m.events.MissingLogs
@@ -32,8 +32,8 @@ func (m *Module) answers() *search.Site {
 	return s
 }
 
-// limitsOf says what a caller may ask for, and under which name its questions are counted.
-func limitsOf(c *api.Caller) (search.Limits, string) {
+// limitsFor says what a caller may ask for, and under which name its questions are counted.
+func limitsFor(c *api.Caller) (search.Limits, string) {
 	switch {
 	case c == nil:
 		return search.InteractiveLimits(), ""
@@ -48,21 +48,21 @@ func limitsOf(c *api.Caller) (search.Limits, string) {
 // Query asks the tree. Who looks through raw logs stands in the audit.
 func (m *Module) Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
 	if r.Store == search.Logs {
-		m.Note(ctx, "searched for", &r)
+		m.AuditSearch(ctx, "searched for", &r)
 	}
-	out, err := m.ask(ctx, r)
+	out, err := m.runQuery(ctx, r)
 	if err == nil {
 		out.Warnings = m.warnings(ctx, &r, &out)
 	}
 	return out, err
 }
 
-func (m *Module) ask(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
-	out, err := m.askBy(ctx, r, func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
-		return m.tree.Hub.AskWithCopies(ctx, q, m.answers())
+func (m *Module) runQuery(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
+	out, err := m.runQueryWith(ctx, r, func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
+		return m.tree.Hub.AskWithCopies(ctx, q, m.localSearcher())
 	})
 	if err == nil && r.Strict {
-		err = incomplete(&out)
+		err = incompleteError(&out)
 	}
 	return out, err
 }
@@ -74,8 +74,8 @@ func timedOut(r *api.QueryResult) bool {
 	return slices.ContainsFunc(r.Sites, func(s api.SiteAnswer) bool { return s.TimedOut })
 }
 
-// incomplete names the first sites that have not answered in full; nil when all have.
-func incomplete(r *api.QueryResult) error {
+// incompleteError names the first sites that have not answered in full; nil when all have.
+func incompleteError(r *api.QueryResult) error {
 	const namedMax = 5
 	var missing []string
 	for _, s := range r.Sites {
@@ -94,9 +94,9 @@ func incomplete(r *api.QueryResult) error {
 		len(missing), len(r.Sites), strings.Join(missing[:min(len(missing), namedMax)], ", "))
 }
 
-func (m *Module) askBy(ctx context.Context, r api.QueryRequest, ask func(context.Context, *wire.Query) (*query.Answer, error)) (api.QueryResult, error) {
-	limits, who := limitsOf(api.CallerOf(ctx))
-	done, ok := m.turns.Acquire(who, limits.Concurrent)
+func (m *Module) runQueryWith(ctx context.Context, r api.QueryRequest, ask func(context.Context, *wire.Query) (*query.Answer, error)) (api.QueryResult, error) {
+	limits, who := limitsFor(api.CallerOf(ctx))
+	done, ok := m.concurrency.Acquire(who, limits.Concurrent)
 	if !ok {
 		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.Concurrent)
 	}
@@ -104,8 +104,8 @@ func (m *Module) askBy(ctx context.Context, r api.QueryRequest, ask func(context
 	r.Deadline, r.Limit = min(r.Deadline, limits.Deadline), min(r.Limit, limits.Rows)
 	q := &wire.Query{
 		Asker: m.Site.String(), Expr: plainExpr(&r), Scope: m.Site.String(), Limit: uint32(r.Limit), BudgetBytes: wire.QueryBytesMax, User: m.ActorName(ctx),
-		RemainingMs: uint32(r.Deadline.Milliseconds()), Store: r.Store, Since: nanos(r.Since), Until: nanos(r.Until), Figure: figureOf(r),
-		Hidden: hiddenFrom(api.CallerOf(ctx)),
+		RemainingMs: uint32(r.Deadline.Milliseconds()), Store: r.Store, Since: nanos(r.Since), Until: nanos(r.Until), Figure: aggregateOf(r),
+		Hidden: hiddenFields(api.CallerOf(ctx)),
 	}
 	if q.Figure != nil || r.Count {
 		q.Limit = 0
@@ -123,7 +123,7 @@ func (m *Module) askBy(ctx context.Context, r api.QueryRequest, ask func(context
 		q.Scope, q.Subtree = site.String(), !alone
 	}
 	if r.After != "" {
-		after, err := parseRowPlace(r.After)
+		after, err := parseRowCursor(r.After)
 		if err != nil {
 			return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "use the \"next\" of the page before", "after: %v", err)
 		}
@@ -154,8 +154,8 @@ func nanos(t time.Time) int64 {
 	return t.UnixNano()
 }
 
-// figureOf is what a request wants computed, nil when it wants rows.
-func figureOf(r api.QueryRequest) *wire.Figure {
+// aggregateOf is what a request wants computed, nil when it wants rows.
+func aggregateOf(r api.QueryRequest) *wire.Figure {
 	switch {
 	case r.Step > 0:
 		return &wire.Figure{Step: int64(r.Step), Offset: int64(r.Offset)}
@@ -165,12 +165,12 @@ func figureOf(r api.QueryRequest) *wire.Figure {
 	return nil
 }
 
-// rowPlace is where a row stands in an answer, as the API gives it away; parseRowPlace reads it.
-func rowPlace(r *wire.Row) string {
+// rowCursor is where a row stands in an answer, as the API gives it away; parseRowCursor reads it.
+func rowCursor(r *wire.Row) string {
 	return fmt.Sprintf("%d.%s.%x", r.GetAt(), r.GetOrigin(), r.GetId())
 }
 
-func parseRowPlace(s string) (*wire.Row, error) {
+func parseRowCursor(s string) (*wire.Row, error) {
 	at, rest, _ := strings.Cut(s, ".")
 	origin, id, _ := strings.Cut(rest, ".")
 	r := &wire.Row{Origin: origin, Type: search.TypeEvent}
@@ -211,7 +211,7 @@ func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
 	// Alerts of a subtree are shared out among sites while they are short, so they have no next page: a site's own list has.
 	exact := !q.GetSubtree() || q.GetStore() == search.Events || q.GetStore() == search.Logs
 	if n := len(a.Rows); exact && n > 0 && n >= int(q.GetLimit()) && a.Rows[n-1].GetType() != search.TypeGroup {
-		out.Next = rowPlace(a.Rows[n-1])
+		out.Next = rowCursor(a.Rows[n-1])
 	}
 	for _, v := range a.Figures.GetValues() {
 		out.Top = append(out.Top, api.ValueCount{Value: v.GetValue(), Count: v.GetCount(), More: v.GetMore()})

@@ -91,13 +91,13 @@ func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved Sa
 		}}, nil
 	})
 	SavedRoutes(s, saved, tag)
-	questionRoutes(s, deferred, tag)
+	deferredRoutes(s, deferred, tag)
 }
 
 // Routes of deferred questions.
 const (
-	RouteQuestions = api.Prefix + "/questions"
-	RouteQuestion  = RouteQuestions + "/{id}"
+	RouteDeferredQueries = api.Prefix + "/questions"
+	RouteDeferredQuery   = RouteDeferredQueries + "/{id}"
 )
 
 // DeferRequest asks a question that stays open for the sites that are away.
@@ -116,26 +116,26 @@ type DeferredQuery struct {
 	Result  api.QueryResult  `json:"result" doc:"its id is that of the question; in lists it has no rows"`
 }
 
-func questionRoutes(s *api.Router, deferred *Module, tag string) {
+func deferredRoutes(s *api.Router, deferred *Module, tag string) {
 	type which struct {
 		ID string `path:"id" minLength:"8" doc:"or the first 8 digits of it"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteQuestions, ID: "defer-question", Need: user.RightAlerts, Summary: "Ask, and let sites that are away answer later"},
+	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteDeferredQueries, ID: "defer-question", Need: user.RightAlerts, Summary: "Ask, and let sites that are away answer later"},
 		func(ctx context.Context, in *api.Body[DeferRequest]) (DeferredQuery, error) {
 			if err := in.Body.Complete(); err != nil {
 				return DeferredQuery{}, err
 			}
 			return deferred.Defer(ctx, in.Body)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteQuestions, ID: "questions", Need: user.RightAlerts, Summary: "One's deferred questions"},
+	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteDeferredQueries, ID: "questions", Need: user.RightAlerts, Summary: "One's deferred questions"},
 		func(ctx context.Context, _ *api.NoInput) ([]DeferredQuery, error) {
-			return deferred.Questions(ctx)
+			return deferred.ListDeferred(ctx)
 		})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteQuestion, ID: "question", Need: user.RightAlerts, Summary: "A deferred question with its answer so far"},
+	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteDeferredQuery, ID: "question", Need: user.RightAlerts, Summary: "A deferred question with its answer so far"},
 		func(ctx context.Context, in *which) (DeferredQuery, error) {
-			return deferred.Question(ctx, in.ID)
+			return deferred.GetDeferred(ctx, in.ID)
 		})
-	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: RouteQuestion, ID: "cancel-question", Need: user.RightAlerts, Summary: "End a deferred question and forget its answer"},
+	api.Handle(s, tag, api.Operation{Method: "DELETE", Path: RouteDeferredQuery, ID: "cancel-question", Need: user.RightAlerts, Summary: "End a deferred question and forget its answer"},
 		func(ctx context.Context, in *which) (struct{}, error) {
 			return struct{}{}, deferred.Cancel(ctx, in.ID)
 		})

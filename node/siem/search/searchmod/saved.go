@@ -32,9 +32,9 @@ func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 
 // Save keeps a search in the caller's name.
 func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
-	kept := s
-	kept.ID, kept.Name, kept.Shared, kept.Mine = "", "", false, false
-	body, err := json.Marshal(kept)
+	stored := s
+	stored.ID, stored.Name, stored.Shared, stored.Mine = "", "", false, false
+	body, err := json.Marshal(stored)
 	if err != nil {
 		return s, err
 	}

@@ -11,7 +11,7 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-const probeTime = time.Second // to find out whether the fields of a query exist
+const fieldProbeTimeout = time.Second // to find out whether the fields of a query exist
 
 // plainExpr is a query as it is sent to all sites, so that those of older releases find the same. One with a mistake, or one that would grow too long,
 // goes as typed, and each site reads it itself.
@@ -24,9 +24,9 @@ func plainExpr(r *api.QueryRequest) string {
 
 // warnings says why a result may not be what was meant.
 func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.QueryResult) []api.QueryWarning {
-	until := time.Now().Add(probeTime)
+	until := time.Now().Add(fieldProbeTimeout)
 	lacks := func(name string) bool {
-		return !slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" }) && m.lacks(ctx, r, name, time.Until(until))
+		return !slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" }) && m.lacksField(ctx, r, name, time.Until(until))
 	}
 	var list []api.QueryWarning
 	x := search.Expand(r.Store, r.Expr)
@@ -39,8 +39,8 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 	return list
 }
 
-// lacks reports that no site in the scope has a field, at any time. It asks with the caller's rights, and says false when in doubt.
-func (m *Module) lacks(ctx context.Context, r *api.QueryRequest, name string, within time.Duration) bool {
+// lacksField reports that no site in the scope has a field, at any time. It asks with the caller's rights, and says false when in doubt.
+func (m *Module) lacksField(ctx context.Context, r *api.QueryRequest, name string, within time.Duration) bool {
 	if within < time.Millisecond {
 		return false
 	}
@@ -48,6 +48,6 @@ func (m *Module) lacks(ctx context.Context, r *api.QueryRequest, name string, wi
 	if (r.Scope == "" || r.Scope == "site") && (r.Store == search.Events || r.Store == search.Logs) {
 		probe.Expr += " | limit 1"
 	}
-	found, err := m.ask(ctx, probe)
+	found, err := m.runQuery(ctx, probe)
 	return err == nil && found.Complete && found.Matched == 0
 }
