@@ -45,7 +45,7 @@ With --defer 24h the query stays open that long for offline sites, and their ans
 	}
 }
 
-// queryFlags are what the command line may say.
+// queryFlags holds the command-line flags of a query.
 type queryFlags struct {
 	*command.Flags
 	in, scope, since, until, top, zone, format *string
@@ -79,7 +79,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 	return f
 }
 
-// request turns flags into a question.
+// request converts the flags into a query request.
 func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err error) {
 	r = api.QueryRequest{Reason: *f.reason, Expr: strings.Join(f.Args, " "), Store: *f.in, Scope: *f.scope, Deadline: *f.deadline, Limit: *f.limit, Count: *f.count, Top: *f.top, Step: *f.each}
 	zone = beijing.Zone()
@@ -177,13 +177,13 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	if err == nil && e.Format() != "" && !request.Count { // -o prints only the rows, so a partial answer must show here
 		err = showSites(e, &request, &r)
 	}
-	if err == nil && *f.strict { // judged here, so that what was found is still shown
+	if err == nil && *f.strict { // checked here rather than by the node, so that the results are still shown
 		err = incompleteError(&r)
 	}
 	return err
 }
 
-// rowsMember names the member of api.QueryResult that holds what was asked for; "" for a count.
+// rowsMember returns the JSON member of api.QueryResult that holds the requested data, or "" for a count.
 func rowsMember(r *api.QueryRequest) string {
 	switch {
 	case r.Count:
@@ -198,7 +198,7 @@ func rowsMember(r *api.QueryRequest) string {
 	return "rows"
 }
 
-// showAnswer prints what was asked for as a table.
+// showAnswer prints the requested data as a table.
 func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, zone *time.Location) error {
 	var t *terminal.Table
 	switch {
@@ -214,7 +214,7 @@ func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, 
 		t = terminal.NewTable(request.Top, "count>")
 		for _, v := range r.Top {
 			count := fmt.Sprint(v.Count)
-			if v.More > 0 { // some site did not say how many it has
+			if v.More > 0 { // some site did not report its count
 				count = fmt.Sprintf("%d–%d", v.Count, v.Count+v.More)
 			}
 			t.Row(v.Value, count)
@@ -238,7 +238,7 @@ func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, 
 	return t.Print(env.Stdout)
 }
 
-// eventSummary is an event in one line: what it says, or its fields.
+// eventSummary formats an event as one line: its message, or else its fields.
 func eventSummary(e api.Event) string {
 	if m := e["message"]; m != "" {
 		return m
@@ -252,7 +252,7 @@ func eventSummary(e api.Event) string {
 	return strings.Join(parts, " ")
 }
 
-// showSites says how many matched, and who answered.
+// showSites prints how many rows matched, and each site's answer status.
 func showSites(e command.Env, request *api.QueryRequest, r *api.QueryResult) error {
 	for _, warning := range r.Warnings {
 		e.Notef("warning: %s\n", e.Message(warning.Text))
@@ -273,7 +273,8 @@ func showSites(e command.Env, request *api.QueryRequest, r *api.QueryResult) err
 	return err
 }
 
-// export writes rows for other programs. A site that did not answer is an error: nobody reads the list of sites then.
+// export writes rows for other programs. A site that did not answer is an error, because the list of sites is not
+// shown.
 func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.QueryRequest) error {
 	if !slices.Contains(eventexport.Formats(), *f.format) {
 		return command.Usagef("--format %s: want %s", *f.format, strings.Join(eventexport.Formats(), ", "))
@@ -282,10 +283,10 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 	return ExportEvents(ctx, c, ExportEventsRequest{QueryRequest: request, Format: *f.format, All: *f.all, Clear: *f.clear, Excel: *f.excel, Warn: warn}, f.Env.Stdout)
 }
 
-// unmaskBatchSize is how many events are asked for at once.
+// unmaskBatchSize is how many events are requested at once.
 const unmaskBatchSize = 100
 
-// unmask puts events of this site as they came in into the place of those that were found.
+// unmask replaces this site's events in the result with their decrypted form.
 func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *api.QueryResult) error {
 	id := func(e api.Event) string { return e["fengsui.node"] + "/" + e["event.sequence"] }
 	at := map[string]int{}
@@ -309,7 +310,7 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 	return nil
 }
 
-// shortIDDigits is how much of a question's id is shown, and enough to name it.
+// shortIDDigits is how many digits of a deferred query's id are shown. They are enough to identify it.
 const shortIDDigits = 8
 
 func showDeferred(f *command.Flags, q DeferredQuery, zone *time.Location) error {

@@ -79,7 +79,7 @@ func searchListCommand() command.Command {
 	}
 }
 
-// formatSpan writes how far back a search looks; nothing for all there is.
+// formatSpan formats how far back a search looks. It returns "" for no limit.
 func formatSpan(d time.Duration) string {
 	if d == 0 {
 		return ""
@@ -111,7 +111,8 @@ func searchRemoveCommand() command.Command {
 	}
 }
 
-// findSavedSearch finds a search by its name, one's own before those of others. With maybe it is nil when there is none of one's own.
+// findSavedSearch finds a search by name, preferring the caller's own. With ownOrNil, it considers only the caller's
+// own searches and returns nil if none matches.
 func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil bool) (*SavedSearch, error) {
 	list, err := SavedSearches(ctx, c)
 	if err != nil {
@@ -129,7 +130,7 @@ func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil b
 	return found, nil
 }
 
-// applySavedSearch takes a question from a saved search. What the command line says besides narrows it.
+// applySavedSearch fills in a request from a saved search. A query on the command line narrows it further.
 func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api.QueryRequest) error {
 	s, err := findSavedSearch(ctx, c, *f.saved, false)
 	if err != nil {

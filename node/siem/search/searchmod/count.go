@@ -8,7 +8,8 @@ import (
 	"fengsui/node/api"
 )
 
-// CountByNode counts this site's events that match, by the node that took them. It reads no row, so the audit is not told.
+// CountByNode counts this site's matching events by the node that received them. It reads no rows, so it is not
+// audited.
 func (m *Module) CountByNode(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error) {
 	r := api.QueryRequest{Store: store, Expr: expr, Since: since, Top: event.Node.String()}
 	if err := r.Complete(); err != nil {

@@ -22,7 +22,7 @@ func (m *Module) deferredQueries() *deferred.Service {
 	}
 }
 
-// Defer asks the tree, and keeps the question open for those who are away.
+// Defer queries the tree, and keeps the query open for the sites that are offline.
 func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, error) {
 	if r.Strict {
 		return DeferredQuery{}, api.Problemf(api.CodeBadRequest, "", "a deferred query cannot be strict: it waits for the sites that are missing")
@@ -43,7 +43,7 @@ func (m *Module) Defer(ctx context.Context, r DeferRequest) (DeferredQuery, erro
 	return out, nil
 }
 
-// callerDeferred lists the caller's questions whose ids begin so; for the command line, anybody's.
+// callerDeferred lists the caller's deferred queries whose ids begin with id. The command line sees those of all users.
 func (m *Module) callerDeferred(ctx context.Context, id string) ([]deferred.Query, error) {
 	caller := api.CallerOf(ctx)
 	list, err := m.deferredQueries().List(func(h deferred.Head) bool {
@@ -55,7 +55,7 @@ func (m *Module) callerDeferred(ctx context.Context, id string) ([]deferred.Quer
 	return list, err
 }
 
-// ListDeferred lists the caller's deferred questions.
+// ListDeferred lists the caller's deferred queries.
 func (m *Module) ListDeferred(ctx context.Context) ([]DeferredQuery, error) {
 	list, err := m.callerDeferred(ctx, "")
 	out := []DeferredQuery{}
@@ -66,7 +66,7 @@ func (m *Module) ListDeferred(ctx context.Context) ([]DeferredQuery, error) {
 	return out, err
 }
 
-// GetDeferred returns one with its answer so far.
+// GetDeferred returns a deferred query with its results so far.
 func (m *Module) GetDeferred(ctx context.Context, id string) (none DeferredQuery, err error) {
 	list, err := m.callerDeferred(ctx, id)
 	if err != nil {
@@ -78,7 +78,7 @@ func (m *Module) GetDeferred(ctx context.Context, id string) (none DeferredQuery
 	return toDeferredQuery(list[0]), nil
 }
 
-// Cancel ends one.
+// Cancel cancels a deferred query.
 func (m *Module) Cancel(ctx context.Context, id string) error {
 	list, err := m.callerDeferred(ctx, id)
 	if err != nil {

@@ -17,7 +17,8 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// AuditSearch writes into the audit who searches raw logs, and who takes events into a file. A search does not wait for a ledger that takes nothing.
+// AuditSearch records a search of raw logs, or an export of events, in the audit. It does not wait for a ledger that
+// accepts no commands.
 func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryRequest) {
 	where := r.Store
 	if r.Scope != "" && r.Scope != "site" {
@@ -26,7 +27,7 @@ func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryReq
 	m.Recorder.RecordSearch(ctx, audit.Search{Where: where, What: action, Query: m.masking.Quote(r.Expr), Why: r.Reason})
 }
 
-// hiddenFields lists the fields that a caller may neither read nor ask for.
+// hiddenFields lists the fields that a caller may neither read nor query.
 func hiddenFields(c *api.Caller) []string {
 	if c.May(user.RightRaw) {
 		return nil
@@ -34,7 +35,8 @@ func hiddenFields(c *api.Caller) []string {
 	return privacy.RawFields()
 }
 
-// Unmask gives events of this site as they came in. They are looked for first, so that the audit tells of nothing that was not shown.
+// Unmask returns events of this site with their encrypted values in clear. It looks them up first, so that the audit
+// records only events that were shown.
 func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) {
 	out := Unmasked{Events: []api.Event{}}
 	var ids []string
@@ -63,9 +65,9 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	return out, nil
 }
 
-// Unseal gives back what was sealed in an event of this site.
+// Unseal decrypts the encrypted values in an event of this site.
 func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
-	if site := e["fengsui.site"]; site != "" && site != m.Site.String() { // a seal of ours in another's event was put there to have it opened
+	if site := e["fengsui.site"]; site != "" && site != m.Site.String() { // this site's ciphertext in another site's event was planted to get it decrypted
 		return e
 	}
 	clear := make(api.Event, len(e))
@@ -75,10 +77,10 @@ func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
 	return clear
 }
 
-// exportPageRows is how many rows of a file are asked for at once.
+// exportPageRows is how many rows of an export are requested at once.
 const exportPageRows = 5000
 
-// ExportEvents writes what a question finds as a file.
+// ExportEvents checks an export request, and returns a function that writes the query's results as a file.
 func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error) {
 	limits, _ := limitsFor(api.CallerOf(ctx))
 	switch {
@@ -99,7 +101,7 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 	if r.All {
 		r.Limit = min(exportPageRows, limits.Rows)
 	}
-	first, err := m.runQuery(ctx, r.QueryRequest) // a mistake is told before the file begins
+	first, err := m.runQuery(ctx, r.QueryRequest) // an error is reported before the file begins
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +138,7 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 			switch {
 			case r.Clear:
 				rows[i] = m.Unseal(e, seals)
-			case parsed.Piped: // masking goes by names and surroundings, which the asker has chosen here: seals stay shut
+			case parsed.Piped: // masking relies on field names and context, which a piped query controls, so values stay encrypted
 				rows[i] = m.masking.Exports().Map(e)
 			default:
 				rows[i] = m.masking.Exports().Map(m.Unseal(e, seals))
@@ -154,7 +156,7 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 	}
 }
 
-// NextPage asks for the next page. Others of the same caller may be in its way for a moment.
+// NextPage requests the next page. It retries briefly while the caller's other queries use up the concurrency limit.
 func (m *Module) NextPage(ctx context.Context, r api.QueryRequest) (page api.QueryResult, err error) {
 	for range 50 {
 		if page, err = m.runQuery(ctx, r); api.CodeOf(err) != api.CodeBusy {

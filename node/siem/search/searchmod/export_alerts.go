@@ -12,7 +12,8 @@ import (
 	"fengsui/node/infra/eventexport"
 )
 
-// writeAlerts writes the alerts that a query has found. A subtree's have no next page, so more than one page is fetched site by site.
+// writeAlerts writes the alerts that a query found. A subtree query has no next page, so a longer result is fetched
+// site by site.
 func (m *Module) writeAlerts(ctx context.Context, out eventexport.Writer, r ExportEventsRequest, first api.QueryResult) error {
 	write := func(page api.QueryResult) error {
 		rows := make([]map[string]string, len(page.Rows))
@@ -45,7 +46,7 @@ func (m *Module) writeAlerts(ctx context.Context, out eventexport.Writer, r Expo
 	return out.Close()
 }
 
-// checkComplete names the first site that has not answered in full.
+// checkComplete returns an error that names the first site that did not answer in full.
 func checkComplete(page *api.QueryResult) error {
 	for _, s := range page.Sites {
 		if s.Status != "answered" {
@@ -55,9 +56,10 @@ func checkComplete(page *api.QueryResult) error {
 	return nil
 }
 
-// alertFields gives an alert the names by which it is searched. All are always there, because the first page sets a table's columns.
+// alertFields converts an alert to the field names used in searches. Every field is always present, because the first
+// page determines a table's columns.
 func alertFields(a *api.Alert) map[string]string {
-	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") } // 0 is none
+	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") } // 0 becomes ""
 	return map[string]string{
 		"@timestamp": a.When().UTC().Format(time.RFC3339Nano), "event.id": a.ID, "event.severity": strconv.Itoa(5 - a.Level), "event.count": number(a.Count),
 		"event.original": a.Line, "message": a.Msg, "fengsui.site": a.Origin, "observer.name": a.Sensor,

@@ -20,7 +20,7 @@ import (
 	"fengsui/node/siem/search"
 )
 
-// localSearcher is what this node says of its site when it is asked.
+// localSearcher returns the searcher with which this node answers queries for its site.
 func (m *Module) localSearcher() *search.Site {
 	s := &search.Site{Records: m.records.Reader, Store: m.events.Store, Node: m.Site.String() + "/" + m.Config.Node, Seals: m.masking.Seals, Masking: m.masking.Answers}
 	if m.events.Pump != nil {
@@ -32,7 +32,7 @@ func (m *Module) localSearcher() *search.Site {
 	return s
 }
 
-// limitsFor says what a caller may ask for, and under which name its questions are counted.
+// limitsFor returns a caller's query limits, and the key under which its concurrent queries are counted.
 func limitsFor(c *api.Caller) (search.Limits, string) {
 	switch {
 	case c == nil:
@@ -45,7 +45,7 @@ func limitsFor(c *api.Caller) (search.Limits, string) {
 	return search.InteractiveLimits(), c.Session.Account.Name
 }
 
-// Query asks the tree. Who looks through raw logs stands in the audit.
+// Query runs a query on the tree. A search of raw logs is audited.
 func (m *Module) Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
 	if r.Store == search.Logs {
 		m.AuditSearch(ctx, "searched for", &r)
@@ -74,7 +74,7 @@ func timedOut(r *api.QueryResult) bool {
 	return slices.ContainsFunc(r.Sites, func(s api.SiteAnswer) bool { return s.TimedOut })
 }
 
-// incompleteError names the first sites that have not answered in full; nil when all have.
+// incompleteError returns an error that names the first sites that did not answer in full, or nil if all did.
 func incompleteError(r *api.QueryResult) error {
 	const namedMax = 5
 	var missing []string
@@ -138,7 +138,7 @@ func (m *Module) runQueryWith(ctx context.Context, r api.QueryRequest, ask func(
 	}
 	q.Id = id[:]
 	a, err := ask(ctx, q)
-	if refusal := new(wire.Error); errors.As(err, &refusal) && refusal.Code == wire.CodeUnavailable { // the store: a question needs no quorum
+	if refusal := new(wire.Error); errors.As(err, &refusal) && refusal.Code == wire.CodeUnavailable { // the event store is unavailable; a query needs no quorum
 		return api.QueryResult{}, api.Problemf(api.CodeUnavailable, "look at: fengsui node status, fengsui store verify", "%s", refusal.Text)
 	}
 	if err != nil {
@@ -154,7 +154,7 @@ func nanos(t time.Time) int64 {
 	return t.UnixNano()
 }
 
-// aggregateOf is what a request wants computed, nil when it wants rows.
+// aggregateOf returns the aggregation that a request asks for, or nil if it asks for rows.
 func aggregateOf(r api.QueryRequest) *wire.Figure {
 	switch {
 	case r.Step > 0:
@@ -165,7 +165,7 @@ func aggregateOf(r api.QueryRequest) *wire.Figure {
 	return nil
 }
 
-// rowCursor is where a row stands in an answer, as the API gives it away; parseRowCursor reads it.
+// rowCursor encodes a row's position as the API's paging cursor. parseRowCursor decodes it.
 func rowCursor(r *wire.Row) string {
 	return fmt.Sprintf("%d.%s.%x", r.GetAt(), r.GetOrigin(), r.GetId())
 }
@@ -198,7 +198,7 @@ func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
 	for _, r := range a.Rows {
 		if r.GetType() == search.TypeEvent || r.GetType() == search.TypeGroup {
 			var e api.Event
-			if json.Unmarshal(r.GetPayload(), &e) == nil && e != nil { // a newer site may write what is none
+			if json.Unmarshal(r.GetPayload(), &e) == nil && e != nil { // a newer site may send a payload that is not an event
 				if r.GetType() == search.TypeEvent {
 					e["fengsui.site"] = r.GetOrigin()
 				}
@@ -208,7 +208,8 @@ func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
 			out.Rows = append(out.Rows, row)
 		}
 	}
-	// Alerts of a subtree are shared out among sites while they are short, so they have no next page: a site's own list has.
+	// The row limit for a subtree's alerts is divided among the sites, so that result has no next page. A single site's
+	// list has one.
 	exact := !q.GetSubtree() || q.GetStore() == search.Events || q.GetStore() == search.Logs
 	if n := len(a.Rows); exact && n > 0 && n >= int(q.GetLimit()) && a.Rows[n-1].GetType() != search.TypeGroup {
 		out.Next = rowCursor(a.Rows[n-1])
@@ -229,7 +230,7 @@ func resultOf(a *query.Answer, q *wire.Query) api.QueryResult {
 	return out
 }
 
-// accountOf is the number of who calls; 0 is the command line.
+// accountOf returns the caller's account number, or 0 for the command line.
 func accountOf(ctx context.Context) uint32 {
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {
 		return c.Session.Account.Number

@@ -13,14 +13,14 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// UnmaskRequest asks for events of this site as they came in.
+// UnmaskRequest requests events of this site with their encrypted values in clear.
 type UnmaskRequest struct {
 	Store  string   `json:"store" enum:"events,logs" doc:"which store they were found in"`
 	Events []string `json:"events" minItems:"1" maxItems:"100" doc:"which: of each its fengsui.node, a slash and its event.sequence, such as 440106/n1/1734422400000001"`
 	Why    string   `json:"why" minLength:"1" maxLength:"500" doc:"the reason in the words of whoever asks; it is in the audit before anything is shown"`
 }
 
-// Unmasked are events as they came in.
+// Unmasked holds events with their encrypted values in clear.
 type Unmasked struct {
 	Events []api.Event `json:"events" doc:"in clear, the newest first; those that are no longer kept are missing"`
 }
@@ -39,24 +39,24 @@ type ExportEventsRequest struct {
 // headerWarning carries a warning of an export, percent-encoded.
 const headerWarning = "Fengsui-Warning"
 
-// unmaskText describes the call to those who build pages.
+// unmaskText is the OpenAPI description of the unmask operation.
 const unmaskText = `Searches show passwords, names of people, telephone numbers, identity and bank cards, mail addresses and excerpts of transfers sealed: as ` + "`<sealed_…>`" + `,
 equal values as equal texts, in fields and inside the message alike. They can be compared and searched for so.
 
 This call gives the events back as they came in, to the byte. Ask the person for a reason first: the audit names who asked, for which events, and why, before
 anything is shown; without a ledger that takes the line nothing is. Events of sites below cannot be opened here (their values read ` + "`138****5678`" + `): ask there.`
 
-// exportText describes the other one.
+// exportText is the OpenAPI description of the export operation.
 const exportText = `The answer is the file. Personal data in it is masked as the site's rules for exports say (policy document of kind masking). The audit names who took
 what, and why. A site that does not answer in full ends the file early; the trailer Fengsui-End then says why, and is empty behind a whole file.
 Each warning about the query is a percent-encoded header Fengsui-Warning.`
 
-// QueryService asks the tree.
+// QueryService runs queries on the tree.
 type QueryService interface {
 	Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error)
-	// Unmask gives events of this site as they came in. Who asked, and why, is in the audit before it returns.
+	// Unmask returns events of this site in clear. The caller and the reason are audited before it returns.
 	Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error)
-	// ExportEvents checks a request for a file; what it returns writes it.
+	// ExportEvents checks an export request, and returns a function that writes the file.
 	ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error)
 }
 
@@ -94,19 +94,19 @@ func QueryRoutes(s *api.Router, deferred *Module, queries QueryService, saved Sa
 	deferredRoutes(s, deferred, tag)
 }
 
-// Routes of deferred questions.
+// Routes of deferred queries.
 const (
 	RouteDeferredQueries = api.Prefix + "/questions"
 	RouteDeferredQuery   = RouteDeferredQueries + "/{id}"
 )
 
-// DeferRequest asks a question that stays open for the sites that are away.
+// DeferRequest starts a query that stays open for the sites that are offline.
 type DeferRequest struct {
 	api.QueryRequest
 	Wait time.Duration `json:"wait_ns" doc:"how long they are waited for; at most 7 days"`
 }
 
-// DeferredQuery is such a question with its answer so far.
+// DeferredQuery is a deferred query with its results so far.
 type DeferredQuery struct {
 	Request api.QueryRequest `json:"request"`
 	Asked   time.Time        `json:"asked"`
@@ -141,7 +141,7 @@ func deferredRoutes(s *api.Router, deferred *Module, tag string) {
 		})
 }
 
-// SavedSearch is a search that somebody has kept: their own, or one that is shared with the site.
+// SavedSearch is a stored search. It is private to its owner, or shared with the site.
 type SavedSearch struct {
 	ID      string        `json:"id,omitempty" doc:"32 hex digits; the site draws it"`
 	Name    string        `json:"name" minLength:"1" maxLength:"100"`
@@ -156,10 +156,10 @@ type SavedSearch struct {
 	Changed time.Time     `json:"changed,omitzero" readOnly:"true"`
 }
 
-// SavedService keeps searches for whoever calls.
+// SavedService stores searches on behalf of the caller.
 type SavedService interface {
 	Saved(ctx context.Context) ([]SavedSearch, error)
-	// Save keeps a search, or with an ID changes one, and returns it.
+	// Save saves a new search or, if s has an ID, updates one. It returns the saved search.
 	Save(ctx context.Context, s SavedSearch) (SavedSearch, error)
 	Forget(ctx context.Context, id string) error
 }

@@ -14,7 +14,7 @@ func (m *Module) savedSearches() *savedsearch.Service {
 	return &savedsearch.Service{Ledger: m.Table(schema.TableSearches), Sealer: m.Cred.Sealer, Settle: m.Settle}
 }
 
-// Saved lists what the caller has saved, and what is shared.
+// Saved lists the caller's saved searches, and the shared ones.
 func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 	me := accountOf(ctx)
 	list, err := m.savedSearches().List(me)
@@ -30,7 +30,7 @@ func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 	return out, err
 }
 
-// Save keeps a search in the caller's name.
+// Save saves a search in the caller's name.
 func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
 	stored := s
 	stored.ID, stored.Name, stored.Shared, stored.Mine = "", "", false, false

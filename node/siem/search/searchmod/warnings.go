@@ -13,8 +13,8 @@ import (
 
 const fieldProbeTimeout = time.Second // to find out whether the fields of a query exist
 
-// plainExpr is a query as it is sent to all sites, so that those of older releases find the same. One with a mistake, or one that would grow too long,
-// goes as typed, and each site reads it itself.
+// plainExpr returns the expanded query that is sent to all sites, so that older releases find the same rows. A query
+// that has an error, or would grow too long, is sent as typed, and each site parses it itself.
 func plainExpr(r *api.QueryRequest) string {
 	if x := search.Expand(r.Store, r.Expr); len(x.Text) <= wire.QueryExprBytesMax {
 		return x.Text
@@ -22,7 +22,7 @@ func plainExpr(r *api.QueryRequest) string {
 	return r.Expr
 }
 
-// warnings says why a result may not be what was meant.
+// warnings returns the reasons why a result may differ from the one intended.
 func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.QueryResult) []api.QueryWarning {
 	until := time.Now().Add(fieldProbeTimeout)
 	lacks := func(name string) bool {
@@ -39,7 +39,8 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 	return list
 }
 
-// lacksField reports that no site in the scope has a field, at any time. It asks with the caller's rights, and says false when in doubt.
+// lacksField reports whether no site in the scope has the field, at any time. It queries with the caller's rights, and
+// returns false if unsure.
 func (m *Module) lacksField(ctx context.Context, r *api.QueryRequest, name string, within time.Duration) bool {
 	if within < time.Millisecond {
 		return false
