@@ -107,7 +107,7 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 		names[i] = fmt.Sprintf("www.site%d.example.com", i)
 	}
 	all := testing.AllocsPerRun(3, func() { // the run before these meets every address and name for the first time
-		o := observe(journal, judge, "eth0", true)
+		o := newObserver(journal, judge, "eth0", true)
 		o.enrich = addresses.TagTraffic
 		for i := range events {
 			ordinaryEvent(&e, i, names[i%len(names)], time.Now())

@@ -13,31 +13,31 @@ type runState struct {
 	all *sync.WaitGroup
 }
 
-// openWait is how long Add waits for a source to open or to fail.
-const openWait = 10 * time.Second
+// openTimeout is how long Add waits for a source to open or to fail.
+const openTimeout = 10 * time.Second
 
-func newWatched(c Source) *watched {
-	return &watched{Source: c, state: "starting", first: make(chan error, 1)}
+func newSupervisedSource(c Source) *supervisedSource {
+	return &supervisedSource{Source: c, state: "starting", firstOpen: make(chan error, 1)}
 }
 
-// tellOpened passes on how the first attempt to open went.
-func (w *watched) tellOpened(err error) {
+// reportOpened passes on how the first attempt to open went.
+func (s *supervisedSource) reportOpened(err error) {
 	select {
-	case w.first <- err:
+	case s.firstOpen <- err:
 	default:
 	}
 }
 
-// list returns the sources as they are now; the slice is never changed.
-func (s *Sensor) list() []*watched {
+// currentSources returns the sources as they are now; the slice is never changed.
+func (s *Sensor) currentSources() []*supervisedSource {
 	s.sourcesMu.Lock()
 	defer s.sourcesMu.Unlock()
 	return s.sources
 }
 
-func (s *Sensor) named(name string) *watched {
-	list := s.list()
-	if i := slices.IndexFunc(list, func(w *watched) bool { return w.Name == name }); i >= 0 {
+func (s *Sensor) findSource(name string) *supervisedSource {
+	list := s.currentSources()
+	if i := slices.IndexFunc(list, func(w *supervisedSource) bool { return w.Name == name }); i >= 0 {
 		return list[i]
 	}
 	return nil
@@ -54,7 +54,7 @@ func (s *Sensor) setRunning(r *runState) {
 }
 
 // start runs a source if the sensor runs, and tells whether it does; called with sourcesMu held.
-func (s *Sensor) start(w *watched) bool {
+func (s *Sensor) start(w *supervisedSource) bool {
 	if s.running == nil {
 		return false
 	}
@@ -70,7 +70,7 @@ func (s *Sensor) start(w *watched) bool {
 }
 
 // stop ends a source and waits for it: its flows end, and their alerts come out.
-func (s *Sensor) stop(w *watched) {
+func (s *Sensor) stop(w *supervisedSource) {
 	s.sourcesMu.Lock()
 	cancel, ended := w.cancel, w.ended
 	s.sourcesMu.Unlock()
@@ -83,7 +83,7 @@ func (s *Sensor) stop(w *watched) {
 // Add takes one more source. While the sensor runs, it returns why the source could not be opened; an interface stays and is tried again. Add, Remove and
 // KeepEvidence must not be called at the same time.
 func (s *Sensor) Add(ctx context.Context, c Source) error {
-	w := newWatched(c)
+	w := newSupervisedSource(c)
 	s.sourcesMu.Lock()
 	s.sources = append(slices.Clip(s.sources), w)
 	started := s.start(w)
@@ -92,9 +92,9 @@ func (s *Sensor) Add(ctx context.Context, c Source) error {
 		return nil
 	}
 	select {
-	case err := <-w.first:
+	case err := <-w.firstOpen:
 		return err
-	case <-time.After(openWait):
+	case <-time.After(openTimeout):
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -103,8 +103,8 @@ func (s *Sensor) Add(ctx context.Context, c Source) error {
 
 // Remove ends the source that has these settings.
 func (s *Sensor) Remove(c Source) {
-	list := s.list()
-	i := slices.IndexFunc(list, func(w *watched) bool { return w.Source == c })
+	list := s.currentSources()
+	i := slices.IndexFunc(list, func(w *supervisedSource) bool { return w.Source == c })
 	if i < 0 {
 		return
 	}
@@ -120,7 +120,7 @@ func (s *Sensor) KeepEvidence(on bool) {
 	if s.recording.Swap(on) == on {
 		return
 	}
-	for _, w := range s.list() {
+	for _, w := range s.currentSources() {
 		if w.Interface != "" {
 			s.stop(w)
 			s.sourcesMu.Lock()

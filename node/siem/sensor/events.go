@@ -9,10 +9,10 @@ import (
 
 // Limits of a page. Small ones stay in the processor's cache while they are filled and written.
 const (
-	pageEvents = 4096
-	pageBytes  = 1 << 20
-	pageAge    = 100 * time.Millisecond
-	pages      = 3 // a worker
+	pageEventsMax  = 4096
+	pageBytesMax   = 1 << 20
+	pageAgeMax     = 100 * time.Millisecond
+	pagesPerWorker = 3 // a worker
 )
 
 // Events keeps what workers observe.
@@ -23,8 +23,8 @@ type Events interface {
 	Shed(kind string, n uint64)
 }
 
-// Judge looks at events that have their number. It belongs to one goroutine.
-type Judge interface {
+// Evaluator looks at events that have their number. It belongs to one goroutine.
+type Evaluator interface {
 	Event(e *event.Event)
 	Batch(b *event.Batch)
 }
@@ -37,13 +37,13 @@ type page struct {
 
 // observer is the sink of one worker. It copies events to a page; a goroutine of its own hands full pages on, so that the worker never waits for a disk.
 type observer struct {
-	keep     Events
-	judge    Judge  // sees what was kept, on the writer's goroutine; nil: nobody does
-	source   string // where the packets come from
-	patient  bool   // a file waits for a page; the wire cannot
-	arrived  int64  // of a file's events: when they were read, as of this page
-	replayed bool   // its events are stored under that time, and keep their own beside it
-	enrich   func(e *event.Event)
+	store     Events
+	evaluator Evaluator // sees what was kept, on the writer's goroutine; nil: nobody does
+	source    string    // where the packets come from
+	blocking  bool      // a file waits for a page; the wire cannot
+	arrived   int64     // of a file's events: when they were read, as of this page
+	replayed  bool      // its events are stored under that time, and keep their own beside it
+	enrich    func(e *event.Event)
 
 	open *page
 	lost map[string]uint64
@@ -53,19 +53,19 @@ type observer struct {
 	done chan struct{}
 }
 
-// observe starts the writer; close ends it.
-func observe(keep Events, judge Judge, source string, file bool) *observer {
-	o := &observer{keep: keep, judge: judge, source: source, patient: file, lost: map[string]uint64{}, free: make(chan *page, pages), full: make(chan *page, pages), done: make(chan struct{})}
-	for range pages {
+// newObserver starts the writer; close ends it.
+func newObserver(store Events, evaluator Evaluator, source string, file bool) *observer {
+	o := &observer{store: store, evaluator: evaluator, source: source, blocking: file, lost: map[string]uint64{}, free: make(chan *page, pagesPerWorker), full: make(chan *page, pagesPerWorker), done: make(chan struct{})}
+	for range pagesPerWorker {
 		o.free <- &page{lost: map[string]uint64{}}
 	}
-	go o.write() // close waits for it
+	go o.runWriter() // close waits for it
 	return o
 }
 
 // Event implements pipeline.Sink.
 func (o *observer) Event(e *event.Event) {
-	if o.open == nil && !o.begin() {
+	if o.open == nil && !o.acquirePage() {
 		o.lost[e.Kind]++
 		return
 	}
@@ -78,23 +78,23 @@ func (o *observer) Event(e *event.Event) {
 		o.enrich(e)
 	}
 	o.open.events.Add(e)
-	if o.open.events.Len() >= pageEvents || o.open.events.Size() >= pageBytes {
-		o.turn()
+	if o.open.events.Len() >= pageEventsMax || o.open.events.Size() >= pageBytesMax {
+		o.handOffPage()
 	}
 }
 
-// begin takes a free page, and the count of what was lost for want of one.
-func (o *observer) begin() bool {
+// acquirePage takes a free page, and the count of what was lost for want of one.
+func (o *observer) acquirePage() bool {
 	select {
 	case o.open = <-o.free:
 	default:
-		if !o.patient {
+		if !o.blocking {
 			return false
 		}
 		o.open = <-o.free
 	}
 	o.open.lost, o.lost = o.lost, o.open.lost
-	if o.patient {
+	if o.blocking {
 		o.arrived = time.Now().UnixNano()
 	}
 	return true
@@ -104,21 +104,21 @@ func (o *observer) begin() bool {
 func (o *observer) tick() {
 	if o.due.Load() {
 		o.due.Store(false)
-		o.turn()
+		o.handOffPage()
 	}
 }
 
-// turn hands the open page on. There is always room: full holds every page there is.
-func (o *observer) turn() {
+// handOffPage hands the open page on. There is always room: full holds every page there is.
+func (o *observer) handOffPage() {
 	if o.open != nil {
 		o.full <- o.open
 		o.open = nil
 	}
 }
 
-func (o *observer) write() {
+func (o *observer) runWriter() {
 	defer close(o.done)
-	age := time.NewTicker(pageAge)
+	age := time.NewTicker(pageAgeMax)
 	defer age.Stop()
 	for {
 		select {
@@ -126,7 +126,7 @@ func (o *observer) write() {
 			if !more {
 				return
 			}
-			o.pass(p)
+			o.writePage(p)
 			o.free <- p
 		case <-age.C:
 			o.due.Store(true)
@@ -134,22 +134,22 @@ func (o *observer) write() {
 	}
 }
 
-func (o *observer) pass(p *page) {
-	o.keep.Offer(&p.events)
-	if o.judge != nil {
-		o.judge.Batch(&p.events)
+func (o *observer) writePage(p *page) {
+	o.store.Offer(&p.events)
+	if o.evaluator != nil {
+		o.evaluator.Batch(&p.events)
 	}
 	p.events.Reset()
 	for kind, n := range p.lost {
-		o.keep.Shed(kind, n)
+		o.store.Shed(kind, n)
 	}
 	clear(p.lost)
 }
 
 // close hands on what is left, and returns when all of it has been.
 func (o *observer) close() {
-	o.turn()
+	o.handOffPage()
 	close(o.full)
 	<-o.done
-	o.pass(&page{lost: o.lost})
+	o.writePage(&page{lost: o.lost})
 }

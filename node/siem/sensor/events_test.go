@@ -41,7 +41,7 @@ func TestEventsOfWorkers(t *testing.T) {
 	t.Run("an old page is handed on", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := &shelf{lost: map[string]uint64{}}
-			o := observe(s, nil, "eth0", false)
+			o := newObserver(s, nil, "eth0", false)
 			defer o.close()
 			o.Event(seen("flow"))
 			o.tick()
@@ -49,7 +49,7 @@ func TestEventsOfWorkers(t *testing.T) {
 			if len(s.kinds) != 0 {
 				t.Errorf("at once: %v", s.kinds)
 			}
-			<-time.After(pageAge + 1)
+			<-time.After(pageAgeMax + 1)
 			synctest.Wait()
 			o.tick()
 			synctest.Wait()
@@ -61,8 +61,8 @@ func TestEventsOfWorkers(t *testing.T) {
 	t.Run("the wire does not wait", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := &shelf{lost: map[string]uint64{}, held: make(chan struct{})}
-			o := observe(s, nil, "eth0", false)
-			for range pages*pageEvents + 5 {
+			o := newObserver(s, nil, "eth0", false)
+			for range pagesPerWorker*pageEventsMax + 5 {
 				o.Event(seen("flow"))
 			}
 			o.Event(seen("dns"))
@@ -70,7 +70,7 @@ func TestEventsOfWorkers(t *testing.T) {
 			synctest.Wait()
 			o.Event(seen("tls"))
 			o.close()
-			if len(s.kinds) != pages*pageEvents+1 || s.lost["flow"] != 5 || s.lost["dns"] != 1 {
+			if len(s.kinds) != pagesPerWorker*pageEventsMax+1 || s.lost["flow"] != 5 || s.lost["dns"] != 1 {
 				t.Errorf("%d kept, lost: %v", len(s.kinds), s.lost)
 			}
 		})
@@ -78,13 +78,13 @@ func TestEventsOfWorkers(t *testing.T) {
 	t.Run("a file waits", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := &shelf{lost: map[string]uint64{}, held: make(chan struct{})}
-			o := observe(s, nil, "replay r1", true)
+			o := newObserver(s, nil, "replay r1", true)
 			time.AfterFunc(time.Hour, func() { close(s.held) })
-			for range 5 * pageEvents {
+			for range 5 * pageEventsMax {
 				o.Event(seen("flow"))
 			}
 			o.close()
-			if len(s.kinds) != 5*pageEvents || len(s.lost) != 0 || !strings.Contains(s.form, `"event.ingested"`) {
+			if len(s.kinds) != 5*pageEventsMax || len(s.lost) != 0 || !strings.Contains(s.form, `"event.ingested"`) {
 				t.Errorf("%d kept, lost: %v; %s", len(s.kinds), s.lost, s.form)
 			}
 		})

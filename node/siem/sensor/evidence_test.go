@@ -48,10 +48,10 @@ func newFolding(t *testing.T, cfg evidence.StoreConfig) *folding {
 	s := &Sensor{workers: map[*worker]bool{}, cfg: Config{Evidence: store}}
 	s.cfg.Inspector = func(emit func(*alert.Alert)) pipeline.Inspector { f.judge.emit = emit; return &f.judge }
 	s.recording.Store(true)
-	out := &outlet{total: &s.total, groupOf: func(a *api.Alert) string { return fmt.Sprint(a.SID, a.SrcIP, a.DestIP) }}
+	out := &alertSink{total: &s.total, groupOf: func(a *api.Alert) string { return fmt.Sprint(a.SID, a.SrcIP, a.DestIP) }}
 	out.fold = alert.NewFold(time.Minute, func() [16]byte { return ids.Next() }, func(a *alert.Alert) { f.records = append(f.records, a) })
 	f.worker = s.newWorker("eth0", out)
-	f.guard.id = ids.Next
+	f.annotator.id = ids.Next
 	f.end = func() {
 		f.pipe.Flush()
 		s.retire(f.worker)

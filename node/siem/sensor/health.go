@@ -29,22 +29,22 @@ type Health struct {
 type Loss struct {
 	Read, Dropped uint64 // packets
 	DropSteps     uint64 // steps of ten seconds in which some were dropped
-	GaveWay       uint64 // times a flow gave way because the memory for traffic was full
+	Evictions     uint64 // times a flow gave way because the memory for traffic was full
 }
 
 func (l Loss) since(then Loss) Loss {
-	return Loss{l.Read - then.Read, l.Dropped - then.Dropped, l.DropSteps - then.DropSteps, l.GaveWay - then.GaveWay}
+	return Loss{l.Read - then.Read, l.Dropped - then.Dropped, l.DropSteps - then.DropSteps, l.Evictions - then.Evictions}
 }
 
-// healthBook follows the sources by name.
-type healthBook struct {
-	looking sync.Mutex // taken first: older counters must not follow newer ones, which would look like a new source
-	mu      sync.Mutex
-	sampled time.Time
-	sources map[string]*healthLog
+// healthTracker follows the sources by name.
+type healthTracker struct {
+	sampleMu sync.Mutex // taken first: older counters must not follow newer ones, which would look like a new source
+	mu       sync.Mutex
+	sampled  time.Time
+	sources  map[string]*sourceHealth
 }
 
-type healthLog struct {
+type sourceHealth struct {
 	Health
 	ended        pipeline.Stats // of workers that have ended
 	packets, tcp uint64
@@ -54,27 +54,27 @@ type healthLog struct {
 	losses []Loss // one for each step, the oldest first
 }
 
-// log returns the entry of a source; called with mu held.
-func (b *healthBook) log(name string, now time.Time) *healthLog {
-	if b.sources[name] == nil {
-		if b.sources == nil {
-			b.sources = map[string]*healthLog{}
+// entry returns the entry of a source; called with mu held.
+func (t *healthTracker) entry(name string, now time.Time) *sourceHealth {
+	if t.sources[name] == nil {
+		if t.sources == nil {
+			t.sources = map[string]*sourceHealth{}
 		}
-		b.sources[name] = &healthLog{Health: Health{Since: now}}
+		t.sources[name] = &sourceHealth{Health: Health{Since: now}}
 	}
-	return b.sources[name]
+	return t.sources[name]
 }
 
-// keep adds the counters of a worker that has ended; called with workersMu held, so that they are never counted twice or not at all.
-func (b *healthBook) keep(w *worker) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	l := b.log(w.source, time.Now())
+// addEndedWorker adds the counters of a worker that has ended; called with workersMu held, so that they are never counted twice or not at all.
+func (t *healthTracker) addEndedWorker(w *worker) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	l := t.entry(w.source, time.Now())
 	l.ended = pipeline.Sum(l.ended, w.pipe.Stats())
 }
 
 // Health tells of each configured source, by name.
-func (s *Sensor) Health() map[string]Health { return s.look(time.Now()) }
+func (s *Sensor) Health() map[string]Health { return s.sampleHealth(time.Now()) }
 
 // watchHealth is called every second.
 func (s *Sensor) watchHealth(now time.Time) {
@@ -82,23 +82,23 @@ func (s *Sensor) watchHealth(now time.Time) {
 	due := now.Sub(s.health.sampled).Abs() >= healthStep
 	s.health.mu.Unlock()
 	if due {
-		s.look(now)
+		s.sampleHealth(now)
 	}
 }
 
-func (s *Sensor) look(now time.Time) map[string]Health {
+func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 	b := &s.health
-	b.looking.Lock()
-	defer b.looking.Unlock()
+	b.sampleMu.Lock()
+	defer b.sampleMu.Unlock()
 	sources := s.Sources()
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	due := now.Sub(b.sampled).Abs() >= healthStep
-	out, kept := map[string]Health{}, map[string]*healthLog{}
+	out, current := map[string]Health{}, map[string]*sourceHealth{}
 	for _, src := range sources {
-		l := b.log(src.Name, now)
+		l := b.entry(src.Name, now)
 		stats := []pipeline.Stats{l.ended}
 		for w := range s.workers {
 			if w.source == src.Name {
@@ -107,49 +107,49 @@ func (s *Sensor) look(now time.Time) map[string]Health {
 		}
 		sum := pipeline.Sum(stats...)
 		l.update(now, sum.Packets, sum.TCP, s.cfg.Pipeline.Faults(&sum), due)
-		l.updateLoss(Loss{Read: src.Packets, Dropped: src.Dropped, GaveWay: sum.Shed.Budget.Times}, due)
-		out[src.Name], kept[src.Name] = l.Health, l
+		l.updateLoss(Loss{Read: src.Packets, Dropped: src.Dropped, Evictions: sum.Shed.Budget.Times}, due)
+		out[src.Name], current[src.Name] = l.Health, l
 	}
-	if b.sources = kept; due { // replays and sources that were removed are forgotten
+	if b.sources = current; due { // replays and sources that were removed are forgotten
 		b.sampled = now
 	}
 	return out
 }
 
-func (l *healthLog) update(now time.Time, packets, tcp uint64, total []pipeline.Fault, sample bool) {
-	if packets != l.packets {
-		l.packets, l.LastPacket = packets, now
+func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeline.Fault, sample bool) {
+	if packets != h.packets {
+		h.packets, h.LastPacket = packets, now
 	}
-	if tcp != l.tcp {
-		l.tcp, l.LastTCP = tcp, now
+	if tcp != h.tcp {
+		h.tcp, h.LastTCP = tcp, now
 	}
 	if sample {
-		l.samples = append(l.samples[max(0, len(l.samples)-healthSamples):], total)
+		h.samples = append(h.samples[max(0, len(h.samples)-healthSamples):], total)
 	}
-	l.Total, l.Recent = total, slices.Clone(total)
-	if len(l.samples) <= healthSamples {
+	h.Total, h.Recent = total, slices.Clone(total)
+	if len(h.samples) <= healthSamples {
 		return
 	}
-	for i, then := range l.samples[0] {
-		f := &l.Recent[i]
+	for i, then := range h.samples[0] {
+		f := &h.Recent[i]
 		f.Count, f.Of = f.Count-min(f.Count, then.Count), f.Of-min(f.Of, then.Of)
 	}
 }
 
 // updateLoss takes the counters of the source since it was added.
-func (l *healthLog) updateLoss(total Loss, sample bool) {
-	total.DropSteps = l.loss.DropSteps
-	if len(l.losses) == 0 || total.Read < l.loss.Read || total.Dropped < l.loss.Dropped || total.GaveWay < l.loss.GaveWay { // changed settings count anew
-		l.losses, total.DropSteps = []Loss{{}}, 0
+func (h *sourceHealth) updateLoss(total Loss, sample bool) {
+	total.DropSteps = h.loss.DropSteps
+	if len(h.losses) == 0 || total.Read < h.loss.Read || total.Dropped < h.loss.Dropped || total.Evictions < h.loss.Evictions { // changed settings count anew
+		h.losses, total.DropSteps = []Loss{{}}, 0
 	}
 	if sample {
-		if total.Dropped > l.losses[len(l.losses)-1].Dropped {
+		if total.Dropped > h.losses[len(h.losses)-1].Dropped {
 			total.DropSteps++
 		}
-		l.losses = append(l.losses[max(0, len(l.losses)-healthSamples):], total)
+		h.losses = append(h.losses[max(0, len(h.losses)-healthSamples):], total)
 	}
-	l.loss = total
-	l.LastMinute, l.LastTenMinutes = total.since(l.losses[max(0, len(l.losses)-1-minuteSamples)]), total.since(l.losses[0])
+	h.loss = total
+	h.LastMinute, h.LastTenMinutes = total.since(h.losses[max(0, len(h.losses)-1-minuteSamples)]), total.since(h.losses[0])
 }
 
 // Pipeline is how this sensor reads packets.

@@ -8,7 +8,7 @@ import (
 )
 
 func TestARepairedMirrorIsForgotten(t *testing.T) {
-	var l healthLog
+	var l sourceHealth
 	now := time.Unix(0, 0)
 	for step := range uint64(2*healthSamples + 1) {
 		now = now.Add(healthStep)
@@ -24,11 +24,11 @@ func TestARepairedMirrorIsForgotten(t *testing.T) {
 }
 
 func TestLossIsOfTheLastMinutes(t *testing.T) {
-	var l healthLog
+	var l sourceHealth
 	var total Loss
 	steps := func(n int, dropped, gaveWay uint64) {
 		for range n {
-			total.Read, total.Dropped, total.GaveWay = total.Read+100, total.Dropped+dropped, total.GaveWay+gaveWay
+			total.Read, total.Dropped, total.Evictions = total.Read+100, total.Dropped+dropped, total.Evictions+gaveWay
 			l.updateLoss(total, false)
 			l.updateLoss(total, true)
 		}

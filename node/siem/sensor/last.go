@@ -21,11 +21,11 @@ const (
 // lastPackets are the beginnings of some of a source's newest frames, to show that it works.
 type lastPackets struct {
 	mu   sync.Mutex
-	ring [packetsKept]head
+	ring [packetsKept]frameHead
 	next int
 }
 
-type head struct {
+type frameHead struct {
 	at           time.Time
 	link         packet.LinkType
 	size, length int
@@ -43,25 +43,25 @@ func (l *lastPackets) offer(f *source.Frame) {
 	l.mu.Unlock()
 }
 
-// sampled is a source that says when it has opened, and leaves some of its frames with what watches it.
-type sampled struct {
+// samplingSource is a source that says when it has opened, and leaves some of its frames with what watches it.
+type samplingSource struct {
 	source.Source
-	of *watched
+	owner *supervisedSource
 }
 
 // Run implements source.Source.
-func (s sampled) Run(ctx context.Context, emit func(*source.Frame) error) error {
+func (s samplingSource) Run(ctx context.Context, emit func(*source.Frame) error) error {
 	second, left, opened := int64(0), packetsKept, false
 	return s.Source.Run(ctx, func(f *source.Frame) error {
 		if now := f.Time.Unix(); now != second {
 			if second, left = now, packetsKept; !opened {
 				opened = true
-				s.of.tellOpened(nil)
+				s.owner.reportOpened(nil)
 			}
 		}
 		if left > 0 && len(f.Data) > 0 {
 			left--
-			s.of.last.offer(f)
+			s.owner.last.offer(f)
 		}
 		return emit(f)
 	})
@@ -69,7 +69,7 @@ func (s sampled) Run(ctx context.Context, emit func(*source.Frame) error) error 
 
 // Last returns the headers of some of a source's newest packets, the newest first; false when there is no such source.
 func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
-	w := s.named(name)
+	w := s.findSource(name)
 	if w == nil {
 		return nil, false
 	}
@@ -79,13 +79,13 @@ func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
 	out := []api.LastPacket{}
 	for _, h := range slices.Backward(heads) {
 		if h.size > 0 {
-			out = append(out, h.shown())
+			out = append(out, h.toLastPacket())
 		}
 	}
 	return out, true
 }
 
-func (h *head) shown() api.LastPacket {
+func (h *frameHead) toLastPacket() api.LastPacket {
 	var p packet.Packet
 	frame := make([]byte, max(h.size, min(h.length, 1<<18))) // zeros stand for what was not kept
 	copy(frame, h.data[:h.size])

@@ -11,7 +11,7 @@ import (
 func TestFlowsBeyondTheLimitAreEndedAndCounted(t *testing.T) {
 	b := startWith(t, time.Hour, nil, nil, func(c *Config) { c.Pipeline.Flow.FlowsMax = 10 })
 	s := b.sensor
-	w := s.newWorker("eth0", newOutlet(t.Context(), s, nil))
+	w := s.newWorker("eth0", newAlertSink(t.Context(), s, nil))
 	for i := range 15 {
 		sendUDP(w, i, fmt.Sprint("10.0.0.1:", 40000+i), "10.0.0.2:9", "x")
 	}
@@ -31,13 +31,13 @@ func TestAlertsBeyondTheLimitAreNotFolded(t *testing.T) {
 	now := time.Now()
 	for range 2 { // the intake of these tests queues four records
 		for sid := range uint32(2) {
-			s.logs.raise(&alert.Alert{ID: alert.NewID(now), Time: now, Detector: alert.Signature, SID: sid + 1, Msg: "x"})
+			s.eventAlerts.raise(&alert.Alert{ID: alert.NewID(now), Time: now, Detector: alert.Signature, SID: sid + 1, Msg: "x"})
 		}
 	}
 	if most, unfolded := s.Folds(); most != 1 || unfolded != 2 || s.total.emitted.Load() != 1+2 {
 		t.Errorf("%d are folded, %d were not, %d came out", most, unfolded, s.total.emitted.Load())
 	}
-	s.logs.advance(now.Add(time.Hour))
+	s.eventAlerts.advance(now.Add(time.Hour))
 	if most, _ := s.Folds(); most != 0 {
 		t.Errorf("%d are folded after their window", most)
 	}

@@ -17,12 +17,12 @@ import (
 
 // The records of a file that is read at full speed go to the intake in groups: one by one, each would cost a commit with its flushes.
 const (
-	groupAge     = 200 * time.Millisecond
-	groupRecords = 1024
+	groupAgeMax     = 200 * time.Millisecond
+	groupRecordsMax = 1024
 )
 
-// outlet is where the alerts of one source or replay go: through a fold into the intake.
-type outlet struct {
+// alertSink is where the alerts of one source or replay go: through a fold into the intake.
+type alertSink struct {
 	site  identity.Site
 	node  string
 	in    *ingest.Intake
@@ -50,120 +50,120 @@ type outlet struct {
 // totals count over all sources and replays since the start.
 type totals struct{ raised, emitted, unfolded atomic.Uint64 }
 
-func newOutlet(ctx context.Context, s *Sensor, job *ingest.Job) *outlet {
-	o := &outlet{site: s.cfg.Site, node: s.cfg.Node, in: s.cfg.Intake, job: job, ctx: ctx, log: s.cfg.Logger, total: &s.total, groupOf: s.cfg.Group}
+func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
+	o := &alertSink{site: s.cfg.Site, node: s.cfg.Node, in: s.cfg.Intake, job: job, ctx: ctx, log: s.cfg.Logger, total: &s.total, groupOf: s.cfg.Group}
 	o.known = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
 	o.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, o.emit)
 	o.fold.Limit(s.cfg.FoldsMax)
 	return o
 }
 
-// raised is an alert and its packets.
-type raised struct {
+// raisedAlert is an alert and its packets.
+type raisedAlert struct {
 	*alert.Alert
-	packets *exhibit // nil: none are kept
+	packets *pendingEvidence // nil: none are kept
 }
 
 // raise takes an alert without packets.
-func (o *outlet) raise(a *alert.Alert) { o.take(raised{Alert: a}) }
+func (s *alertSink) raise(a *alert.Alert) { s.addAlert(raisedAlert{Alert: a}) }
 
-// take takes an alert from a worker.
-func (o *outlet) take(a raised) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
+// addAlert takes an alert from a worker.
+func (s *alertSink) addAlert(a raisedAlert) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if a.packets != nil {
-		a.packets.settle(a.Alert, o.fold.Previous(a.Alert))
+		a.packets.attach(a.Alert, s.fold.Previous(a.Alert))
 	}
-	o.raised.Add(1)
-	o.total.raised.Add(1)
-	passed := o.fold.Passed
-	if o.fold.Add(a.Alert); o.fold.Passed > passed {
-		o.total.unfolded.Add(1)
+	s.raised.Add(1)
+	s.total.raised.Add(1)
+	passed := s.fold.Passed
+	if s.fold.Add(a.Alert); s.fold.Passed > passed {
+		s.total.unfolded.Add(1)
 	}
-	o.folding.Store(int64(o.fold.Len()))
+	s.folding.Store(int64(s.fold.Len()))
 }
 
 // advance closes windows while nothing arrives.
-func (o *outlet) advance(now time.Time) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.fold.Advance(now)
-	o.folding.Store(int64(o.fold.Len()))
+func (s *alertSink) advance(now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.fold.Advance(now)
+	s.folding.Store(int64(s.fold.Len()))
 }
 
 // flush closes every window; the source has ended.
-func (o *outlet) flush() {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.fold.Flush()
-	o.folding.Store(0)
-	o.putGroup()
-	if o.timer != nil {
-		o.timer.Stop()
-		o.timer = nil
+func (s *alertSink) flush() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.fold.Flush()
+	s.folding.Store(0)
+	s.flushGroup()
+	if s.timer != nil {
+		s.timer.Stop()
+		s.timer = nil
 	}
 }
 
 // emit hands a folded alert on; called with mu held.
-func (o *outlet) emit(a *alert.Alert) {
+func (s *alertSink) emit(a *alert.Alert) {
 	now := time.Now()
-	if a = o.known.Label(a); o.replayed != "" {
+	if a = s.known.Label(a); s.replayed != "" {
 		marked := *a
-		marked.Metadata = map[string][]string{api.LabelReplay: {o.replayed}}
+		marked.Metadata = map[string][]string{api.LabelReplay: {s.replayed}}
 		maps.Copy(marked.Metadata, a.Metadata)
 		a = &marked
 	}
-	class, r, err := alertcodec.AlertRecord(a, o.site, o.node, now)
+	class, r, err := alertcodec.AlertRecord(a, s.site, s.node, now)
 	if err != nil {
-		o.log.Error("an alert could not be encoded", "sid", a.SID, "error", err)
+		s.log.Error("an alert could not be encoded", "sid", a.SID, "error", err)
 		return
 	}
-	if o.replayed != "" {
+	if s.replayed != "" {
 		r.At = now.UnixNano() // see api.Alert.When
 	}
-	o.emitted.Add(1)
-	o.total.emitted.Add(1)
-	o.add(ingest.Record{Class: class, Record: r})
+	s.emitted.Add(1)
+	s.total.emitted.Add(1)
+	s.enqueue(ingest.Record{Class: class, Record: r})
 }
 
-// add passes a record on, at once unless another has just gone; called with mu held.
-func (o *outlet) add(r ingest.Record) {
-	if o.timer != nil {
-		if o.group = append(o.group, r); len(o.group) >= groupRecords {
-			o.putGroup()
+// enqueue passes a record on, at once unless another has just gone; called with mu held.
+func (s *alertSink) enqueue(r ingest.Record) {
+	if s.timer != nil {
+		if s.group = append(s.group, r); len(s.group) >= groupRecordsMax {
+			s.flushGroup()
 		}
 		return
 	}
-	o.put(r)
-	if o.grouped {
-		o.timer = time.AfterFunc(groupAge, o.groupIsOld)
+	s.put(r)
+	if s.grouped {
+		s.timer = time.AfterFunc(groupAgeMax, s.onGroupTimer)
 	}
 }
 
-func (o *outlet) groupIsOld() {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if len(o.group) == 0 {
-		o.timer = nil
+func (s *alertSink) onGroupTimer() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.group) == 0 {
+		s.timer = nil
 		return
 	}
-	o.putGroup()
-	o.timer.Reset(groupAge)
+	s.flushGroup()
+	s.timer.Reset(groupAgeMax)
 }
 
-// putGroup is called with mu held.
-func (o *outlet) putGroup() {
-	for _, r := range o.group {
-		o.put(r)
+// flushGroup is called with mu held.
+func (s *alertSink) flushGroup() {
+	for _, r := range s.group {
+		s.put(r)
 	}
-	clear(o.group)
-	o.group = o.group[:0]
+	clear(s.group)
+	s.group = s.group[:0]
 }
 
-func (o *outlet) put(r ingest.Record) {
-	if o.job != nil && o.in.Put(o.ctx, r, o.job) == nil {
+func (s *alertSink) put(r ingest.Record) {
+	if s.job != nil && s.in.Put(s.ctx, r, s.job) == nil {
 		return
 	}
 	// Live, or the job is being cancelled: what is found on the way out is still kept if there is room.
-	o.in.Offer(r)
+	s.in.Offer(r)
 }

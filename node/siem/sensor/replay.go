@@ -18,9 +18,9 @@ import (
 
 // Limits of replays.
 const (
-	replaysAtOnce = 8
-	replaysKept   = 256
-	repeatMax     = 1_000_000
+	maxConcurrentReplays = 8
+	maxRetainedReplays   = 256
+	repeatMax            = 1_000_000
 )
 
 // replay is one job.
@@ -36,7 +36,7 @@ type replay struct {
 	mu    sync.Mutex
 	src   source.Source // these three until it has ended: a worker holds memory for flows and evidence
 	work  *worker
-	out   *outlet
+	out   *alertSink
 	last  api.Replay // what they had counted then
 	state string
 	err   error
@@ -51,24 +51,24 @@ func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, er
 	if r.Repeat > repeatMax {
 		return api.Replay{}, api.Problemf(api.CodeBadRequest, "", "repeat is %d, at most %d", r.Repeat, repeatMax)
 	}
-	if err := readable(r.Path); err != nil {
+	if err := checkReadable(r.Path); err != nil {
 		return api.Replay{}, err
 	}
 	src, err := s.cfg.OpenFile(Source{Path: r.Path, Speed: r.Speed, Repeat: r.Repeat}, r.Rebase)
 	if err != nil {
 		return api.Replay{}, api.Problemf(api.CodeRefused, "", "%v", err)
 	}
-	j, err := s.begin(ctx, r, src)
+	j, err := s.startReplay(ctx, r, src)
 	if err != nil {
 		return api.Replay{}, err
 	}
 	return j.status(), nil
 }
 
-// begin makes a job of an opened capture.
-func (s *Sensor) begin(ctx context.Context, r api.ReplayRequest, src source.Source) (*replay, error) {
+// startReplay makes a job of an opened capture.
+func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src source.Source) (*replay, error) {
 	select { // a node says that it is ready when its parts are started, which may be before they run
-	case <-s.begun:
+	case <-s.started:
 	case <-ctx.Done():
 	}
 	s.mu.Lock()
@@ -82,7 +82,7 @@ func (s *Sensor) begin(ctx context.Context, r api.ReplayRequest, src source.Sour
 			running++
 		}
 	}
-	if running >= replaysAtOnce {
+	if running >= maxConcurrentReplays {
 		return nil, api.Problemf(api.CodeBusy, "wait for one to end, or cancel one", "%d replays are running", running)
 	}
 	s.number++
@@ -91,23 +91,23 @@ func (s *Sensor) begin(ctx context.Context, r api.ReplayRequest, src source.Sour
 		id: "r" + strconv.FormatUint(s.number, 10), path: r.Path, started: time.Now(), cancel: cancel, done: make(chan struct{}),
 		src: src, job: &ingest.Job{}, state: "running",
 	}
-	j.out = newOutlet(ctx, s, j.job)
+	j.out = newAlertSink(ctx, s, j.job)
 	j.out.grouped = r.Speed <= 0
 	if !r.Rebase && !r.OwnTime {
 		j.out.replayed = filepath.Base(r.Path)
 	}
 	j.work = s.newWorker("replay "+j.id, j.out)
 	s.jobs = append([]*replay{j}, s.jobs...)
-	for _, old := range s.jobs[min(len(s.jobs), replaysKept):] {
-		s.forgotten += old.status().Packets
+	for _, old := range s.jobs[min(len(s.jobs), maxRetainedReplays):] {
+		s.droppedJobPackets += old.status().Packets
 	}
-	s.jobs = s.jobs[:min(len(s.jobs), replaysKept)]
+	s.jobs = s.jobs[:min(len(s.jobs), maxRetainedReplays)]
 	s.wg.Go(func() { s.runReplay(ctx, j) })
 	return j, nil
 }
 
-// readable answers the commonest mistakes in one line.
-func readable(path string) error {
+// checkReadable answers the commonest mistakes in one line.
+func checkReadable(path string) error {
 	_, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -122,7 +122,7 @@ func readable(path string) error {
 
 func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	defer j.cancel()
-	src, work, out := &timed{Source: j.src}, j.work, j.out // nobody else changes them
+	src, work, out := &timingSource{Source: j.src}, j.work, j.out // nobody else changes them
 	err := s.pump(ctx, src, work, out)
 	out.flush()
 	state := "done"
@@ -142,7 +142,7 @@ func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	}
 	j.mu.Lock()
 	j.state, j.err, j.ended = state, err, time.Now()
-	j.last = j.counted()
+	j.last = j.counters()
 	j.last.First, j.last.Last, j.last.Hints = src.first, src.last, hints
 	j.src, j.work, j.out = nil, nil, nil
 	j.mu.Unlock()
@@ -151,30 +151,30 @@ func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	s.cfg.Logger.Info("replay has ended", "id", j.id, "state", st.State, "packets", st.Packets, "alerts", st.Alerts, "committed", st.Committed, "error", err)
 }
 
-func (j *replay) status() api.Replay {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	st := j.last
-	if j.work != nil {
-		st = j.counted()
+func (r *replay) status() api.Replay {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	st := r.last
+	if r.work != nil {
+		st = r.counters()
 	}
-	st.ID, st.Path, st.State, st.Started, st.Ended = j.id, j.path, j.state, j.started, j.ended
-	_, st.Committed = j.job.Counts()
-	if j.err != nil {
-		st.Error = j.err.Error()
+	st.ID, st.Path, st.State, st.Started, st.Ended = r.id, r.path, r.state, r.started, r.ended
+	_, st.Committed = r.job.Counts()
+	if r.err != nil {
+		st.Error = r.err.Error()
 	}
 	return st
 }
 
-// counted is what source, worker and outlet have counted; called with mu held, while they are there.
-func (j *replay) counted() api.Replay {
-	c := j.src.Counters()
+// counters is what source, worker and outlet have counted; called with mu held, while they are there.
+func (r *replay) counters() api.Replay {
+	c := r.src.Counters()
 	return api.Replay{
-		Packets: c.Frames, Bytes: c.Bytes, Flows: j.work.pipe.Stats().Flows.Created, Raised: j.out.raised.Load(), Alerts: j.out.emitted.Load(), CutOff: c.Truncated > 0,
+		Packets: c.Frames, Bytes: c.Bytes, Flows: r.work.pipe.Stats().Flows.Created, Raised: r.out.raised.Load(), Alerts: r.out.emitted.Load(), CutOff: c.Truncated > 0,
 	}
 }
 
-func (s *Sensor) find(id string) (*replay, error) {
+func (s *Sensor) findReplay(id string) (*replay, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, j := range s.jobs {
@@ -187,7 +187,7 @@ func (s *Sensor) find(id string) (*replay, error) {
 
 // Wait returns the job when it has ended and what it raised is settled, or ctx's error.
 func (s *Sensor) Wait(ctx context.Context, id string) (api.Replay, error) {
-	j, err := s.find(id)
+	j, err := s.findReplay(id)
 	if err != nil {
 		return api.Replay{}, err
 	}
@@ -201,14 +201,14 @@ func (s *Sensor) Wait(ctx context.Context, id string) (api.Replay, error) {
 
 // Replay returns one job.
 func (s *Sensor) Replay(_ context.Context, id string) (api.Replay, error) {
-	j, err := s.find(id)
+	j, err := s.findReplay(id)
 	if err != nil {
 		return api.Replay{}, err
 	}
 	return j.status(), nil
 }
 
-// Replays returns the jobs since the start, newest first, at most replaysKept.
+// Replays returns the jobs since the start, newest first, at most maxRetainedReplays.
 func (s *Sensor) Replays(context.Context) ([]api.Replay, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -226,7 +226,7 @@ func (s *Sensor) Replayed() []api.CaptureStatus {
 	if len(s.jobs) == 0 {
 		return nil
 	}
-	all := api.CaptureStatus{Name: "replays", Kind: "pcap", State: "done", Packets: s.forgotten}
+	all := api.CaptureStatus{Name: "replays", Kind: "pcap", State: "done", Packets: s.droppedJobPackets}
 	for _, j := range s.jobs {
 		st := j.status()
 		if all.Packets += st.Packets; st.State == "running" {
@@ -238,7 +238,7 @@ func (s *Sensor) Replayed() []api.CaptureStatus {
 
 // Cancel stops a job and returns it when it has ended.
 func (s *Sensor) Cancel(ctx context.Context, id string) (api.Replay, error) {
-	j, err := s.find(id)
+	j, err := s.findReplay(id)
 	if err != nil {
 		return api.Replay{}, err
 	}

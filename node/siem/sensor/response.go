@@ -18,36 +18,36 @@ const (
 	waitingMax = 256
 )
 
-// pass hands an alert on, or keeps it back until the server has answered: the status tells a failed attack from one that may have worked.
-func (g *guard) pass(a raised) {
-	if g.flow != nil && len(g.waiting) < waitingMax && correlate.AwaitsResponse(a.Alert) {
+// forwardOrHold hands an alert on, or keeps it back until the server has answered: the status tells a failed attack from one that may have worked.
+func (an *annotator) forwardOrHold(a raisedAlert) {
+	if an.flow != nil && len(an.waiting) < waitingMax && correlate.AwaitsResponse(a.Alert) {
 		if x := a.packets; x != nil {
 			x.draft = x.rec.Draft(x.request(a.Alert))
 		}
-		g.waiting = append(g.waiting, a)
+		an.waiting = append(an.waiting, a)
 		return
 	}
-	g.raise(a)
+	an.raise(a)
 }
 
 // release hands on the waiting alerts that are done.
-func (g *guard) release(done func(*alert.Alert) bool) {
-	g.waiting = slices.DeleteFunc(g.waiting, func(a raised) bool {
+func (an *annotator) release(done func(*alert.Alert) bool) {
+	an.waiting = slices.DeleteFunc(an.waiting, func(a raisedAlert) bool {
 		if !done(a.Alert) {
 			return false
 		}
-		g.raise(a)
+		an.raise(a)
 		return true
 	})
 }
 
-// answered gives a response's status to the alerts about its request. One that matched the bytes of the stream takes the next response.
-func (g *guard) answered(f *flow.Flow, tx proto.Transaction) {
+// applyResponse gives a response's status to the alerts about its request. One that matched the bytes of the stream takes the next response.
+func (an *annotator) applyResponse(f *flow.Flow, tx proto.Transaction) {
 	t, ok := tx.(*http.Transaction)
 	if !ok || t.Response.Status < 200 {
 		return
 	}
-	g.release(func(a *alert.Alert) bool {
+	an.release(func(a *alert.Alert) bool {
 		if a.FlowID != f.ID || a.HasTx && a.TxID != t.ID() {
 			return false
 		}
@@ -57,8 +57,8 @@ func (g *guard) answered(f *flow.Flow, tx proto.Transaction) {
 }
 
 // expire hands on what has waited long enough. A clock that jumps back ends the wait too.
-func (g *guard) expire(now time.Time) {
-	if len(g.waiting) > 0 && now.Sub(g.waiting[0].Time).Abs() >= responseWait {
-		g.release(func(a *alert.Alert) bool { return now.Sub(a.Time).Abs() >= responseWait })
+func (an *annotator) expire(now time.Time) {
+	if len(an.waiting) > 0 && now.Sub(an.waiting[0].Time).Abs() >= responseWait {
+		an.release(func(a *alert.Alert) bool { return now.Sub(a.Time).Abs() >= responseWait })
 	}
 }

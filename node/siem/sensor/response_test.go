@@ -11,17 +11,17 @@ import (
 
 func TestAlertsWaitForAResponseOnlyBriefly(t *testing.T) {
 	var passed []*alert.Alert
-	g, now := &guard{flow: &flow.Flow{ID: 1}, raise: func(a raised) { passed = append(passed, a.Alert) }}, time.Unix(1000, 0)
+	g, now := &annotator{flow: &flow.Flow{ID: 1}, raise: func(a raisedAlert) { passed = append(passed, a.Alert) }}, time.Unix(1000, 0)
 	request := func(flowID uint64) {
-		g.pass(raised{Alert: &alert.Alert{Time: now, Detector: alert.Signature, Class: "Web Application Attack", AppProto: "http", Client: alert.SideSource, FlowID: flowID}})
+		g.forwardOrHold(raisedAlert{Alert: &alert.Alert{Time: now, Detector: alert.Signature, Class: "Web Application Attack", AppProto: "http", Client: alert.SideSource, FlowID: flowID}})
 	}
 	request(1)
 	request(2)
-	g.answered(g.flow, &http.Transaction{Response: http.Response{Status: 100}})
+	g.applyResponse(g.flow, &http.Transaction{Response: http.Response{Status: 100}})
 	if g.expire(now.Add(responseWait / 2)); len(passed) != 0 {
 		t.Fatalf("%d did not wait", len(passed))
 	}
-	if g.answered(g.flow, &http.Transaction{Response: http.Response{Status: 403}}); len(passed) != 1 || passed[0].Status != 403 {
+	if g.applyResponse(g.flow, &http.Transaction{Response: http.Response{Status: 403}}); len(passed) != 1 || passed[0].Status != 403 {
 		t.Fatalf("after the response: %+v", passed)
 	}
 	if g.expire(now.Add(responseWait)); len(passed) != 2 || passed[1].Status != 0 {

@@ -28,8 +28,8 @@ import (
 
 // Times of supervision.
 const (
-	retryFirst = time.Second
-	retryMost  = 30 * time.Second
+	minRetryDelay = time.Second
+	maxRetryDelay = 30 * time.Second
 )
 
 // Source is one configured place frames come from. Exactly one of Path and Interface is set.
@@ -63,52 +63,52 @@ type Config struct {
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
 	// Hints words the faults of a replayed capture; nil: they are not told.
 	Hints func([]pipeline.Fault) []api.BlindSpot
-	// Judge makes what looks at events; nil: nobody does.
-	Judge func(emit func(*alert.Alert)) Judge
+	// NewEvaluator makes what looks at events; nil: nobody does.
+	NewEvaluator func(emit func(*alert.Alert)) Evaluator
 	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own. Repeat counts
 	// passes; rebase moves packet times so that the first packet happens now.
 	OpenFile      func(c Source, rebase bool) (source.Source, error)
-	OpenInterface func(c Source, notice func(why error)) ([]source.Source, error) // notice: the interface is away, or (nil) back
-	Zones         *zone.Table                                                     // nil: alerts are not told where they go
-	Assets        asset.Directory                                                 // nil: alerts do not name what they are about
-	Home          func(netip.Addr) bool                                           // the home network; nil: the private addresses
-	Enrich        func(e *event.Event)                                            // adds what is known of an event's addresses; nil: nothing
-	Evidence      *evidence.Store                                                 // nil: no packets are kept; closed when Run ends
-	EvidenceOff   bool                                                            // none are kept until KeepEvidence says so
-	Group         func(*api.Alert) string                                         // names an alert's group, which protects its evidence; nil: not known
-	Events        Events                                                          // nil: flows, transactions, files and anomalies are not kept
-	Governor      *governor.Governor                                              // nil: nothing is shed; run by Run
-	Beside        []Task                                                          // run by Run for as long as a worker may need them
+	OpenInterface func(c Source, notice func(cause error)) ([]source.Source, error) // notice: the interface is away, or (nil) back
+	Zones         *zone.Table                                                       // nil: alerts are not told where they go
+	Assets        asset.Directory                                                   // nil: alerts do not name what they are about
+	Home          func(netip.Addr) bool                                             // the home network; nil: the private addresses
+	Enrich        func(e *event.Event)                                              // adds what is known of an event's addresses; nil: nothing
+	Evidence      *evidence.Store                                                   // nil: no packets are kept; closed when Run ends
+	EvidenceOff   bool                                                              // none are kept until KeepEvidence says so
+	Group         func(*api.Alert) string                                           // names an alert's group, which protects its evidence; nil: not known
+	Events        Events                                                            // nil: flows, transactions, files and anomalies are not kept
+	Governor      *governor.Governor                                                // nil: nothing is shed; run by Run
+	Background    []Task                                                            // run by Run for as long as a worker may need them
 	Logger        *slog.Logger
 }
 
 // Sensor runs sources and replays.
 type Sensor struct {
-	cfg   Config
-	total totals
-	logs  *outlet // of what is found in events that others collect
+	cfg         Config
+	total       totals
+	eventAlerts *alertSink // of what is found in events that others collect
 
 	recording atomic.Bool // new workers keep evidence
 
 	sourcesMu sync.Mutex
-	sources   []*watched // replaced, never changed
-	running   *runState  // nil while no source may start
+	sources   []*supervisedSource // replaced, never changed
+	running   *runState           // nil while no source may start
 
-	sample recent.Sample
-	begun  chan struct{} // closed by Run
-	health healthBook
+	sample  recent.Sample
+	started chan struct{} // closed by Run
+	health  healthTracker
 
 	workersMu sync.Mutex
 	workers   map[*worker]bool   // that have not ended
 	shed      pipeline.ShedStats // by those that have
 	evicted   uint64             // flows, by those too
 
-	mu        sync.Mutex
-	base      context.Context // of Run; nil before it and after it has ended
-	wg        sync.WaitGroup  // replays
-	jobs      []*replay       // newest first
-	number    uint64
-	forgotten uint64 // packets of replays that are no longer among the jobs
+	mu                sync.Mutex
+	base              context.Context // of Run; nil before it and after it has ended
+	wg                sync.WaitGroup  // replays
+	jobs              []*replay       // newest first
+	number            uint64
+	droppedJobPackets uint64 // packets of replays that are no longer among the jobs
 }
 
 // New returns a Sensor. Nothing runs before Run.
@@ -122,10 +122,10 @@ func New(cfg Config) (*Sensor, error) {
 	if cfg.Pipeline.Budget == nil {
 		cfg.Pipeline.Budget = budget.New(0) // one for all sources and replays
 	}
-	s := &Sensor{cfg: cfg, workers: map[*worker]bool{}, begun: make(chan struct{})}
-	s.logs = newOutlet(context.Background(), s, nil)
+	s := &Sensor{cfg: cfg, workers: map[*worker]bool{}, started: make(chan struct{})}
+	s.eventAlerts = newAlertSink(context.Background(), s, nil)
 	for _, c := range cfg.Sources {
-		s.sources = append(s.sources, newWatched(c))
+		s.sources = append(s.sources, newSupervisedSource(c))
 	}
 	s.recording.Store(cfg.Evidence != nil && !cfg.EvidenceOff)
 	return s, nil
@@ -136,13 +136,13 @@ func (s *Sensor) Run(ctx context.Context) error {
 	s.mu.Lock()
 	s.base = ctx
 	s.mu.Unlock()
-	close(s.begun)
-	var sources, beside sync.WaitGroup
-	besideCtx, endBeside := context.WithCancel(context.WithoutCancel(ctx)) // it outlives the workers
-	defer endBeside()
-	for _, run := range s.cfg.Beside {
-		beside.Go(func() {
-			if err := run(besideCtx); err != nil && besideCtx.Err() == nil {
+	close(s.started)
+	var sources, background sync.WaitGroup
+	backgroundCtx, stopBackground := context.WithCancel(context.WithoutCancel(ctx)) // it outlives the workers
+	defer stopBackground()
+	for _, run := range s.cfg.Background {
+		background.Go(func() {
+			if err := run(backgroundCtx); err != nil && backgroundCtx.Err() == nil {
 				s.cfg.Logger.Error("a part of the sensor has ended", "error", err)
 			}
 		})
@@ -160,7 +160,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			tick.Stop()
 		case now := <-tick.C:
-			s.logs.advance(now)
+			s.eventAlerts.advance(now)
 			s.watchHealth(now)
 		}
 	}
@@ -170,8 +170,8 @@ func (s *Sensor) Run(ctx context.Context) error {
 	s.base = nil // no replay starts any more
 	s.mu.Unlock()
 	s.wg.Wait()
-	endBeside()
-	beside.Wait()
+	stopBackground()
+	background.Wait()
 	if s.cfg.Evidence != nil { // every worker has ended: what they cut is written
 		if err := s.cfg.Evidence.Close(); err != nil {
 			s.cfg.Logger.Error("evidence is missing on disk", "error", err)
@@ -180,14 +180,14 @@ func (s *Sensor) Run(ctx context.Context) error {
 	return nil
 }
 
-// NewJudge makes a judge for events that others collect: its alerts are folded and go the way of all others. nil when nobody looks at events.
-func (s *Sensor) NewJudge() Judge { return s.newJudge(s.logs) }
+// NewEvaluator makes a judge for events that others collect: its alerts are folded and go the way of all others. nil when nobody looks at events.
+func (s *Sensor) NewEvaluator() Evaluator { return s.newEvaluator(s.eventAlerts) }
 
-func (s *Sensor) newJudge(out *outlet) Judge {
-	if s.cfg.Judge == nil {
+func (s *Sensor) newEvaluator(out *alertSink) Evaluator {
+	if s.cfg.NewEvaluator == nil {
 		return nil
 	}
-	return s.cfg.Judge(func(a *alert.Alert) {
+	return s.cfg.NewEvaluator(func(a *alert.Alert) {
 		a.ID = s.cfg.Intake.NewID()
 		out.raise(a)
 	})
@@ -196,17 +196,17 @@ func (s *Sensor) newJudge(out *outlet) Judge {
 // Raise takes an alert of somebody who watches something other than packets and events.
 func (s *Sensor) Raise(a *alert.Alert) {
 	a.ID = s.cfg.Intake.NewID()
-	s.logs.raise(a)
+	s.eventAlerts.raise(a)
 }
 
 // Flush sends the counts of repeats that are still held of alerts in collected events: their judges have ended.
-func (s *Sensor) Flush() { s.logs.flush() }
+func (s *Sensor) Flush() { s.eventAlerts.flush() }
 
-// watched is a configured source and how it is doing.
-type watched struct {
+// supervisedSource is a configured source and how it is doing.
+type supervisedSource struct {
 	Source
-	last  lastPackets
-	first chan error // how the first attempt to open went
+	last      lastPackets
+	firstOpen chan error // how the first attempt to open went
 
 	cancel context.CancelFunc // these two under sourcesMu; nil before the start
 	ended  chan struct{}
@@ -216,19 +216,19 @@ type watched struct {
 	err    error
 	runs   []source.Source // being read now
 	before source.Counters // of runs that have ended
-	out    *outlet
+	out    *alertSink
 }
 
-func (w *watched) set(state string, err error, out *outlet, runs []source.Source) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, r := range w.runs {
-		w.before = sum(w.before, r.Counters())
+func (s *supervisedSource) set(state string, err error, out *alertSink, runs []source.Source) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, r := range s.runs {
+		s.before = addCounters(s.before, r.Counters())
 	}
-	w.state, w.err, w.out, w.runs = state, err, out, runs
+	s.state, s.err, s.out, s.runs = state, err, out, runs
 }
 
-func sum(a, b source.Counters) source.Counters {
+func addCounters(a, b source.Counters) source.Counters {
 	a.Frames += b.Frames
 	a.Bytes += b.Bytes
 	a.Filtered += b.Filtered
@@ -240,12 +240,12 @@ func sum(a, b source.Counters) source.Counters {
 }
 
 // supervise keeps a live source running; a file runs once.
-func (s *Sensor) supervise(ctx context.Context, w *watched) {
-	retry := task.Backoff{First: retryFirst, Max: retryMost}
+func (s *Sensor) supervise(ctx context.Context, w *supervisedSource) {
+	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for {
 		began := time.Now()
 		err := s.runSource(ctx, w)
-		w.tellOpened(err)
+		w.reportOpened(err)
 		switch {
 		case ctx.Err() != nil:
 			w.set("stopped", nil, nil, nil)
@@ -271,7 +271,7 @@ func (s *Sensor) supervise(ctx context.Context, w *watched) {
 	}
 }
 
-func (s *Sensor) runSource(ctx context.Context, w *watched) error {
+func (s *Sensor) runSource(ctx context.Context, w *supervisedSource) error {
 	var runs []source.Source
 	var job *ingest.Job
 	if w.Path != "" {
@@ -282,11 +282,11 @@ func (s *Sensor) runSource(ctx context.Context, w *watched) error {
 		runs, job = []source.Source{src}, &ingest.Job{}
 	} else {
 		var err error
-		if runs, err = s.cfg.OpenInterface(w.Source, func(why error) { s.notice(w, why) }); err != nil {
+		if runs, err = s.cfg.OpenInterface(w.Source, func(cause error) { s.onInterfaceChange(w, cause) }); err != nil {
 			return err
 		}
 	}
-	out := newOutlet(ctx, s, job)
+	out := newAlertSink(ctx, s, job)
 	if w.Path != "" && w.Speed <= 0 {
 		out.replayed, out.grouped = w.Name, true
 	}
@@ -297,25 +297,25 @@ func (s *Sensor) runSource(ctx context.Context, w *watched) error {
 	errs := make(chan error, len(runs))
 	for _, src := range runs {
 		go func() { // waited for below
-			err := s.pump(ctx, sampled{src, w}, s.newWorker(w.Name, out), out)
+			err := s.pump(ctx, samplingSource{src, w}, s.newWorker(w.Name, out), out)
 			cancel() // one worker of an interface that ends takes the others with it: they share the traffic
 			errs <- err
 		}()
 	}
-	var faults []error
+	var runErrs []error
 	for range runs {
-		faults = append(faults, <-errs)
+		runErrs = append(runErrs, <-errs)
 	}
-	return errors.Join(faults...)
+	return errors.Join(runErrs...)
 }
 
-// notice tells that an interface has gone, or is captured again. Its workers have stayed, with all they know of their flows.
-func (s *Sensor) notice(w *watched, why error) {
+// onInterfaceChange tells that an interface has gone, or is captured again. Its workers have stayed, with all they know of their flows.
+func (s *Sensor) onInterfaceChange(w *supervisedSource, cause error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.err = why; why != nil {
+	if w.err = cause; cause != nil {
 		w.state = "waiting"
-		s.cfg.Logger.Error("nothing is captured until the interface comes back", "source", w.Name, "error", why)
+		s.cfg.Logger.Error("nothing is captured until the interface comes back", "source", w.Name, "error", cause)
 		return
 	}
 	w.state = "running"
@@ -323,7 +323,7 @@ func (s *Sensor) notice(w *watched, why error) {
 }
 
 // pump moves frames from src through w until the source ends or ctx does, then ends all flows.
-func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *outlet) (err error) {
+func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *alertSink) (err error) {
 	defer func() {
 		// A packet that breaks the program must cost one source, not the node: everything else goes on, and a person is told.
 		if r := recover(); r != nil {
@@ -351,11 +351,11 @@ func (s *Sensor) Counts() (raised, emitted uint64) {
 // Sources tells how the configured sources are doing.
 func (s *Sensor) Sources() []api.CaptureStatus {
 	list := []api.CaptureStatus{}
-	for _, w := range s.list() {
+	for _, w := range s.currentSources() {
 		w.mu.Lock()
 		c := w.before
 		for _, r := range w.runs {
-			c = sum(c, r.Counters())
+			c = addCounters(c, r.Counters())
 		}
 		st := api.CaptureStatus{Name: w.Name, Kind: "pcap", State: w.state, Packets: c.Frames, Bytes: c.Bytes, Dropped: c.KernelDrops, Outages: c.Outages}
 		if w.Interface != "" {

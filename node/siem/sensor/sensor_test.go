@@ -239,7 +239,7 @@ func TestReplayCancelAndRefusals(t *testing.T) {
 	if _, err := b.sensor.Wait(t.Context(), "r99"); api.CodeOf(err) != api.CodeNotFound {
 		t.Error(err)
 	}
-	for range replaysAtOnce {
+	for range maxConcurrentReplays {
 		startReplay(t, b, api.ReplayRequest{Path: hold})
 	}
 	try(hold, api.CodeBusy)

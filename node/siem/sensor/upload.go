@@ -22,7 +22,7 @@ func (s *Sensor) Upload(ctx context.Context, name string, in io.Reader) (api.Rep
 		return api.Replay{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	defer release()
-	j, err := s.begin(ctx, api.ReplayRequest{Path: name}, src)
+	j, err := s.startReplay(ctx, api.ReplayRequest{Path: name}, src)
 	if err != nil {
 		return api.Replay{}, err
 	}
@@ -31,14 +31,14 @@ func (s *Sensor) Upload(ctx context.Context, name string, in io.Reader) (api.Rep
 	return j.status(), nil
 }
 
-// timed notes the times of a capture's first and last packet.
-type timed struct {
+// timingSource notes the times of a capture's first and last packet.
+type timingSource struct {
 	source.Source
 	first, last time.Time // to be read when Run has returned
 }
 
 // Run implements source.Source.
-func (t *timed) Run(ctx context.Context, emit func(*source.Frame) error) error {
+func (t *timingSource) Run(ctx context.Context, emit func(*source.Frame) error) error {
 	return t.Source.Run(ctx, func(f *source.Frame) error {
 		if t.first.IsZero() {
 			t.first = f.Time

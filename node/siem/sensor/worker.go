@@ -20,32 +20,32 @@ import (
 type worker struct {
 	source string
 
-	pipe  *pipeline.Pipeline
-	tap   *recent.Tap
-	guard *guard
-	rec   *evidence.Recorder // nil: no evidence is kept
-	seen  *observer          // nil: no events are kept
+	pipe      *pipeline.Pipeline
+	tap       *recent.Tap
+	annotator *annotator
+	rec       *evidence.Recorder // nil: no evidence is kept
+	observer  *observer          // nil: no events are kept
 }
 
 // newWorker makes the worker of a source or replay of that name; retire ends it.
-func (s *Sensor) newWorker(name string, out *outlet) *worker {
+func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	w := &worker{tap: s.sample.NewTap()}
 	var list []pipeline.Inspector
 	if s.recording.Load() {
 		w.rec = s.cfg.Evidence.NewRecorder()
 		list = append(list, w.rec) // first: a frame belongs to its flow before an alert asks for it
 	}
-	g := &guard{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, out: out, raise: out.take}
-	g.judge, w.guard = s.cfg.Inspector(g.alert), g
+	g := &annotator{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
+	g.detector, w.annotator = s.cfg.Inspector(g.onAlert), g
 	cfg := s.cfg.Pipeline
 	if s.cfg.Governor != nil {
 		cfg.Load = s.cfg.Governor
 	}
 	var sink pipeline.Sink
 	if s.cfg.Events != nil {
-		w.seen = observe(s.cfg.Events, s.newJudge(out), name, out.job != nil)
-		w.seen.enrich, w.seen.replayed = s.cfg.Enrich, out.replayed != ""
-		sink = zone.NewSink(s.cfg.Zones, w.seen)
+		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, out.job != nil)
+		w.observer.enrich, w.observer.replayed = s.cfg.Enrich, out.replayed != ""
+		sink = zone.NewSink(s.cfg.Zones, w.observer)
 	}
 	w.source, w.pipe = name, pipeline.New(cfg, append(list, g), sink)
 	s.workersMu.Lock()
@@ -60,18 +60,18 @@ func (w *worker) frame(f *source.Frame) {
 	}
 	w.tap.Frame(f)
 	w.pipe.Frame(f)
-	w.guard.expire(f.Time)
-	if w.seen != nil {
-		w.seen.tick()
+	w.annotator.expire(f.Time)
+	if w.observer != nil {
+		w.observer.tick()
 	}
 }
 
 // retire takes a worker that has ended out of the books; what it counted stays.
 func (s *Sensor) retire(w *worker) {
-	w.guard.release(func(*alert.Alert) bool { return true })
+	w.annotator.release(func(*alert.Alert) bool { return true })
 	w.tap.Flush()
-	if w.seen != nil {
-		w.seen.close()
+	if w.observer != nil {
+		w.observer.close()
 	}
 	if w.rec != nil {
 		s.cfg.Evidence.Release(w.rec)
@@ -81,7 +81,7 @@ func (s *Sensor) retire(w *worker) {
 	if s.workers[w] {
 		delete(s.workers, w)
 		w.pipe.Close()
-		s.health.keep(w)
+		s.health.addEndedWorker(w)
 		s.evicted += w.pipe.Stats().Flows.Evicted
 		st := w.pipe.Stats().Shed
 		st.Level, st.Budget.Most, st.Budget.Held = 0, 0, [budget.Uses]int64{}
@@ -102,21 +102,21 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 }
 
 // Folds tells how many alerts the fullest source is folding, and how many passed unfolded for want of room since the start.
-func (s *Sensor) Folds() (most int64, unfolded uint64) {
+func (s *Sensor) Folds() (largest int64, unfolded uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
-	most = s.logs.folding.Load()
+	largest = s.eventAlerts.folding.Load()
 	for w := range s.workers {
-		most = max(most, w.guard.out.folding.Load())
+		largest = max(largest, w.annotator.out.folding.Load())
 	}
-	return most, s.total.unfolded.Load()
+	return largest, s.total.unfolded.Load()
 }
 
 // Recent is a sample of the latest traffic.
 func (s *Sensor) Recent() recent.Traffic { return s.sample.Traffic() }
 
-// Reads tells whether packets are being read.
-func (s *Sensor) Reads() bool {
+// IsReading tells whether packets are being read.
+func (s *Sensor) IsReading() bool {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
 	return len(s.workers) > 0
@@ -156,98 +156,98 @@ func (s *Sensor) Evidence() (evidence.Stats, bool) {
 	return s.cfg.Evidence.Stats(), true
 }
 
-// guard stands between a pipeline and its judge, and completes alerts with the zones of their flow and the name of their evidence. It belongs
+// annotator stands between a pipeline and its judge, and completes alerts with the zones of their flow and the name of their evidence. It belongs
 // to the worker's goroutine.
-type guard struct {
-	judge pipeline.Inspector
-	zones *zone.Table
-	rec   *evidence.Recorder
-	id    func() journal.ID // of the record that the alert becomes; its evidence has the same name
-	out   *outlet
-	raise func(raised)
+type annotator struct {
+	detector pipeline.Inspector
+	zones    *zone.Table
+	rec      *evidence.Recorder
+	id       func() journal.ID // of the record that the alert becomes; its evidence has the same name
+	out      *alertSink
+	raise    func(raisedAlert)
 
 	flow *flow.Flow // of the call that is under way
 	p    *packet.Packet
 
-	waiting []raised // for a response, the oldest first
+	waiting []raisedAlert // for a response, the oldest first
 }
 
 // Packet implements pipeline.Inspector.
-func (g *guard) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
-	g.flow, g.p = f, p
-	g.judge.Packet(p, f, dir)
-	g.flow, g.p = nil, nil
+func (an *annotator) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
+	an.flow, an.p = f, p
+	an.detector.Packet(p, f, dir)
+	an.flow, an.p = nil, nil
 }
 
 // Stream implements pipeline.Inspector.
-func (g *guard) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
-	g.flow, g.p = f, p
-	g.judge.Stream(p, f, dir, c)
+func (an *annotator) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c *stream.Chunk) {
+	an.flow, an.p = f, p
+	an.detector.Stream(p, f, dir, c)
 }
 
 // Transaction implements pipeline.Inspector.
-func (g *guard) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	g.flow, g.p = f, p
-	if len(g.waiting) > 0 && dir == flow.ToClient {
-		g.answered(f, tx)
+func (an *annotator) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
+	an.flow, an.p = f, p
+	if len(an.waiting) > 0 && dir == flow.ToClient {
+		an.applyResponse(f, tx)
 	}
-	g.judge.Transaction(p, f, dir, tx)
+	an.detector.Transaction(p, f, dir, tx)
 }
 
 // FlowEnd implements pipeline.Inspector.
-func (g *guard) FlowEnd(f *flow.Flow) {
-	g.flow, g.p = f, nil
-	g.judge.FlowEnd(f)
-	if len(g.waiting) > 0 {
-		g.release(func(a *alert.Alert) bool { return a.FlowID == f.ID })
+func (an *annotator) FlowEnd(f *flow.Flow) {
+	an.flow, an.p = f, nil
+	an.detector.FlowEnd(f)
+	if len(an.waiting) > 0 {
+		an.release(func(a *alert.Alert) bool { return a.FlowID == f.ID })
 	}
-	g.flow = nil
+	an.flow = nil
 }
 
-// alert completes a finding of the judge and hands it on.
-func (g *guard) alert(a *alert.Alert) {
-	a.ID = g.id()
-	if f := g.flow; f != nil && f.ID == a.FlowID && a.Client == alert.SideUnknown {
+// onAlert completes a finding of the judge and hands it on.
+func (an *annotator) onAlert(a *alert.Alert) {
+	a.ID = an.id()
+	if f := an.flow; f != nil && f.ID == a.FlowID && a.Client == alert.SideUnknown {
 		if a.Client = alert.SideSource; a.Src == f.Server && a.Dst == f.Client {
 			a.Client = alert.SideDestination
 		}
 	}
-	if g.zones.Empty() && g.rec == nil {
-		g.pass(raised{Alert: a})
+	if an.zones.Empty() && an.rec == nil {
+		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
 	extra := make(map[string][]string, len(a.Metadata)+5) // the rule's own map is shared by all its alerts
 	for k, v := range a.Metadata {
 		extra[k] = v
 	}
-	if !g.zones.Empty() {
-		vlan, vni := g.tags()
-		g.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(extra)
+	if !an.zones.Empty() {
+		vlan, vni := an.tags()
+		an.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(extra)
 	}
-	if a.Metadata = extra; g.rec == nil {
-		g.pass(raised{Alert: a})
+	if a.Metadata = extra; an.rec == nil {
+		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
-	x := &exhibit{rec: g.rec, out: g.out, flowID: a.FlowID}
-	if x.flowID == 0 && g.flow != nil { // an alert that has waited is raised during another flow's packet
-		x.flowID = g.flow.ID
+	x := &pendingEvidence{rec: an.rec, out: an.out, flowID: a.FlowID}
+	if x.flowID == 0 && an.flow != nil { // an alert that has waited is raised during another flow's packet
+		x.flowID = an.flow.ID
 	}
-	g.pass(raised{a, x})
+	an.forwardOrHold(raisedAlert{a, x})
 }
 
 // tags returns the innermost VLAN and the VNI of what is being judged.
-func (g *guard) tags() (vlan uint16, vni uint32) {
+func (an *annotator) tags() (vlan uint16, vni uint32) {
 	switch {
-	case g.flow != nil:
-		if n := g.flow.VLANs; n > 0 {
-			vlan = g.flow.VLAN[n-1]
+	case an.flow != nil:
+		if n := an.flow.VLANs; n > 0 {
+			vlan = an.flow.VLAN[n-1]
 		}
-		return vlan, g.flow.VNI
-	case g.p != nil:
-		if n := g.p.VLANs; n > 0 {
-			vlan = g.p.VLAN[n-1]
+		return vlan, an.flow.VNI
+	case an.p != nil:
+		if n := an.p.VLANs; n > 0 {
+			vlan = an.p.VLAN[n-1]
 		}
-		return vlan, g.p.VNI
+		return vlan, an.p.VNI
 	}
 	return 0, 0
 }

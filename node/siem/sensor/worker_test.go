@@ -74,16 +74,16 @@ func single(cfg Config, alerts *[]*alert.Alert) (*worker, *seer, *Sensor) {
 	s.recording.Store(cfg.Evidence != nil)
 	j := &seer{payload: map[uint16]int{}}
 	s.cfg.Inspector = func(emit func(*alert.Alert)) pipeline.Inspector { j.emit = emit; return j }
-	w := s.newWorker("eth0", &outlet{})
+	w := s.newWorker("eth0", &alertSink{})
 	// The outlet folds and encodes; here the alerts themselves are wanted.
-	g := &guard{zones: cfg.Zones, rec: w.rec, judge: j, id: journal.NewIDs(journal.Process{1}).Next, out: &outlet{}}
-	g.raise = func(a raised) {
+	g := &annotator{zones: cfg.Zones, rec: w.rec, detector: j, id: journal.NewIDs(journal.Process{1}).Next, out: &alertSink{}}
+	g.raise = func(a raisedAlert) {
 		if a.packets != nil {
-			a.packets.settle(a.Alert, nil)
+			a.packets.attach(a.Alert, nil)
 		}
 		*alerts = append(*alerts, a.Alert)
 	}
-	j.emit = g.alert
+	j.emit = g.onAlert
 	list := []pipeline.Inspector{g}
 	if w.rec != nil {
 		list = []pipeline.Inspector{w.rec, g}

@@ -28,7 +28,7 @@ func TestLosses(t *testing.T) {
 		"a burst just now":     {sensor.Loss{Read: 780, Dropped: 220}, sensor.Loss{Read: 1e6, Dropped: 220}, "packet_drops warning"},
 		"minutes ago":          {sensor.Loss{Read: 780}, sensor.Loss{Read: 9900, Dropped: 100}, "packet_drops warning"},
 		"half":                 {sensor.Loss{Read: 500, Dropped: 500}, sensor.Loss{Read: 9000, Dropped: 500}, "packet_drops blind"},
-		"memory":               {sensor.Loss{}, sensor.Loss{GaveWay: 1}, "traffic_memory warning"},
+		"memory":               {sensor.Loss{}, sensor.Loss{Evictions: 1}, "traffic_memory warning"},
 	} {
 		f := well()
 		losing(c.minute, c.ten)(&f)
@@ -66,7 +66,7 @@ func TestAlarm(t *testing.T) {
 		"never a packet":    {[]phase{{600, begun}}, "340 capture-no-traffic high"},
 		"source is removed": {[]phase{{60, gone}, {600, func(f *Facts) { f.Capture = nil }}}, "30 capture-no-traffic high"},
 		"one burst":         {[]phase{{600, drops(5000, 2)}, {600, fine}}, ""},
-		"memory":            {[]phase{{600, losing(sensor.Loss{}, sensor.Loss{GaveWay: 9})}}, ""},
+		"memory":            {[]phase{{600, losing(sensor.Loss{}, sensor.Loss{Evictions: 9})}}, ""},
 		"drops get worse": {
 			[]phase{{60, drops(200, 3)}, {60, drops(2000, 9)}, {60, drops(200, 9)}, {60, drops(2000, 9)}, {600, fine}},
 			"30 capture-drops medium, 60 capture-heavy-drops high, 530 capture-restored low",

@@ -47,7 +47,7 @@ func (f *Facts) lossSpots(c api.CaptureStatus) (list []api.BlindSpot) {
 		}
 		list = append(list, s)
 	}
-	if n := h.LastTenMinutes.GaveWay; n > 0 {
+	if n := h.LastTenMinutes.Evictions; n > 0 {
 		list = append(list, api.BlindSpot{
 			ID: TrafficMemory, Severity: api.SeverityWarning, Source: c.Name, Title: wordingf("%s 的流量检测内存已满", "The memory for traffic is full on %s", c.Name),
 			Detail: wordingf("最近 10 分钟内有 %d 次被迫释放占用最多的会话，其后续内容可能未检测", "the largest flows gave way %d times in the last ten minutes: the rest of their content may not be inspected", n),

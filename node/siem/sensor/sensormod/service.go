@@ -76,19 +76,19 @@ func (m *Module) openSensor() error {
 			Frames: func(app flow.App) []string { return m.detection.Rules.Engine.Frames(app) },
 		},
 		Inspector: func(emit func(*alert.Alert)) pipeline.Inspector { return m.detection.Worker(emit) },
-		Judge: func(emit func(*alert.Alert)) sensor.Judge {
+		NewEvaluator: func(emit func(*alert.Alert)) sensor.Evaluator {
 			j := m.detection.Rules.Engine.NewEvaluator(m.detection.Suppressions.Gate(emit))
 			j.Cover = m.masking.MaskAlert
 			return j
 		},
 		Hints:    m.Hints,
 		OpenFile: openFile, OpenInterface: openInterface(m.Config.Limits.Workers),
-		Events: m.events.Journal, Zones: m.enrich.Zones, Assets: m.enrich.Assets, Home: m.enrich.Inside, Enrich: m.enrich.TagTraffic, Governor: m.Governor, Beside: beside,
+		Events: m.events.Journal, Zones: m.enrich.Zones, Assets: m.enrich.Assets, Home: m.enrich.Inside, Enrich: m.enrich.TagTraffic, Governor: m.Governor, Background: beside,
 	}
 	if err := m.openEvidence(); err != nil {
 		return err
 	}
-	cfg.Beside, cfg.Group = append(cfg.Beside, m.watchEvidence), m.GroupOf
+	cfg.Background, cfg.Group = append(cfg.Background, m.watchEvidence), m.GroupOf
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.Evidence()
 	m.Service, err = sensor.New(cfg)
 	return err
@@ -216,7 +216,7 @@ func (m *Module) givePriority(ctx context.Context) error {
 		}
 		st := m.events.Journal.Stats()
 		full = st.Held > st.BytesMax/2 || full && st.Held > st.BytesMax/4
-		if err := m.events.Store.StepBack(m.Service.Reads() && !full); err != nil && !told {
+		if err := m.events.Store.StepBack(m.Service.IsReading() && !full); err != nil && !told {
 			told = true
 			m.Log.Info("packets and the event store share the processors alike", "reason", err)
 		}
