@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// runState is what sources are started with while Run runs.
+// runState holds the context and wait group with which sources are started while Run is running.
 type runState struct {
 	ctx context.Context
 	all *sync.WaitGroup
@@ -20,7 +20,7 @@ func newSupervisedSource(c Source) *supervisedSource {
 	return &supervisedSource{Source: c, state: "starting", firstOpen: make(chan error, 1)}
 }
 
-// reportOpened passes on how the first attempt to open went.
+// reportOpened reports the result of the first attempt to open the source.
 func (s *supervisedSource) reportOpened(err error) {
 	select {
 	case s.firstOpen <- err:
@@ -28,7 +28,7 @@ func (s *supervisedSource) reportOpened(err error) {
 	}
 }
 
-// currentSources returns the sources as they are now; the slice is never changed.
+// currentSources returns the current sources. The slice is never modified.
 func (s *Sensor) currentSources() []*supervisedSource {
 	s.sourcesMu.Lock()
 	defer s.sourcesMu.Unlock()
@@ -43,7 +43,7 @@ func (s *Sensor) findSource(name string) *supervisedSource {
 	return nil
 }
 
-// setRunning starts all sources, or with nil lets none start any more.
+// setRunning starts all sources or, if r is nil, prevents any more from starting.
 func (s *Sensor) setRunning(r *runState) {
 	s.sourcesMu.Lock()
 	defer s.sourcesMu.Unlock()
@@ -53,7 +53,7 @@ func (s *Sensor) setRunning(r *runState) {
 	}
 }
 
-// start runs a source if the sensor runs, and tells whether it does; called with sourcesMu held.
+// start starts a source if the sensor is running, and reports whether it did. The caller holds sourcesMu.
 func (s *Sensor) start(w *supervisedSource) bool {
 	if s.running == nil {
 		return false
@@ -69,7 +69,7 @@ func (s *Sensor) start(w *supervisedSource) bool {
 	return true
 }
 
-// stop ends a source and waits for it: its flows end, and their alerts come out.
+// stop stops a source and waits until its flows have ended and their alerts are emitted.
 func (s *Sensor) stop(w *supervisedSource) {
 	s.sourcesMu.Lock()
 	cancel, ended := w.cancel, w.ended
@@ -80,8 +80,8 @@ func (s *Sensor) stop(w *supervisedSource) {
 	}
 }
 
-// Add takes one more source. While the sensor runs, it returns why the source could not be opened; an interface stays and is tried again. Add, Remove and
-// KeepEvidence must not be called at the same time.
+// Add adds a source. While the sensor is running, it returns the error if the source cannot be opened; an interface is
+// kept and retried. Add, Remove and KeepEvidence must not be called concurrently.
 func (s *Sensor) Add(ctx context.Context, c Source) error {
 	w := newSupervisedSource(c)
 	s.sourcesMu.Lock()
@@ -101,7 +101,7 @@ func (s *Sensor) Add(ctx context.Context, c Source) error {
 	}
 }
 
-// Remove ends the source that has these settings.
+// Remove stops and removes the source that has these settings.
 func (s *Sensor) Remove(c Source) {
 	list := s.currentSources()
 	i := slices.IndexFunc(list, func(w *supervisedSource) bool { return w.Source == c })
@@ -114,7 +114,8 @@ func (s *Sensor) Remove(c Source) {
 	s.sources = slices.Delete(slices.Clone(list), i, i+1)
 }
 
-// KeepEvidence says whether the packets behind alerts are kept. Interfaces are opened anew for it; files that are being read go on as they began.
+// KeepEvidence sets whether the packets behind alerts are stored. Interfaces are reopened to apply the change. Files
+// that are being read keep their setting.
 func (s *Sensor) KeepEvidence(on bool) {
 	on = on && s.cfg.Evidence != nil
 	if s.recording.Swap(on) == on {

@@ -1,11 +1,15 @@
-// Package sensor runs traffic through this node's detection: the sources of the configuration, and capture files that are replayed on request.
+// Package sensor runs traffic through this node's detection. The traffic comes from the configured sources, and from
+// capture files that are replayed on request.
 //
-// It owns, for each source and each replay, one pipeline with its own flow table and one fold, so that a file replayed twice counts twice; the
-// supervision of live sources; and the list of replay jobs. Alerts become records and go to the intake: those of files wait while the intake is
-// full (the file can wait), those of live traffic are shed then and counted (the wire cannot). What else was observed, flows, transactions, files, is copied into pages
-// that a goroutine beside each worker hands on: a packet never waits for a disk.
+// Each source and each replay has its own pipeline, flow table and alert aggregation, so a file that is replayed twice
+// counts twice. The package also supervises live sources and keeps the list of replay jobs.
 //
-// What it does not do: it judges nothing, and knows neither ledger nor network.
+// Alerts become records and go to the intake. When the intake is full, a file waits (backpressure), whereas alerts from
+// live traffic are shed and counted. Other observations (flows, transactions, files) are copied into pages that a
+// separate goroutine per worker passes on, so a packet never waits for a disk.
 //
-// Concurrency: one goroutine for each pipeline, started by Run or Start and waited for by Run. All methods may be called by any goroutine.
+// The package contains no detectors, and uses neither the ledger nor the network.
+//
+// Each pipeline has one goroutine, which Run or Start starts and Run waits for. All methods are safe for concurrent
+// use.
 package sensor

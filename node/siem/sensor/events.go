@@ -12,48 +12,49 @@ const (
 	pageEventsMax  = 4096
 	pageBytesMax   = 1 << 20
 	pageAgeMax     = 100 * time.Millisecond
-	pagesPerWorker = 3 // a worker
+	pagesPerWorker = 3
 )
 
-// Events keeps what workers observe.
+// Events stores the events that workers observe.
 type Events interface {
-	// Offer takes a batch, or counts its events as lost. It never waits for room.
+	// Offer stores a batch, or counts its events as lost. It never blocks for lack of space.
 	Offer(b *event.Batch) bool
-	// Shed counts events that were lost before.
+	// Shed counts events that were lost before they could be offered.
 	Shed(kind string, n uint64)
 }
 
-// Evaluator looks at events that have their number. It belongs to one goroutine.
+// Evaluator runs detection on events that have their sequence number. It is used by one goroutine.
 type Evaluator interface {
 	Event(e *event.Event)
 	Batch(b *event.Batch)
 }
 
-// page is a batch on its way between a worker and its writer.
+// page is a batch of events passed from a worker to its writer.
 type page struct {
 	events event.Batch
-	lost   map[string]uint64 // events for which there was no page, by kind
+	lost   map[string]uint64 // events dropped for lack of a page, by kind
 }
 
-// observer is the sink of one worker. It copies events to a page; a goroutine of its own hands full pages on, so that the worker never waits for a disk.
+// observer is the event sink of one worker. It copies events to a page, and its own goroutine writes full pages, so
+// that the worker never waits for a disk.
 type observer struct {
 	store     Events
-	evaluator Evaluator // sees what was kept, on the writer's goroutine; nil: nobody does
-	source    string    // where the packets come from
-	blocking  bool      // a file waits for a page; the wire cannot
-	arrived   int64     // of a file's events: when they were read, as of this page
-	replayed  bool      // its events are stored under that time, and keep their own beside it
+	evaluator Evaluator // sees stored events, on the writer's goroutine; may be nil
+	source    string    // name of the packet source
+	blocking  bool      // wait for a free page; set for files, since live traffic cannot wait
+	arrived   int64     // for a file: when the current page's events were read
+	replayed  bool      // events are stored under the arrival time, with their own time as a field
 	enrich    func(e *event.Event)
 
 	open *page
 	lost map[string]uint64
 	free chan *page
 	full chan *page
-	due  atomic.Bool // the open page is old
+	due  atomic.Bool // the open page has exceeded pageAgeMax
 	done chan struct{}
 }
 
-// newObserver starts the writer; close ends it.
+// newObserver returns an observer and starts its writer. close stops the writer.
 func newObserver(store Events, evaluator Evaluator, source string, file bool) *observer {
 	o := &observer{store: store, evaluator: evaluator, source: source, blocking: file, lost: map[string]uint64{}, free: make(chan *page, pagesPerWorker), full: make(chan *page, pagesPerWorker), done: make(chan struct{})}
 	for range pagesPerWorker {
@@ -83,7 +84,7 @@ func (o *observer) Event(e *event.Event) {
 	}
 }
 
-// acquirePage takes a free page, and the count of what was lost for want of one.
+// acquirePage takes a free page, and attaches the counts of events that were lost for lack of one.
 func (o *observer) acquirePage() bool {
 	select {
 	case o.open = <-o.free:
@@ -108,7 +109,7 @@ func (o *observer) tick() {
 	}
 }
 
-// handOffPage hands the open page on. There is always room: full holds every page there is.
+// handOffPage passes the open page to the writer. It never blocks, because full has capacity for all pages.
 func (o *observer) handOffPage() {
 	if o.open != nil {
 		o.full <- o.open
@@ -146,7 +147,7 @@ func (o *observer) writePage(p *page) {
 	clear(p.lost)
 }
 
-// close hands on what is left, and returns when all of it has been.
+// close passes on the remaining events, and returns when they have been written.
 func (o *observer) close() {
 	o.handOffPage()
 	close(o.full)

@@ -12,15 +12,17 @@ import (
 	"fengsui/node/api"
 )
 
-// pendingEvidence is the packets of an alert that is on its way to the fold. Its methods are called on the worker's goroutine.
+// pendingEvidence refers to the packets of an alert that has not been aggregated yet. Its methods are called on the
+// worker's goroutine.
 type pendingEvidence struct {
 	rec    *evidence.Recorder
 	out    *alertSink
 	flowID uint64
-	draft  *evidence.Draft // of an alert that waits for a response: by then the ring may have lost its packets
+	draft  *evidence.Draft // for an alert that waits for a response, by when the ring buffer may have lost its packets
 }
 
-// attach names the alert's file in its metadata. A repeat takes none: it names that of the alert before it, unless that has none or is less severe.
+// attach stores the packets and names their file in the alert's metadata. A repeat reuses the previous alert's file,
+// unless that alert has none or is less severe.
 func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 	name := ""
 	switch {
@@ -44,7 +46,7 @@ func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 		Level: evidence.Level(a.Level()), Kind: fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
 	}
 	sender := a.Src
-	if a.Client == alert.SideDestination { // the answers to a scan are the scanner's
+	if a.Client == alert.SideDestination { // replies to a scan are attributed to the scanner
 		sender = a.Dst
 	}
 	if sender.IsValid() {
@@ -56,7 +58,7 @@ func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
 	return q
 }
 
-// groupFields is as much of an alert's record as names its group.
+// groupFields returns the fields of an alert's record that determine its group.
 func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 	address := func(end netip.AddrPort) string {
 		if !end.IsValid() {
@@ -74,14 +76,14 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 	return b
 }
 
-// ruleHash numbers what raised an alert, so that repeats in a flow share one file.
+// ruleHash identifies the rule that raised an alert, so that repeats in a flow share one file.
 func ruleHash(a *alert.Alert) uint64 {
 	h := fnv.New64a()
-	_, _ = fmt.Fprint(h, a.Detector, a.GID, a.SID, a.Rule, a.Indicator) // a hash takes everything
+	_, _ = fmt.Fprint(h, a.Detector, a.GID, a.SID, a.Rule, a.Indicator) // writing to a hash never fails
 	return h.Sum64() | 1
 }
 
-// captureComment describes an alert for people who open its packets.
+// captureComment describes an alert for users who open its capture file.
 func captureComment(a *alert.Alert) string {
 	title := fmt.Sprintf("%s [%d:%d:%d]", a.Msg, a.GID, a.SID, a.Rev)
 	if a.Detector == alert.Intel {

@@ -8,16 +8,16 @@ import (
 	"fengsui/capture/pipeline"
 )
 
-// Faults are judged over the last healthSamples steps, so that a mirror port that was repaired stops being reported.
+// Faults are evaluated over the last healthSamples steps, so that a repaired mirror port stops being reported.
 const (
 	healthStep    = 10 * time.Second
 	healthSamples = 60
 	minuteSamples = int(time.Minute / healthStep)
 )
 
-// Health is what a configured source has delivered.
+// Health describes the traffic that a configured source has delivered.
 type Health struct {
-	Since               time.Time // it is watched
+	Since               time.Time // when monitoring began
 	LastPacket, LastTCP time.Time // zero: none yet
 	Total               []pipeline.Fault
 	Recent              []pipeline.Fault // of the last ten minutes
@@ -25,20 +25,20 @@ type Health struct {
 	LastMinute, LastTenMinutes Loss
 }
 
-// Loss is what a source did not inspect.
+// Loss counts the traffic that a source did not inspect.
 type Loss struct {
 	Read, Dropped uint64 // packets
-	DropSteps     uint64 // steps of ten seconds in which some were dropped
-	Evictions     uint64 // times a flow gave way because the memory for traffic was full
+	DropSteps     uint64 // ten-second steps in which packets were dropped
+	Evictions     uint64 // times a flow released memory because the traffic memory limit was reached
 }
 
 func (l Loss) since(then Loss) Loss {
 	return Loss{l.Read - then.Read, l.Dropped - then.Dropped, l.DropSteps - then.DropSteps, l.Evictions - then.Evictions}
 }
 
-// healthTracker follows the sources by name.
+// healthTracker tracks the health of the sources, by name.
 type healthTracker struct {
-	sampleMu sync.Mutex // taken first: older counters must not follow newer ones, which would look like a new source
+	sampleMu sync.Mutex // taken first: older counters after newer ones would look like a new source
 	mu       sync.Mutex
 	sampled  time.Time
 	sources  map[string]*sourceHealth
@@ -54,7 +54,7 @@ type sourceHealth struct {
 	losses []Loss // one for each step, the oldest first
 }
 
-// entry returns the entry of a source; called with mu held.
+// entry returns the entry of a source, creating it if needed. The caller holds mu.
 func (t *healthTracker) entry(name string, now time.Time) *sourceHealth {
 	if t.sources[name] == nil {
 		if t.sources == nil {
@@ -65,7 +65,8 @@ func (t *healthTracker) entry(name string, now time.Time) *sourceHealth {
 	return t.sources[name]
 }
 
-// addEndedWorker adds the counters of a worker that has ended; called with workersMu held, so that they are never counted twice or not at all.
+// addEndedWorker adds the counters of a worker that has ended. The caller holds workersMu, so that they are counted
+// exactly once.
 func (t *healthTracker) addEndedWorker(w *worker) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -73,7 +74,7 @@ func (t *healthTracker) addEndedWorker(w *worker) {
 	l.ended = pipeline.Sum(l.ended, w.pipe.Stats())
 }
 
-// Health tells of each configured source, by name.
+// Health returns the health of each configured source, by name.
 func (s *Sensor) Health() map[string]Health { return s.sampleHealth(time.Now()) }
 
 // watchHealth is called every second.
@@ -110,7 +111,7 @@ func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 		l.updateLoss(Loss{Read: src.Packets, Dropped: src.Dropped, Evictions: sum.Shed.Budget.Times}, due)
 		out[src.Name], current[src.Name] = l.Health, l
 	}
-	if b.sources = current; due { // replays and sources that were removed are forgotten
+	if b.sources = current; due { // drops replays and removed sources
 		b.sampled = now
 	}
 	return out
@@ -136,10 +137,10 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 	}
 }
 
-// updateLoss takes the counters of the source since it was added.
+// updateLoss updates the loss statistics from the source's counters since it was added.
 func (h *sourceHealth) updateLoss(total Loss, sample bool) {
 	total.DropSteps = h.loss.DropSteps
-	if len(h.losses) == 0 || total.Read < h.loss.Read || total.Dropped < h.loss.Dropped || total.Evictions < h.loss.Evictions { // changed settings count anew
+	if len(h.losses) == 0 || total.Read < h.loss.Read || total.Dropped < h.loss.Dropped || total.Evictions < h.loss.Evictions { // changed settings restart the counters
 		h.losses, total.DropSteps = []Loss{{}}, 0
 	}
 	if sample {
@@ -152,5 +153,5 @@ func (h *sourceHealth) updateLoss(total Loss, sample bool) {
 	h.LastMinute, h.LastTenMinutes = total.since(h.losses[max(0, len(h.losses)-1-minuteSamples)]), total.since(h.losses[0])
 }
 
-// Pipeline is how this sensor reads packets.
+// Pipeline returns the sensor's pipeline configuration.
 func (s *Sensor) Pipeline() pipeline.Config { return s.cfg.Pipeline }

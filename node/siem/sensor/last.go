@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	packetsKept = 20  // of a source; a worker adds at most as many in a second
+	packetsKept = 20  // per source; a worker adds at most this many per second
 	headBytes   = 160 // of a frame: enough for its headers
 )
 
-// lastPackets are the beginnings of some of a source's newest frames, to show that it works.
+// lastPackets holds the first bytes of some of a source's newest frames, to show that the source works.
 type lastPackets struct {
 	mu   sync.Mutex
 	ring [packetsKept]frameHead
@@ -32,7 +32,7 @@ type frameHead struct {
 	data         [headBytes]byte
 }
 
-// offer never waits: a frame that meets another worker or a reader is left out.
+// offer records a frame without blocking. It skips the frame if another worker or a reader holds the lock.
 func (l *lastPackets) offer(f *source.Frame) {
 	if !l.mu.TryLock() {
 		return
@@ -43,7 +43,7 @@ func (l *lastPackets) offer(f *source.Frame) {
 	l.mu.Unlock()
 }
 
-// samplingSource is a source that says when it has opened, and leaves some of its frames with what watches it.
+// samplingSource wraps a source to report when it has opened, and to copy some of its frames to its owner.
 type samplingSource struct {
 	source.Source
 	owner *supervisedSource
@@ -67,7 +67,8 @@ func (s samplingSource) Run(ctx context.Context, emit func(*source.Frame) error)
 	})
 }
 
-// Last returns the headers of some of a source's newest packets, the newest first; false when there is no such source.
+// Last returns the headers of some of a source's newest packets, newest first. It returns false if there is no such
+// source.
 func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
 	w := s.findSource(name)
 	if w == nil {
@@ -87,7 +88,7 @@ func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
 
 func (h *frameHead) toLastPacket() api.LastPacket {
 	var p packet.Packet
-	frame := make([]byte, max(h.size, min(h.length, 1<<18))) // zeros stand for what was not kept
+	frame := make([]byte, max(h.size, min(h.length, 1<<18))) // the bytes that were not kept are zero
 	copy(frame, h.data[:h.size])
 	p.Decode(h.at, frame, len(frame), h.link)
 	out := api.LastPacket{Time: h.at, Length: h.length, Protocol: "other"}

@@ -15,33 +15,34 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// The records of a file that is read at full speed go to the intake in groups: one by one, each would cost a commit with its flushes.
+// The records of a file that is read at full speed go to the intake in groups, because each single record would cost a
+// commit with its disk flushes.
 const (
 	groupAgeMax     = 200 * time.Millisecond
 	groupRecordsMax = 1024
 )
 
-// alertSink is where the alerts of one source or replay go: through a fold into the intake.
+// alertSink receives the alerts of one source or replay, aggregates repeats, and passes them to the intake.
 type alertSink struct {
 	site  identity.Site
 	node  string
 	in    *ingest.Intake
-	job   *ingest.Job // nil: live
+	job   *ingest.Job // nil for live traffic
 	ctx   context.Context
 	log   *slog.Logger
 	known alertcodec.Known
 
-	groupOf func(*api.Alert) string // nil: not known
+	groupOf func(*api.Alert) string // may be nil
 
-	replayed string // name of a capture that is read with its own times; "" for all else
+	replayed string // name of a capture that is replayed with its own times; otherwise ""
 	grouped  bool   // a file is read at full speed
 
 	raised  atomic.Uint64
 	emitted atomic.Uint64
-	folding atomic.Int64 // open windows; a replay may hold mu for long
+	folding atomic.Int64 // open aggregation windows; atomic because a replay may hold mu for long
 	total   *totals
 
-	mu    sync.Mutex // guards what follows: workers of one source share it
+	mu    sync.Mutex // guards the fields below, which the workers of one source share
 	fold  *alert.Fold
 	group []ingest.Record
 	timer *time.Timer // runs while records are grouped
@@ -61,13 +62,13 @@ func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
 // raisedAlert is an alert and its packets.
 type raisedAlert struct {
 	*alert.Alert
-	packets *pendingEvidence // nil: none are kept
+	packets *pendingEvidence // nil if no evidence is stored
 }
 
-// raise takes an alert without packets.
+// raise adds an alert that has no packets.
 func (s *alertSink) raise(a *alert.Alert) { s.addAlert(raisedAlert{Alert: a}) }
 
-// addAlert takes an alert from a worker.
+// addAlert adds an alert from a worker.
 func (s *alertSink) addAlert(a raisedAlert) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -83,7 +84,7 @@ func (s *alertSink) addAlert(a raisedAlert) {
 	s.folding.Store(int64(s.fold.Len()))
 }
 
-// advance closes windows while nothing arrives.
+// advance closes expired aggregation windows while no alerts arrive.
 func (s *alertSink) advance(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -91,7 +92,7 @@ func (s *alertSink) advance(now time.Time) {
 	s.folding.Store(int64(s.fold.Len()))
 }
 
-// flush closes every window; the source has ended.
+// flush closes every aggregation window. It is called when the source has ended.
 func (s *alertSink) flush() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -104,7 +105,7 @@ func (s *alertSink) flush() {
 	}
 }
 
-// emit hands a folded alert on; called with mu held.
+// emit encodes an aggregated alert and passes it on. The caller holds mu.
 func (s *alertSink) emit(a *alert.Alert) {
 	now := time.Now()
 	if a = s.known.Label(a); s.replayed != "" {
@@ -126,7 +127,7 @@ func (s *alertSink) emit(a *alert.Alert) {
 	s.enqueue(ingest.Record{Class: class, Record: r})
 }
 
-// enqueue passes a record on, at once unless another has just gone; called with mu held.
+// enqueue passes a record on at once or, if another was just sent, adds it to the group. The caller holds mu.
 func (s *alertSink) enqueue(r ingest.Record) {
 	if s.timer != nil {
 		if s.group = append(s.group, r); len(s.group) >= groupRecordsMax {
@@ -151,7 +152,7 @@ func (s *alertSink) onGroupTimer() {
 	s.timer.Reset(groupAgeMax)
 }
 
-// flushGroup is called with mu held.
+// flushGroup passes the grouped records to the intake. The caller holds mu.
 func (s *alertSink) flushGroup() {
 	for _, r := range s.group {
 		s.put(r)
@@ -164,6 +165,7 @@ func (s *alertSink) put(r ingest.Record) {
 	if s.job != nil && s.in.Put(s.ctx, r, s.job) == nil {
 		return
 	}
-	// Live, or the job is being cancelled: what is found on the way out is still kept if there is room.
+	// The source is live, or the job is being cancelled. Alerts found during shutdown are still kept if there is
+	// capacity.
 	s.in.Offer(r)
 }

@@ -23,27 +23,27 @@ const (
 	repeatMax            = 1_000_000
 )
 
-// replay is one job.
+// replay is one replay job.
 type replay struct {
 	id      string
 	path    string
 	started time.Time
 	cancel  context.CancelFunc
-	done    chan struct{} // closed when it has ended and its records are settled
+	done    chan struct{} // closed when the job has ended and its records are no longer pending
 
 	job *ingest.Job
 
 	mu    sync.Mutex
-	src   source.Source // these three until it has ended: a worker holds memory for flows and evidence
+	src   source.Source // src, work and out are released at the end, because a worker holds memory for flows and evidence
 	work  *worker
 	out   *alertSink
-	last  api.Replay // what they had counted then
+	last  api.Replay // their final counters
 	state string
 	err   error
 	ended time.Time
 }
 
-// Start begins a replay; it goes on when the call has returned.
+// Start begins a replay, which continues after the call returns.
 func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, error) {
 	if r.Repeat == 0 {
 		r.Repeat = 1
@@ -65,9 +65,9 @@ func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, er
 	return j.status(), nil
 }
 
-// startReplay makes a job of an opened capture.
+// startReplay starts a job for an opened capture.
 func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src source.Source) (*replay, error) {
-	select { // a node says that it is ready when its parts are started, which may be before they run
+	select { // a node reports ready once its services are started, which may be before Run begins
 	case <-s.started:
 	case <-ctx.Done():
 	}
@@ -106,7 +106,7 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 	return j, nil
 }
 
-// checkReadable answers the commonest mistakes in one line.
+// checkReadable turns the most common problems with a path into one-line errors.
 func checkReadable(path string) error {
 	_, err := os.Stat(path)
 	switch {
@@ -122,7 +122,7 @@ func checkReadable(path string) error {
 
 func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	defer j.cancel()
-	src, work, out := &timingSource{Source: j.src}, j.work, j.out // nobody else changes them
+	src, work, out := &timingSource{Source: j.src}, j.work, j.out // only this goroutine changes them
 	err := s.pump(ctx, src, work, out)
 	out.flush()
 	state := "done"
@@ -132,7 +132,7 @@ func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	case err != nil:
 		state = "failed"
 	}
-	// The job counts as running until the ledger has what it raised; a node that stops does not wait for that.
+	// The job counts as running until the ledger has its alerts. A node that is stopping does not wait for that.
 	if waitErr := j.job.Wait(ctx); waitErr != nil && state == "done" {
 		state = "cancelled"
 	}
@@ -166,7 +166,8 @@ func (r *replay) status() api.Replay {
 	return st
 }
 
-// counters is what source, worker and outlet have counted; called with mu held, while they are there.
+// counters returns the counters of the job's source, worker and sink. The caller holds mu, and they must not have been
+// released.
 func (r *replay) counters() api.Replay {
 	c := r.src.Counters()
 	return api.Replay{
@@ -185,7 +186,7 @@ func (s *Sensor) findReplay(id string) (*replay, error) {
 	return nil, api.Problemf(api.CodeNotFound, "", "no replay %q", id)
 }
 
-// Wait returns the job when it has ended and what it raised is settled, or ctx's error.
+// Wait returns the job once it has ended and its alerts are no longer pending, or ctx's error.
 func (s *Sensor) Wait(ctx context.Context, id string) (api.Replay, error) {
 	j, err := s.findReplay(id)
 	if err != nil {
@@ -219,7 +220,7 @@ func (s *Sensor) Replays(context.Context) ([]api.Replay, error) {
 	return list, nil
 }
 
-// Replayed counts the packets of all replays since the start as one source; there is none before the first.
+// Replayed reports the packets of all replays since the start as one source. It returns nil before the first replay.
 func (s *Sensor) Replayed() []api.CaptureStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()

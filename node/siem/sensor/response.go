@@ -14,11 +14,12 @@ import (
 const (
 	// responseWait is how long, by the packets' clock, an alert about an HTTP request waits for the status of the response.
 	responseWait = time.Second
-	// waitingMax bounds the alerts that wait in one worker; further ones go on at once.
+	// waitingMax limits the alerts that wait in one worker. Further ones are forwarded at once.
 	waitingMax = 256
 )
 
-// forwardOrHold hands an alert on, or keeps it back until the server has answered: the status tells a failed attack from one that may have worked.
+// forwardOrHold forwards an alert, or holds it until the server has responded. The status distinguishes a failed attack
+// from one that may have worked.
 func (an *annotator) forwardOrHold(a raisedAlert) {
 	if an.flow != nil && len(an.waiting) < waitingMax && correlate.AwaitsResponse(a.Alert) {
 		if x := a.packets; x != nil {
@@ -30,7 +31,7 @@ func (an *annotator) forwardOrHold(a raisedAlert) {
 	an.raise(a)
 }
 
-// release hands on the waiting alerts that are done.
+// release forwards the waiting alerts for which done returns true.
 func (an *annotator) release(done func(*alert.Alert) bool) {
 	an.waiting = slices.DeleteFunc(an.waiting, func(a raisedAlert) bool {
 		if !done(a.Alert) {
@@ -41,7 +42,8 @@ func (an *annotator) release(done func(*alert.Alert) bool) {
 	})
 }
 
-// applyResponse gives a response's status to the alerts about its request. One that matched the bytes of the stream takes the next response.
+// applyResponse sets a response's status on the alerts about its request, and forwards them. An alert that matched the
+// raw stream takes the next response.
 func (an *annotator) applyResponse(f *flow.Flow, tx proto.Transaction) {
 	t, ok := tx.(*http.Transaction)
 	if !ok || t.Response.Status < 200 {
@@ -56,7 +58,7 @@ func (an *annotator) applyResponse(f *flow.Flow, tx proto.Transaction) {
 	})
 }
 
-// expire hands on what has waited long enough. A clock that jumps back ends the wait too.
+// expire forwards the alerts that have waited for responseWait. A clock that jumps back also ends the wait.
 func (an *annotator) expire(now time.Time) {
 	if len(an.waiting) > 0 && now.Sub(an.waiting[0].Time).Abs() >= responseWait {
 		an.release(func(a *alert.Alert) bool { return now.Sub(a.Time).Abs() >= responseWait })

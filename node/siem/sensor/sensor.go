@@ -26,13 +26,13 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// Times of supervision.
+// Back-off limits for restarting a live source.
 const (
 	minRetryDelay = time.Second
 	maxRetryDelay = 30 * time.Second
 )
 
-// Source is one configured place frames come from. Exactly one of Path and Interface is set.
+// Source is one configured source of frames. Exactly one of Path and Interface is set.
 type Source struct {
 	Name      string
 	Path      string
@@ -41,40 +41,40 @@ type Source struct {
 	Interface string
 	Filter    string // tcpdump expression, "" passes everything
 
-	Workers     int // of an interface; 0: the opener decides
+	Workers     int // for an interface; 0: OpenInterface decides
 	SnapLen     int
 	RingBytes   int64
 	Promiscuous bool
 }
 
-// Task runs until ctx ends, and then finishes what was handed to it.
+// Task runs until ctx ends, and then finishes its queued work.
 type Task func(ctx context.Context) error
 
-// Config is what a Sensor needs.
+// Config configures a Sensor.
 type Config struct {
 	Site       identity.Site
 	Node       string
 	Intake     *ingest.Intake
 	FoldWindow time.Duration
-	FoldsMax   int // alerts of one source whose repeats are counted at once; 0: the default
+	FoldsMax   int // alerts per source whose repeats are aggregated at once; 0: the default
 	Pipeline   pipeline.Config
 	Sources    []Source
-	// Inspector makes the judge of one pipeline; it calls emit from the pipeline's goroutine.
+	// Inspector creates the detector of one pipeline. The detector calls emit from the pipeline's goroutine.
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
-	// Hints words the faults of a replayed capture; nil: they are not told.
+	// Hints describes the faults of a replayed capture. If it is nil, they are not reported.
 	Hints func([]pipeline.Fault) []api.BlindSpot
-	// NewEvaluator makes what looks at events; nil: nobody does.
+	// NewEvaluator creates the detector for events. If it is nil, events are not evaluated.
 	NewEvaluator func(emit func(*alert.Alert)) Evaluator
 	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own. Repeat counts
 	// passes; rebase moves packet times so that the first packet happens now.
 	OpenFile      func(c Source, rebase bool) (source.Source, error)
-	OpenInterface func(c Source, notice func(cause error)) ([]source.Source, error) // notice: the interface is away, or (nil) back
-	Zones         *zone.Table                                                       // nil: alerts are not told where they go
-	Assets        asset.Directory                                                   // nil: alerts do not name what they are about
+	OpenInterface func(c Source, notice func(cause error)) ([]source.Source, error) // notice is called when the interface goes away, and with nil when it returns
+	Zones         *zone.Table                                                       // nil: alerts get no zone labels
+	Assets        asset.Directory                                                   // nil: alerts do not name the affected asset
 	Home          func(netip.Addr) bool                                             // the home network; nil: the private addresses
-	Enrich        func(e *event.Event)                                              // adds what is known of an event's addresses; nil: nothing
+	Enrich        func(e *event.Event)                                              // adds known data about an event's addresses; may be nil
 	Evidence      *evidence.Store                                                   // nil: no packets are kept; closed when Run ends
-	EvidenceOff   bool                                                              // none are kept until KeepEvidence says so
+	EvidenceOff   bool                                                              // no packets are kept until KeepEvidence turns it on
 	Group         func(*api.Alert) string                                           // names an alert's group, which protects its evidence; nil: not known
 	Events        Events                                                            // nil: flows, transactions, files and anomalies are not kept
 	Governor      *governor.Governor                                                // nil: nothing is shed; run by Run
@@ -86,12 +86,12 @@ type Config struct {
 type Sensor struct {
 	cfg         Config
 	total       totals
-	eventAlerts *alertSink // of what is found in events that others collect
+	eventAlerts *alertSink // for alerts from events that other components collect
 
 	recording atomic.Bool // new workers keep evidence
 
 	sourcesMu sync.Mutex
-	sources   []*supervisedSource // replaced, never changed
+	sources   []*supervisedSource // replaced, never modified
 	running   *runState           // nil while no source may start
 
 	sample  recent.Sample
@@ -99,16 +99,16 @@ type Sensor struct {
 	health  healthTracker
 
 	workersMu sync.Mutex
-	workers   map[*worker]bool   // that have not ended
-	shed      pipeline.ShedStats // by those that have
-	evicted   uint64             // flows, by those too
+	workers   map[*worker]bool   // running workers
+	shed      pipeline.ShedStats // by workers that have ended
+	evicted   uint64             // flows evicted by workers that have ended
 
 	mu                sync.Mutex
 	base              context.Context // of Run; nil before it and after it has ended
 	wg                sync.WaitGroup  // replays
 	jobs              []*replay       // newest first
 	number            uint64
-	droppedJobPackets uint64 // packets of replays that are no longer among the jobs
+	droppedJobPackets uint64 // packets of replays that are no longer in jobs
 }
 
 // New returns a Sensor. Nothing runs before Run.
@@ -131,7 +131,8 @@ func New(cfg Config) (*Sensor, error) {
 	return s, nil
 }
 
-// Run runs the configured sources, and replays as they are asked for, until ctx ends; then it waits for all of them and returns nil.
+// Run runs the configured sources, and replays on request, until ctx ends. It then waits for all of them and returns
+// nil.
 func (s *Sensor) Run(ctx context.Context) error {
 	s.mu.Lock()
 	s.base = ctx
@@ -167,12 +168,12 @@ func (s *Sensor) Run(ctx context.Context) error {
 	s.setRunning(nil)
 	sources.Wait()
 	s.mu.Lock()
-	s.base = nil // no replay starts any more
+	s.base = nil // no more replays can start
 	s.mu.Unlock()
 	s.wg.Wait()
 	stopBackground()
 	background.Wait()
-	if s.cfg.Evidence != nil { // every worker has ended: what they cut is written
+	if s.cfg.Evidence != nil { // every worker has ended, so closing writes all their evidence
 		if err := s.cfg.Evidence.Close(); err != nil {
 			s.cfg.Logger.Error("evidence is missing on disk", "error", err)
 		}
@@ -180,7 +181,8 @@ func (s *Sensor) Run(ctx context.Context) error {
 	return nil
 }
 
-// NewEvaluator makes a judge for events that others collect: its alerts are folded and go the way of all others. nil when nobody looks at events.
+// NewEvaluator creates an evaluator for events that other components collect. Its alerts are aggregated and forwarded
+// like all others. It returns nil if events are not evaluated.
 func (s *Sensor) NewEvaluator() Evaluator { return s.newEvaluator(s.eventAlerts) }
 
 func (s *Sensor) newEvaluator(out *alertSink) Evaluator {
@@ -193,29 +195,29 @@ func (s *Sensor) newEvaluator(out *alertSink) Evaluator {
 	})
 }
 
-// Raise takes an alert of somebody who watches something other than packets and events.
+// Raise accepts an alert from a component that monitors something other than packets and events.
 func (s *Sensor) Raise(a *alert.Alert) {
 	a.ID = s.cfg.Intake.NewID()
 	s.eventAlerts.raise(a)
 }
 
-// Flush sends the counts of repeats that are still held of alerts in collected events: their judges have ended.
+// Flush sends the pending repeat counts of alerts from collected events. Call it after their evaluators have stopped.
 func (s *Sensor) Flush() { s.eventAlerts.flush() }
 
-// supervisedSource is a configured source and how it is doing.
+// supervisedSource is a configured source and its state.
 type supervisedSource struct {
 	Source
 	last      lastPackets
-	firstOpen chan error // how the first attempt to open went
+	firstOpen chan error // result of the first attempt to open it
 
-	cancel context.CancelFunc // these two under sourcesMu; nil before the start
+	cancel context.CancelFunc // cancel and ended are guarded by sourcesMu; nil before the start
 	ended  chan struct{}
 
 	mu     sync.Mutex
 	state  string
 	err    error
-	runs   []source.Source // being read now
-	before source.Counters // of runs that have ended
+	runs   []source.Source // currently being read
+	before source.Counters // counters of runs that have ended
 	out    *alertSink
 }
 
@@ -298,7 +300,7 @@ func (s *Sensor) runSource(ctx context.Context, w *supervisedSource) error {
 	for _, src := range runs {
 		go func() { // waited for below
 			err := s.pump(ctx, samplingSource{src, w}, s.newWorker(w.Name, out), out)
-			cancel() // one worker of an interface that ends takes the others with it: they share the traffic
+			cancel() // the workers of an interface share its traffic, so they end together
 			errs <- err
 		}()
 	}
@@ -309,7 +311,8 @@ func (s *Sensor) runSource(ctx context.Context, w *supervisedSource) error {
 	return errors.Join(runErrs...)
 }
 
-// onInterfaceChange tells that an interface has gone, or is captured again. Its workers have stayed, with all they know of their flows.
+// onInterfaceChange records that an interface has gone away, or is being captured again. Its workers keep running with
+// their flow state.
 func (s *Sensor) onInterfaceChange(w *supervisedSource, cause error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -322,10 +325,10 @@ func (s *Sensor) onInterfaceChange(w *supervisedSource, cause error) {
 	s.cfg.Logger.Info("the interface is captured again", "source", w.Name)
 }
 
-// pump moves frames from src through w until the source ends or ctx does, then ends all flows.
+// pump feeds frames from src to w until the source or ctx ends, and then ends all flows.
 func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *alertSink) (err error) {
 	defer func() {
-		// A packet that breaks the program must cost one source, not the node: everything else goes on, and a person is told.
+		// A packet that causes a panic must stop only its source, not the node. The panic is logged.
 		if r := recover(); r != nil {
 			err = fmt.Errorf("broke on a packet: %v", r)
 			s.cfg.Logger.Error("detection broke on a packet: this is a bug, please report it", "panic", fmt.Sprint(r))
@@ -343,12 +346,12 @@ func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *al
 	return err
 }
 
-// Counts returns how many alerts detectors raised since the start, and how many records folding made of them.
+// Counts returns how many alerts detectors have raised since the start, and how many records aggregation made of them.
 func (s *Sensor) Counts() (raised, emitted uint64) {
 	return s.total.raised.Load(), s.total.emitted.Load()
 }
 
-// Sources tells how the configured sources are doing.
+// Sources returns the status of the configured sources.
 func (s *Sensor) Sources() []api.CaptureStatus {
 	list := []api.CaptureStatus{}
 	for _, w := range s.currentSources() {

@@ -10,7 +10,7 @@ import (
 	"fengsui/node/api"
 )
 
-// unpackedBytesMax bounds what an uploaded capture may unpack to.
+// unpackedBytesMax limits the decompressed size of an uploaded capture.
 const unpackedBytesMax = 16 << 30
 
 // Upload replays a capture while it arrives, and returns when the replay has ended. in is not read after that. Nothing is written to disk.
@@ -31,10 +31,10 @@ func (s *Sensor) Upload(ctx context.Context, name string, in io.Reader) (api.Rep
 	return j.status(), nil
 }
 
-// timingSource notes the times of a capture's first and last packet.
+// timingSource records the times of a capture's first and last packet.
 type timingSource struct {
 	source.Source
-	first, last time.Time // to be read when Run has returned
+	first, last time.Time // read only after Run has returned
 }
 
 // Run implements source.Source.

@@ -16,7 +16,8 @@ import (
 	"fengsui/node/siem/sensor/governor"
 )
 
-// worker is one pipeline with what stands around it: the recorder of evidence in front, and the guard between pipeline and judge.
+// worker is one pipeline with its helpers: the evidence recorder in front of it, and the annotator between the pipeline
+// and its detector.
 type worker struct {
 	source string
 
@@ -27,13 +28,13 @@ type worker struct {
 	observer  *observer          // nil: no events are kept
 }
 
-// newWorker makes the worker of a source or replay of that name; retire ends it.
+// newWorker creates a worker for the named source or replay. retire ends it.
 func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	w := &worker{tap: s.sample.NewTap()}
 	var list []pipeline.Inspector
 	if s.recording.Load() {
 		w.rec = s.cfg.Evidence.NewRecorder()
-		list = append(list, w.rec) // first: a frame belongs to its flow before an alert asks for it
+		list = append(list, w.rec) // first, so that a frame is assigned to its flow before an alert requests it
 	}
 	g := &annotator{zones: s.cfg.Zones, rec: w.rec, id: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
 	g.detector, w.annotator = s.cfg.Inspector(g.onAlert), g
@@ -66,7 +67,7 @@ func (w *worker) frame(f *source.Frame) {
 	}
 }
 
-// retire takes a worker that has ended out of the books; what it counted stays.
+// retire unregisters a worker that has ended, and keeps its counters.
 func (s *Sensor) retire(w *worker) {
 	w.annotator.release(func(*alert.Alert) bool { return true })
 	w.tap.Flush()
@@ -89,7 +90,7 @@ func (s *Sensor) retire(w *worker) {
 	}
 }
 
-// Flows tells how many flows are open, and how many were ended to make room since the start.
+// Flows returns how many flows are open, and how many were evicted since the start.
 func (s *Sensor) Flows() (open int64, evicted uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
@@ -101,7 +102,8 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 	return open, evicted
 }
 
-// Folds tells how many alerts the fullest source is folding, and how many passed unfolded for want of room since the start.
+// Folds returns the largest number of alerts that one source is aggregating, and how many alerts bypassed aggregation
+// for lack of capacity since the start.
 func (s *Sensor) Folds() (largest int64, unfolded uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
@@ -112,18 +114,18 @@ func (s *Sensor) Folds() (largest int64, unfolded uint64) {
 	return largest, s.total.unfolded.Load()
 }
 
-// Recent is a sample of the latest traffic.
+// Recent returns a sample of the latest traffic.
 func (s *Sensor) Recent() recent.Traffic { return s.sample.Traffic() }
 
-// IsReading tells whether packets are being read.
+// IsReading reports whether packets are being read.
 func (s *Sensor) IsReading() bool {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
 	return len(s.workers) > 0
 }
 
-// Load tells what the process uses, the load level that follows, and what workers have shed since the start. The zero status means that no
-// governor runs.
+// Load returns the process's resource usage with the resulting load level, and the traffic that workers have shed since
+// the start. A zero status means that no governor runs.
 func (s *Sensor) Load() (governor.Status, pipeline.ShedStats) {
 	s.workersMu.Lock()
 	shed := s.shed
@@ -148,7 +150,7 @@ func addShed(a, b pipeline.ShedStats) pipeline.ShedStats {
 	return a
 }
 
-// Evidence tells what was kept of alerts' packets; false when none are kept.
+// Evidence returns the statistics of stored evidence. It returns false if evidence is not being stored.
 func (s *Sensor) Evidence() (evidence.Stats, bool) {
 	if !s.recording.Load() {
 		return evidence.Stats{}, false
@@ -156,20 +158,20 @@ func (s *Sensor) Evidence() (evidence.Stats, bool) {
 	return s.cfg.Evidence.Stats(), true
 }
 
-// annotator stands between a pipeline and its judge, and completes alerts with the zones of their flow and the name of their evidence. It belongs
-// to the worker's goroutine.
+// annotator wraps a pipeline's detector, and adds the flow's zones and the name of the evidence to its alerts. It is
+// used only by the worker's goroutine.
 type annotator struct {
 	detector pipeline.Inspector
 	zones    *zone.Table
 	rec      *evidence.Recorder
-	id       func() journal.ID // of the record that the alert becomes; its evidence has the same name
+	id       func() journal.ID // generates the id of the alert's record, which also names its evidence
 	out      *alertSink
 	raise    func(raisedAlert)
 
-	flow *flow.Flow // of the call that is under way
+	flow *flow.Flow // the flow of the current call
 	p    *packet.Packet
 
-	waiting []raisedAlert // for a response, the oldest first
+	waiting []raisedAlert // alerts waiting for a response, oldest first
 }
 
 // Packet implements pipeline.Inspector.
@@ -204,7 +206,7 @@ func (an *annotator) FlowEnd(f *flow.Flow) {
 	an.flow = nil
 }
 
-// onAlert completes a finding of the judge and hands it on.
+// onAlert annotates an alert from the detector and forwards it.
 func (an *annotator) onAlert(a *alert.Alert) {
 	a.ID = an.id()
 	if f := an.flow; f != nil && f.ID == a.FlowID && a.Client == alert.SideUnknown {
@@ -229,13 +231,13 @@ func (an *annotator) onAlert(a *alert.Alert) {
 		return
 	}
 	x := &pendingEvidence{rec: an.rec, out: an.out, flowID: a.FlowID}
-	if x.flowID == 0 && an.flow != nil { // an alert that has waited is raised during another flow's packet
+	if x.flowID == 0 && an.flow != nil { // a delayed alert may be raised during another flow's packet
 		x.flowID = an.flow.ID
 	}
 	an.forwardOrHold(raisedAlert{a, x})
 }
 
-// tags returns the innermost VLAN and the VNI of what is being judged.
+// tags returns the innermost VLAN and the VNI of the flow or packet under inspection.
 func (an *annotator) tags() (vlan uint16, vni uint32) {
 	switch {
 	case an.flow != nil:
