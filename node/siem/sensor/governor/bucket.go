@@ -18,7 +18,7 @@ type Clock struct {
 	Sleep func(ctx context.Context, d time.Duration)
 }
 
-func (c *Clock) fill() {
+func (c *Clock) setDefaults() {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -42,7 +42,7 @@ type Bucket struct {
 
 // NewBucket returns a bucket of perSecond bytes a second; 0 is no limit.
 func NewBucket(perSecond int64, clock Clock) *Bucket {
-	clock.fill()
+	clock.setDefaults()
 	return &Bucket{clock: clock, limiter: rate.NewLimiter(limitOf(perSecond))}
 }
 
@@ -85,26 +85,26 @@ func (b *Bucket) counts() (bytes uint64, waited float64) {
 	return b.taken, b.waited.Seconds()
 }
 
-// pieceMax is how much of one write goes at once: a batch must not keep others waiting for seconds.
-const pieceMax = 16 << 10
+// chunkBytesMax is how much of one write goes at once: a batch must not keep others waiting for seconds.
+const chunkBytesMax = 16 << 10
 
 // Conn returns a connection whose writes take their turns; ctx ends the waiting.
-func (b *Bucket) Conn(ctx context.Context, c net.Conn) net.Conn { return &slowed{c, b, ctx} }
+func (b *Bucket) Conn(ctx context.Context, c net.Conn) net.Conn { return &limitedConn{c, b, ctx} }
 
-type slowed struct {
+type limitedConn struct {
 	net.Conn
 	b   *Bucket
 	ctx context.Context
 }
 
 // Write implements net.Conn.
-func (s *slowed) Write(p []byte) (n int, err error) {
+func (c *limitedConn) Write(p []byte) (n int, err error) {
 	for len(p) > 0 {
-		piece := p[:min(len(p), pieceMax)]
-		if err := s.b.Take(s.ctx, len(piece)); err != nil {
+		piece := p[:min(len(p), chunkBytesMax)]
+		if err := c.b.Take(c.ctx, len(piece)); err != nil {
 			return n, err
 		}
-		k, err := s.Conn.Write(piece)
+		k, err := c.Conn.Write(piece)
 		n += k
 		if err != nil {
 			return n, err

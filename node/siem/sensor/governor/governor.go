@@ -56,23 +56,23 @@ type Status struct {
 type Config struct {
 	Limits Limits
 	Read   func() (Reading, error) // nil: what Self gives
-	// Memory is told the soft limit at the start, Free asked to give memory back; nil: the Go runtime.
-	Memory func(bytes int64)
-	Free   func()
-	Clock  Clock
-	Logger *slog.Logger
+	// SetMemoryLimit is told the soft limit at the start, Free asked to give memory back; nil: the Go runtime.
+	SetMemoryLimit func(bytes int64)
+	FreeMemory     func()
+	Clock          Clock
+	Logger         *slog.Logger
 	// Alarm, if there is one, is told when the level leaves 0, at most once an hour. It must not wait.
 	Alarm func(Status)
 }
 
 // Times and thresholds of the level.
 const (
-	tick      = time.Second
-	riseAfter = 2  // ticks above the limit
-	fallAfter = 10 // ticks below fallShare of it
-	fallShare = 0.8
-	softShare = 0.9 // of the memory limit is what the runtime is told: collections come before the limit
-	freeEvery = 10  // ticks between two requests to give memory back
+	sampleInterval   = time.Second
+	riseAfterSamples = 2  // ticks above the limit
+	fallAfterSamples = 10 // ticks below fallShare of it
+	fallShare        = 0.8
+	softShare        = 0.9 // of the memory limit is what the runtime is told: collections come before the limit
+	freeEverySamples = 10  // ticks between two requests to give memory back
 )
 
 // Governor watches this process.
@@ -98,17 +98,17 @@ func New(cfg Config) *Governor {
 	if cfg.Read == nil {
 		cfg.Read = Self()
 	}
-	if cfg.Memory == nil {
-		cfg.Memory = setMemoryLimit
+	if cfg.SetMemoryLimit == nil {
+		cfg.SetMemoryLimit = setMemoryLimit
 	}
-	if cfg.Free == nil {
-		cfg.Free = freeMemory
+	if cfg.FreeMemory == nil {
+		cfg.FreeMemory = freeMemory
 	}
-	cfg.Clock.fill()
+	cfg.Clock.setDefaults()
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Governor{cfg: cfg, bucket: NewBucket(cfg.Limits.Rate(), cfg.Clock), sinceFree: freeEvery}
+	return &Governor{cfg: cfg, bucket: NewBucket(cfg.Limits.Rate(), cfg.Clock), sinceFree: freeEverySamples}
 }
 
 // Level is the present load level, 0 to LevelMax. It costs one atomic load.
@@ -138,7 +138,7 @@ func (g *Governor) Status() Status {
 func (g *Governor) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		g.measure()
-		g.cfg.Clock.Sleep(ctx, tick)
+		g.cfg.Clock.Sleep(ctx, sampleInterval)
 	}
 	return nil
 }
@@ -159,7 +159,7 @@ func (g *Governor) measure() {
 	}
 	if lim := g.cfg.Limits.Memory; lim > 0 && !g.softLimited && r.Memory > 0 {
 		g.softLimited = true
-		g.cfg.Memory(int64(float64(r.Memory) * lim / 100 * softShare))
+		g.cfg.SetMemoryLimit(int64(float64(r.Memory) * lim / 100 * softShare))
 	}
 	var cpu, memory float64
 	if passed := now.Sub(g.lastAt); !g.lastAt.IsZero() && passed > 0 && r.Processors > 0 {
@@ -174,39 +174,39 @@ func (g *Governor) measure() {
 	g.status.CPU, g.status.Memory, g.status.Resident = cpu, memory, r.Resident
 	g.mu.Unlock()
 	if !first {
-		g.move(cpu, memory)
+		g.adjustLevel(cpu, memory)
 	}
 }
 
-// move decides about the level.
-func (g *Governor) move(cpu, memory float64) {
+// adjustLevel decides about the level.
+func (g *Governor) adjustLevel(cpu, memory float64) {
 	l := g.cfg.Limits
 	over := l.CPU > 0 && cpu > l.CPU || l.Memory > 0 && memory > l.Memory
 	under := (l.CPU == 0 || cpu < l.CPU*fallShare) && (l.Memory == 0 || memory <= l.Memory)
 	g.sinceFree++
-	if l.Memory > 0 && memory > l.Memory && g.sinceFree >= freeEvery {
+	if l.Memory > 0 && memory > l.Memory && g.sinceFree >= freeEverySamples {
 		g.sinceFree = 0
-		g.cfg.Free()
+		g.cfg.FreeMemory()
 	}
 	switch {
 	case over:
 		g.below = 0
-		if g.above++; g.above >= riseAfter && g.Level() < LevelMax {
+		if g.above++; g.above >= riseAfterSamples && g.Level() < LevelMax {
 			g.above = 0
-			g.set(g.Level()+1, cpu, memory)
+			g.setLevel(g.Level()+1, cpu, memory)
 		}
 	case under:
 		g.above = 0
-		if g.below++; g.below >= fallAfter && g.Level() > 0 {
+		if g.below++; g.below >= fallAfterSamples && g.Level() > 0 {
 			g.below = 0
-			g.set(g.Level()-1, cpu, memory)
+			g.setLevel(g.Level()-1, cpu, memory)
 		}
 	default:
 		g.above, g.below = 0, 0
 	}
 }
 
-func (g *Governor) set(level int, cpu, memory float64) {
+func (g *Governor) setLevel(level int, cpu, memory float64) {
 	before := g.Level()
 	g.level.Store(int32(level))
 	g.mu.Lock()

@@ -32,7 +32,7 @@ func (s *stage) pass(d time.Duration) {
 func (s *stage) governor(l Limits) *Governor {
 	s.now = time.Unix(1_700_000_000, 0)
 	return New(Config{
-		Limits: l, Clock: s.clock(), Memory: func(n int64) { s.soft = n }, Free: func() { s.freed++ },
+		Limits: l, Clock: s.clock(), SetMemoryLimit: func(n int64) { s.soft = n }, FreeMemory: func() { s.freed++ },
 		Read: func() (Reading, error) {
 			return Reading{CPU: s.used, Processors: 4, Resident: s.rss, Memory: 1000}, s.fail
 		},
@@ -43,7 +43,7 @@ func (s *stage) governor(l Limits) *Governor {
 func (s *stage) seconds(g *Governor, n int) {
 	for range n {
 		g.measure()
-		s.pass(tick)
+		s.pass(sampleInterval)
 	}
 }
 
@@ -231,19 +231,19 @@ func TestReadings(t *testing.T) {
 	if p, m := cgroupLimits("max 100000\n", "max\n"); p != 0 || m != 0 {
 		t.Errorf("cgroup without limits: %v, %d", p, m)
 	}
-	if p, m := limits("MemTotal:       2048 kB\n", "50000 100000", "1048576"); p != 0.5 || m != 1<<20 {
+	if p, m := effectiveLimits("MemTotal:       2048 kB\n", "50000 100000", "1048576"); p != 0.5 || m != 1<<20 {
 		t.Errorf("cgroup below the machine: %v, %d", p, m)
 	}
-	if _, m := limits("MemTotal:       2048 kB\n", "", "1073741824"); m != 2<<20 {
+	if _, m := effectiveLimits("MemTotal:       2048 kB\n", "", "1073741824"); m != 2<<20 {
 		t.Errorf("machine below the cgroup: %d", m)
 	}
-	if n, ok := resident("100 7 3 1 0 9 0"); !ok || n == 0 {
+	if n, ok := parseResident("100 7 3 1 0 9 0"); !ok || n == 0 {
 		t.Error("statm")
 	}
-	if _, ok := resident(""); ok {
+	if _, ok := parseResident(""); ok {
 		t.Error("an empty statm was read")
 	}
-	if g := ownGroup("12:cpu:/x\n0::/user.slice/a\n"); g != "/sys/fs/cgroup/user.slice/a" {
+	if g := cgroupDir("12:cpu:/x\n0::/user.slice/a\n"); g != "/sys/fs/cgroup/user.slice/a" {
 		t.Errorf("group %s", g)
 	}
 }

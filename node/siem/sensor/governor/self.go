@@ -26,8 +26,8 @@ func cgroupLimits(cpuMax, memoryMax string) (processors float64, bytes uint64) {
 	return processors, bytes
 }
 
-// resident reads /proc/self/statm: its second number is resident pages.
-func resident(statm string) (uint64, bool) {
+// parseResident reads /proc/self/statm: its second number is resident pages.
+func parseResident(statm string) (uint64, bool) {
 	f := strings.Fields(statm)
 	if len(f) < 2 {
 		return 0, false
@@ -36,8 +36,8 @@ func resident(statm string) (uint64, bool) {
 	return n * uint64(os.Getpagesize()), err == nil
 }
 
-// total reads the machine's memory from /proc/meminfo.
-func total(meminfo string) uint64 {
+// parseMemTotal reads the machine's memory from /proc/meminfo.
+func parseMemTotal(meminfo string) uint64 {
 	for line := range strings.Lines(meminfo) {
 		if rest, ok := strings.CutPrefix(line, "MemTotal:"); ok {
 			n, _ := strconv.ParseUint(strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(rest), "kB")), 10, 64)
@@ -47,8 +47,8 @@ func total(meminfo string) uint64 {
 	return 0
 }
 
-// text reads a small file of the kernel, "" when it is not there.
-func text(path string) string {
+// readFileOrEmpty reads a small file of the kernel, "" when it is not there.
+func readFileOrEmpty(path string) string {
 	b, err := os.ReadFile(path)
 	if err != nil {
 		return ""
@@ -56,9 +56,9 @@ func text(path string) string {
 	return string(b)
 }
 
-// limits combines machine and cgroup: the smaller of both counts.
-func limits(meminfo, cpuMax, memoryMax string) (processors float64, memory uint64) {
-	processors, memory = float64(runtime.NumCPU()), total(meminfo)
+// effectiveLimits combines machine and cgroup: the smaller of both counts.
+func effectiveLimits(meminfo, cpuMax, memoryMax string) (processors float64, memory uint64) {
+	processors, memory = float64(runtime.NumCPU()), parseMemTotal(meminfo)
 	p, m := cgroupLimits(cpuMax, memoryMax)
 	if p > 0 {
 		processors = min(processors, p)
@@ -69,8 +69,8 @@ func limits(meminfo, cpuMax, memoryMax string) (processors float64, memory uint6
 	return processors, memory
 }
 
-// ownGroup finds the folder of this process's version 2 cgroup from /proc/self/cgroup ("0::/path").
-func ownGroup(list string) string {
+// cgroupDir finds the folder of this process's version 2 cgroup from /proc/self/cgroup ("0::/path").
+func cgroupDir(list string) string {
 	for line := range strings.Lines(list) {
 		if path, ok := strings.CutPrefix(strings.TrimSpace(line), "0::"); ok {
 			return "/sys/fs/cgroup" + path

@@ -7,9 +7,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// limitsEvery is after how many readings the limits are read again: machine and cgroup rarely change them, and the kernel counts all of its memory to
+// readingsPerLimitRefresh is after how many readings the limits are read again: machine and cgroup rarely change them, and the kernel counts all of its memory to
 // answer.
-const limitsEvery = 60
+const readingsPerLimitRefresh = 60
 
 // Self returns a function that reads what this process uses, for one goroutine.
 func Self() func() (Reading, error) {
@@ -20,13 +20,13 @@ func Self() func() (Reading, error) {
 		if err := unix.Getrusage(unix.RUSAGE_SELF, &u); err != nil {
 			return Reading{}, fmt.Errorf("reading processor time: %w", err)
 		}
-		rss, ok := resident(text("/proc/self/statm"))
+		rss, ok := parseResident(readFileOrEmpty("/proc/self/statm"))
 		if !ok {
 			return Reading{}, errors.New("reading /proc/self/statm: no resident memory in it")
 		}
-		if readings%limitsEvery == 0 {
-			group := ownGroup(text("/proc/self/cgroup"))
-			limit.Processors, limit.Memory = limits(text("/proc/meminfo"), text(group+"/cpu.max"), text(group+"/memory.max"))
+		if readings%readingsPerLimitRefresh == 0 {
+			group := cgroupDir(readFileOrEmpty("/proc/self/cgroup"))
+			limit.Processors, limit.Memory = effectiveLimits(readFileOrEmpty("/proc/meminfo"), readFileOrEmpty(group+"/cpu.max"), readFileOrEmpty(group+"/memory.max"))
 		}
 		readings++
 		r := limit
