@@ -12,7 +12,7 @@ import (
 	"fengsui/federation/task"
 )
 
-// Clock is how time passes; the zero value is real time.
+// Clock is a replaceable source of time. The zero value is real time.
 type Clock struct {
 	Now   func() time.Time
 	Sleep func(ctx context.Context, d time.Duration)
@@ -30,11 +30,11 @@ func (c *Clock) setDefaults() {
 // burstMin lets one batch of records pass at once, however slow the link.
 const burstMin = 16 << 10
 
-// Bucket limits bytes a second over everybody who takes from it.
+// Bucket is a token bucket that limits the bytes per second of all its users together.
 type Bucket struct {
 	clock Clock
 
-	mu      sync.Mutex // also keeps reservations in the order of their times
+	mu      sync.Mutex // also keeps reservations in time order
 	limiter *rate.Limiter
 	taken   uint64
 	waited  time.Duration
@@ -53,7 +53,7 @@ func limitOf(perSecond int64) (limit rate.Limit, burst int) {
 	return rate.Limit(perSecond), int(min(max(perSecond, burstMin), math.MaxInt))
 }
 
-// Set changes the rate for everything that is taken from now on; 0 is no limit.
+// Set changes the rate for all later calls of Take; 0 is no limit.
 func (b *Bucket) Set(perSecond int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -63,7 +63,7 @@ func (b *Bucket) Set(perSecond int64) {
 	b.limiter.SetBurstAt(now, burst)
 }
 
-// Take returns when n bytes may go, or when ctx ends.
+// Take blocks until n bytes may be sent, or ctx ends.
 func (b *Bucket) Take(ctx context.Context, n int) error {
 	b.mu.Lock()
 	b.taken += uint64(n)
@@ -85,10 +85,10 @@ func (b *Bucket) counts() (bytes uint64, waited float64) {
 	return b.taken, b.waited.Seconds()
 }
 
-// chunkBytesMax is how much of one write goes at once: a batch must not keep others waiting for seconds.
+// chunkBytesMax is how much of one write is sent at once, so that a batch does not block other writers for seconds.
 const chunkBytesMax = 16 << 10
 
-// Conn returns a connection whose writes take their turns; ctx ends the waiting.
+// Conn returns a connection whose writes are limited by the bucket. Cancelling ctx ends the waiting.
 func (b *Bucket) Conn(ctx context.Context, c net.Conn) net.Conn { return &limitedConn{c, b, ctx} }
 
 type limitedConn struct {

@@ -1,23 +1,22 @@
-// Package governor keeps a probe within what the machine it runs on can spare: LD/T allows a collected host to lose 5 %
-// of its memory and 10 % of its bandwidth to collection (L-6.1-b3, L-5.1-g), and its owner decides about the processor.
+// Package governor keeps a probe within the resources that its machine can spare. LD/T allows collection to use 5 % of
+// a monitored host's memory and 10 % of its bandwidth (L-6.1-b3, L-5.1-g). The host's owner sets the CPU limit.
 //
-// It owns the measurement (processor time and resident memory of this process, against the machine or its cgroup), the
-// load level that follows from it, the soft memory limit of the Go runtime, and the token bucket for bytes that go
-// upward. It does not shed anything itself: whoever inspects packets asks for the level (Level) and sheds in the declared
-// order.
+// The package measures this process's CPU time and resident memory against the machine or its cgroup, and derives a
+// load level. It also sets the Go runtime's soft memory limit, and provides the token bucket for bytes sent upward. It
+// sheds no load itself: packet inspection reads Level and sheds in the declared order.
 //
 // # Levels
 //
-// 0 is full inspection, 6 the least; what each leaves out is the pipeline's (capture/pipeline): first ever less depth of
-// payload, then flows of low priority, then all but the beginning of every flow.
+// Level 0 is full inspection, and 6 the least. Package capture/pipeline defines each level: it first reduces the
+// payload depth, then drops low-priority flows, and finally inspects only the beginning of every flow.
 //
-// The level rises by one when a second's use is above the limit twice in a row, and falls by one after ten seconds below
-// four fifths of it: it must not swing with every burst. Memory above its limit raises it too, and asks the runtime to
-// give back what it holds. All changes are counted.
+// The level rises by one when usage exceeds the limit for two seconds in a row. It falls by one after ten seconds below
+// four fifths of the limit. This hysteresis keeps it from following every burst. Memory above its limit also raises the
+// level, and makes the runtime release memory. All changes are counted.
 //
 // # Limits
 //
-// The bucket holds one second of its rate, at least 16 KiB, so that one batch can pass.
+// The bucket holds one second's worth of its rate, and at least 16 KiB, so that one batch can pass.
 //
-// Concurrency: Run belongs to one goroutine; everything else may be called by any.
+// Run must be called by only one goroutine. Everything else is safe for concurrent use.
 package governor

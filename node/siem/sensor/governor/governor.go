@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// LevelMax is the highest load level, that of the pipeline.
+// LevelMax is the highest load level. It equals the pipeline's.
 const LevelMax = 6
 
-// Limits say what the process may use. A zero field is no limit.
+// Limits holds the resource limits of the process. A zero field is no limit.
 type Limits struct {
 	CPU    float64 // percent of all processors
 	Memory float64 // percent of the machine's memory, or of the cgroup's limit
@@ -20,7 +20,7 @@ type Limits struct {
 	Upward float64 // percent of Link that uploads may use
 }
 
-// Rate is how many bytes a second may go upward, 0 for no limit.
+// Rate returns how many bytes a second may be sent upward, or 0 for no limit.
 func (l Limits) Rate() int64 {
 	if l.Link <= 0 || l.Upward <= 0 {
 		return 0
@@ -28,15 +28,15 @@ func (l Limits) Rate() int64 {
 	return int64(float64(l.Link) * 1e6 / 8 * l.Upward / 100)
 }
 
-// Reading is what the process uses, and of what.
+// Reading is one measurement of the process's resource usage and of the available resources.
 type Reading struct {
 	CPU        time.Duration // processor time since the process began
-	Processors float64       // that it may use, by machine or cgroup
+	Processors float64       // available, according to the machine or cgroup
 	Resident   uint64        // bytes
 	Memory     uint64        // bytes of the machine, or the limit of the cgroup
 }
 
-// Status is what the governor shows.
+// Status holds the governor's current measurements and counters.
 type Status struct {
 	Level     int     `json:"level"`
 	CPU       float64 `json:"cpu"`    // percent, over the last second
@@ -45,37 +45,38 @@ type Status struct {
 	MemLimit  float64 `json:"memory_limit,omitempty"`
 	Resident  uint64  `json:"resident_bytes"`
 	Raised    uint64  `json:"raised"`  // times the level rose
-	Lowered   uint64  `json:"lowered"` // and fell
+	Lowered   uint64  `json:"lowered"` // times it fell
 	Failures  uint64  `json:"failures,omitempty"`
 	Upward    uint64  `json:"upward_bytes"` // sent upward
 	UpwardMax int64   `json:"upward_bytes_per_second,omitempty"`
-	Waited    float64 `json:"upward_waited_seconds"` // by uploads for their turn
+	Waited    float64 `json:"upward_waited_seconds"` // time that uploads waited for the bucket
 }
 
-// Config is what a Governor needs.
+// Config configures a Governor.
 type Config struct {
 	Limits Limits
-	Read   func() (Reading, error) // nil: what Self gives
-	// SetMemoryLimit is told the soft limit at the start, Free asked to give memory back; nil: the Go runtime.
+	Read   func() (Reading, error) // nil: Self()
+	// SetMemoryLimit is called with the soft limit at the start, and FreeMemory to release memory. Both default to the
+	// Go runtime.
 	SetMemoryLimit func(bytes int64)
 	FreeMemory     func()
 	Clock          Clock
 	Logger         *slog.Logger
-	// Alarm, if there is one, is told when the level leaves 0, at most once an hour. It must not wait.
+	// Alarm, if not nil, is called when the level rises above 0, at most once an hour. It must not block.
 	Alarm func(Status)
 }
 
 // Times and thresholds of the level.
 const (
 	sampleInterval   = time.Second
-	riseAfterSamples = 2  // ticks above the limit
-	fallAfterSamples = 10 // ticks below fallShare of it
+	riseAfterSamples = 2  // samples above the limit
+	fallAfterSamples = 10 // samples below fallShare of the limit
 	fallShare        = 0.8
-	softShare        = 0.9 // of the memory limit is what the runtime is told: collections come before the limit
-	freeEverySamples = 10  // ticks between two requests to give memory back
+	softShare        = 0.9 // share of the memory limit set as the runtime's soft limit, so that GC runs before the limit
+	freeEverySamples = 10  // samples between two requests to release memory
 )
 
-// Governor watches this process.
+// Governor monitors this process's resource usage and sets the load level.
 type Governor struct {
 	cfg    Config
 	level  atomic.Int32
@@ -111,7 +112,7 @@ func New(cfg Config) *Governor {
 	return &Governor{cfg: cfg, bucket: NewBucket(cfg.Limits.Rate(), cfg.Clock), sinceFree: freeEverySamples}
 }
 
-// Level is the present load level, 0 to LevelMax. It costs one atomic load.
+// Level returns the current load level, 0 to LevelMax. It costs one atomic load.
 func (g *Governor) Level() int {
 	if g == nil {
 		return 0
@@ -119,10 +120,10 @@ func (g *Governor) Level() int {
 	return int(g.level.Load())
 }
 
-// Bucket is what uploads take their turns from.
+// Bucket returns the token bucket that limits uploads.
 func (g *Governor) Bucket() *Bucket { return g.bucket }
 
-// Status tells what is used and what followed from it.
+// Status returns the current resource usage and load level.
 func (g *Governor) Status() Status {
 	g.mu.Lock()
 	st := g.status
@@ -143,7 +144,7 @@ func (g *Governor) Run(ctx context.Context) error {
 	return nil
 }
 
-// measure takes one reading and moves the level.
+// measure takes one reading and adjusts the level.
 func (g *Governor) measure() {
 	r, err := g.cfg.Read()
 	now := g.cfg.Clock.Now()
@@ -178,7 +179,7 @@ func (g *Governor) measure() {
 	}
 }
 
-// adjustLevel decides about the level.
+// adjustLevel raises or lowers the level according to the latest usage.
 func (g *Governor) adjustLevel(cpu, memory float64) {
 	l := g.cfg.Limits
 	over := l.CPU > 0 && cpu > l.CPU || l.Memory > 0 && memory > l.Memory

@@ -13,10 +13,10 @@ func setMemoryLimit(bytes int64) { debug.SetMemoryLimit(bytes) }
 
 func freeMemory() { debug.FreeOSMemory() }
 
-// cgroupLimits reads the files of a version 2 cgroup: processors (0 when not limited) and bytes (0 when not limited).
+// cgroupLimits parses the limits of a version 2 cgroup: processors and bytes, each 0 if unlimited.
 func cgroupLimits(cpuMax, memoryMax string) (processors float64, bytes uint64) {
 	if quota, period, ok := strings.Cut(strings.TrimSpace(cpuMax), " "); ok {
-		q, err1 := strconv.ParseFloat(quota, 64) // "max" is no number
+		q, err1 := strconv.ParseFloat(quota, 64) // "max" fails to parse
 		p, err2 := strconv.ParseFloat(period, 64)
 		if err1 == nil && err2 == nil && q > 0 && p > 0 {
 			processors = q / p
@@ -26,7 +26,7 @@ func cgroupLimits(cpuMax, memoryMax string) (processors float64, bytes uint64) {
 	return processors, bytes
 }
 
-// parseResident reads /proc/self/statm: its second number is resident pages.
+// parseResident returns the resident bytes from /proc/self/statm, whose second number is resident pages.
 func parseResident(statm string) (uint64, bool) {
 	f := strings.Fields(statm)
 	if len(f) < 2 {
@@ -36,7 +36,7 @@ func parseResident(statm string) (uint64, bool) {
 	return n * uint64(os.Getpagesize()), err == nil
 }
 
-// parseMemTotal reads the machine's memory from /proc/meminfo.
+// parseMemTotal returns the machine's memory from /proc/meminfo.
 func parseMemTotal(meminfo string) uint64 {
 	for line := range strings.Lines(meminfo) {
 		if rest, ok := strings.CutPrefix(line, "MemTotal:"); ok {
@@ -47,7 +47,7 @@ func parseMemTotal(meminfo string) uint64 {
 	return 0
 }
 
-// readFileOrEmpty reads a small file of the kernel, "" when it is not there.
+// readFileOrEmpty reads a small kernel file, and returns "" on error.
 func readFileOrEmpty(path string) string {
 	b, err := os.ReadFile(path)
 	if err != nil {
@@ -56,7 +56,7 @@ func readFileOrEmpty(path string) string {
 	return string(b)
 }
 
-// effectiveLimits combines machine and cgroup: the smaller of both counts.
+// effectiveLimits returns the smaller of the machine's and the cgroup's resources.
 func effectiveLimits(meminfo, cpuMax, memoryMax string) (processors float64, memory uint64) {
 	processors, memory = float64(runtime.NumCPU()), parseMemTotal(meminfo)
 	p, m := cgroupLimits(cpuMax, memoryMax)
@@ -69,7 +69,7 @@ func effectiveLimits(meminfo, cpuMax, memoryMax string) (processors float64, mem
 	return processors, memory
 }
 
-// cgroupDir finds the folder of this process's version 2 cgroup from /proc/self/cgroup ("0::/path").
+// cgroupDir returns the directory of this process's version 2 cgroup, from /proc/self/cgroup ("0::/path").
 func cgroupDir(list string) string {
 	for line := range strings.Lines(list) {
 		if path, ok := strings.CutPrefix(strings.TrimSpace(line), "0::"); ok {

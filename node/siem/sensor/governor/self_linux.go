@@ -7,11 +7,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// readingsPerLimitRefresh is after how many readings the limits are read again: machine and cgroup rarely change them, and the kernel counts all of its memory to
-// answer.
+// readingsPerLimitRefresh is how many readings pass before the limits are read again. They rarely change, and the
+// kernel has to count all its memory to answer.
 const readingsPerLimitRefresh = 60
 
-// Self returns a function that reads what this process uses, for one goroutine.
+// Self returns a function that measures this process's resource usage. The function is not safe for concurrent use.
 func Self() func() (Reading, error) {
 	var limit Reading
 	readings := 0

@@ -4,7 +4,7 @@ package governor
 
 import "errors"
 
-// Self returns a function that fails: only Linux tells what a process uses in the way this package reads it.
+// Self returns a function that always fails, because resource usage is measured only on Linux.
 func Self() func() (Reading, error) {
 	return func() (Reading, error) {
 		return Reading{}, errors.New("own use of the machine is measured on Linux only")
