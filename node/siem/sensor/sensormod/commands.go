@@ -41,7 +41,7 @@ output; default: SHA256.kept in the current directory). The audit log records wh
 }
 
 // writeEvidence writes what was recorded under a name, to which the ending is added when it has none.
-func writeEvidence(ctx context.Context, e command.Env, args []string, want, ending string) error {
+func writeEvidence(ctx context.Context, e command.Env, args []string, want, extension string) error {
 	f := command.NewFlags(e).ForNode()
 	var r EvidenceRequest
 	f.StringVar(&r.Why, "why", "", "the reason, for the audit")
@@ -51,7 +51,7 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, want, endi
 		return err
 	}
 	if r.Name = f.Args[0]; !strings.Contains(r.Name, ".") {
-		r.Name += ending
+		r.Name += extension
 	}
 	c, err := f.Client()
 	if err != nil {
@@ -61,7 +61,7 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, want, endi
 		return Evidence(ctx, c, r, e.Stdout)
 	}
 	if *to == "" {
-		if *to = r.Name; ending == "" {
+		if *to = r.Name; extension == "" {
 			*to += ".kept"
 		}
 	}

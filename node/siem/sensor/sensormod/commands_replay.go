@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	replayPollEvery = 250 * time.Millisecond
-	stalledPolls    = 8 // without a commit, before the node's health is asked for
+	replayPollInterval = 250 * time.Millisecond
+	stalledPolls       = 8 // without a commit, before the node's health is asked for
 )
 
 // replayWatcher is the part of api.Client that awaitReplay needs.
@@ -27,10 +27,10 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 		defer close(done)
 		ended, err = c.Replay(ctx, id, true)
 	}()
-	progress, tick := e.Progress(), time.NewTicker(replayPollEvery)
+	progress, tick := e.Progress(), time.NewTicker(replayPollInterval)
 	defer progress.Done()
 	defer tick.Stop()
-	told := map[string]bool{}
+	reported := map[string]bool{}
 	var committed uint64
 	for stalled := 0; ; {
 		select {
@@ -38,8 +38,8 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 			return ended, err
 		case <-tick.C:
 		}
-		r, fault := c.Replay(ctx, id, false)
-		if fault != nil { // the waiting call reports it
+		r, pollErr := c.Replay(ctx, id, false)
+		if pollErr != nil { // the waiting call reports it
 			continue
 		}
 		progress.Show("replaying: %d packets, %d alerts, %d committed", r.Packets, r.Alerts, r.Committed)
@@ -52,8 +52,8 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 		}
 		health, _ := c.Health(ctx) // without it there is no reason to give
 		for _, check := range health.Checks {
-			if check.Status == "failing" && !told[check.Name] {
-				told[check.Name] = true
+			if check.Status == "failing" && !reported[check.Name] {
+				reported[check.Name] = true
 				progress.Done()
 				e.Notef("%d alerts wait to be committed; the health check %s fails: %s\n", r.Alerts-r.Committed, terminal.Clean(check.Name), terminal.Clean(e.Message(check.Detail)))
 			}

@@ -14,15 +14,15 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// digestDigits is how long the name of a kept file is.
-const digestDigits = 64
+// digestHexLen is how long the name of a kept file is.
+const digestHexLen = 64
 
 // Open opens what was recorded: the packets behind an alert, or a file that was kept.
 func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadCloser, err error) {
-	what := "packets"
+	kind := "packets"
 	switch {
-	case len(r.Name) == digestDigits:
-		if what = "file"; m.Kept == nil {
+	case len(r.Name) == digestHexLen:
+		if kind = "file"; m.Kept == nil {
 			return nil, api.Problemf(api.CodeNotFound, "set files.store to keep files from now on", "this node keeps no files")
 		}
 		if found, err = m.Kept.Open(r.Name); errors.Is(err, fs.ErrNotExist) {
@@ -34,7 +34,7 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 	if err != nil {
 		return nil, err
 	}
-	if err := m.Disclose(ctx, r.Name, what, r.Why); err != nil {
+	if err := m.Disclose(ctx, r.Name, kind, r.Why); err != nil {
 		return nil, errors.Join(err, found.Close())
 	}
 	return found, nil
@@ -65,13 +65,13 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 	if p := explainLoss(id, missing); p != nil {
 		return nil, "", p
 	}
-	return nil, "", m.explainAlert(id, name, a)
+	return nil, "", m.explainMissingPackets(id, name, a)
 }
 
 const (
-	hintFlood = "another alert of its group may have packets; suppress noisy rules"
-	hintRoom  = "close alert groups that are dealt with (`fengsui triage act`), suppress noisy rules, or raise evidence.bytes"
-	hintFull  = "the first alert of an open group keeps its packets for 30 days; to keep more, raise evidence.bytes"
+	hintFlood   = "another alert of its group may have packets; suppress noisy rules"
+	hintNoSpace = "close alert groups that are dealt with (`fengsui triage act`), suppress noisy rules, or raise evidence.bytes"
+	hintFull    = "the first alert of an open group keeps its packets for 30 days; to keep more, raise evidence.bytes"
 )
 
 // explainLoss returns nil when the store does not know the cause.
@@ -86,7 +86,7 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 	case evidence.DiskError:
 		return api.Problemf(api.CodeNotFound, "`fengsui node status` shows the disk's error", "the packets of %s were not kept: the disk refused them", id)
 	case evidence.NoSpace:
-		return api.Problemf(api.CodeNotFound, hintRoom, "the packets of %s were not kept: open alert groups and incidents hold the room that its level, rule or source may use", id)
+		return api.Problemf(api.CodeNotFound, hintNoSpace, "the packets of %s were not kept: open alert groups and incidents hold the room that its level, rule or source may use", id)
 	case evidence.Evicted:
 		return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s were deleted at %s: evidence was full", id, beijing.Stamp(e.At))
 	case evidence.Flooded:
@@ -99,8 +99,8 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 	}
 }
 
-// explainAlert says what the alert tells of its missing packets; a is nil when the ledger has none of that id.
-func (m *Module) explainAlert(id, name string, a *api.PlacedAlert) *api.Problem {
+// explainMissingPackets says what the alert tells of its missing packets; a is nil when the ledger has none of that id.
+func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api.Problem {
 	switch named := a != nil && len(a.Metadata[api.LabelEvidence]) > 0; {
 	case a != nil && a.Proto == "" && !named:
 		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert", "alert %s was not raised on a packet, so it has none", id)

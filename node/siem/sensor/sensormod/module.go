@@ -90,12 +90,12 @@ func (m *Module) open(h *module.Host) error {
 		lifecycle.Service{Name: "capture", Order: 380, Budget: 5 * time.Second, Run: m.Service.Run, Why: "no new packets: flows end and their alerts come out"},
 	)
 	if m.events.Store != nil {
-		m.Lifecycle.Add(lifecycle.Service{Name: "priority of the store", Order: 150, Budget: time.Second, Run: m.givePriority, Why: "it only looks at the store"})
+		m.Lifecycle.Add(lifecycle.Service{Name: "priority of the store", Order: 150, Budget: time.Second, Run: m.prioritizeCapture, Why: "it only looks at the store"})
 	}
-	m.countEvidence()
+	m.registerEvidenceMetrics()
 	m.Health.Add("evidence", m.checkEvidence)
-	m.countAlerts()
-	m.countLoad()
+	m.registerAlertMetrics()
+	m.registerLoadMetrics()
 	m.Limits.Watch(limits.Flows, m.Service.Flows)
 	m.Limits.Watch(limits.FoldedAlerts, m.Service.Folds)
 	m.Gauge("fengsui_file_store_bytes", "Disk that the files extracted from traffic take.", func() uint64 {

@@ -20,12 +20,12 @@ import (
 const EvidenceDir = "evidence"
 
 const (
-	reviewEvery = time.Minute      // incidents are looked up, and losses are logged
-	decideWait  = 3 * time.Second  // the writer of evidence waits so long for triage and cases
-	warnFor     = 20 * time.Minute // after a loss; longer than monitoring waits before it reports a degraded check
+	reviewInterval      = time.Minute      // incidents are looked up, and losses are logged
+	decisionsTimeout    = 3 * time.Second  // the writer of evidence waits so long for triage and cases
+	lossWarningDuration = 20 * time.Minute // after a loss; longer than monitoring waits before it reports a degraded check
 )
 
-const noRoom = "evidence has no room: close alert groups, or raise evidence.bytes"
+const noSpaceMessage = "evidence has no room: close alert groups, or raise evidence.bytes"
 
 func (m *Module) openEvidence() (err error) {
 	e := m.Config.Evidence
@@ -47,7 +47,7 @@ func defaultEvidenceBytes(volume uint64) int64 {
 }
 
 func (m *Module) decisions() (d evidence.Decisions, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), decideWait)
+	ctx, cancel := context.WithTimeout(context.Background(), decisionsTimeout)
 	defer cancel()
 	if m.ClosedGroups != nil {
 		d.Closed, err = m.ClosedGroups()
@@ -60,9 +60,9 @@ func (m *Module) decisions() (d evidence.Decisions, err error) {
 
 // watchEvidence keeps the store's knowledge of incidents fresh, and logs losses.
 func (m *Module) watchEvidence(ctx context.Context) error {
-	tick := time.NewTicker(reviewEvery)
+	tick := time.NewTicker(reviewInterval)
 	defer tick.Stop()
-	var told evidence.Stats
+	var logged evidence.Stats
 	for {
 		if m.Evidence.Stats().Files > 0 {
 			if err := m.Evidence.Review(); err != nil && ctx.Err() == nil {
@@ -71,44 +71,44 @@ func (m *Module) watchEvidence(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-			m.logLosses(told, m.Evidence.Stats())
+			m.logLosses(logged, m.Evidence.Stats())
 			return nil
 		case <-tick.C:
 		}
 		st := m.Evidence.Stats()
-		m.logLosses(told, st)
-		told = st
+		m.logLosses(logged, st)
+		logged = st
 	}
 }
 
-func (m *Module) logLosses(was, st evidence.Stats) {
-	if st.NoRoom > was.NoRoom {
-		m.Log.Warn(noRoom, "alerts", st.NoRoom-was.NoRoom, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
+func (m *Module) logLosses(previous, st evidence.Stats) {
+	if st.NoRoom > previous.NoRoom {
+		m.Log.Warn(noSpaceMessage, "alerts", st.NoRoom-previous.NoRoom, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
 	}
-	if missed(st) > missed(was) {
+	if countNotStored(st) > countNotStored(previous) {
 		m.Log.Warn("the packets of some alerts were not kept",
-			"too_many", st.Refused-was.Refused, "disk_slow", st.Lost-was.Lost, "disk_errors", st.Failed-was.Failed, "error", st.Error)
+			"too_many", st.Refused-previous.Refused, "disk_slow", st.Lost-previous.Lost, "disk_errors", st.Failed-previous.Failed, "error", st.Error)
 	}
-	if st.Displaced > was.Displaced {
+	if st.Displaced > previous.Displaced {
 		m.Log.Warn("evidence of open alert groups or incidents was deleted: it exceeded evidence.bytes or evidence.files",
-			"files", st.Displaced-was.Displaced, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
+			"files", st.Displaced-previous.Displaced, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
 	}
 }
 
-// missed counts the alerts whose packets were not kept although there was room.
-func missed(st evidence.Stats) uint64 { return st.Refused + st.Lost + st.Failed }
+// countNotStored counts the alerts whose packets were not kept although there was room.
+func countNotStored(st evidence.Stats) uint64 { return st.Refused + st.Lost + st.Failed }
 
 func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
-	return judgeEvidence(m.Evidence.Stats(), time.Now())
+	return evidenceHealth(m.Evidence.Stats(), time.Now())
 }
 
-func judgeEvidence(st evidence.Stats, now time.Time) (telemetry.State, string) {
+func evidenceHealth(st evidence.Stats, now time.Time) (telemetry.State, string) {
 	switch {
-	case now.Sub(st.LastNoRoom) < warnFor && !st.LastNotKept.After(st.LastNoRoom):
+	case now.Sub(st.LastNoRoom) < lossWarningDuration && !st.LastNotKept.After(st.LastNoRoom):
 		return telemetry.Degraded, fmt.Sprintf("evidence has no room: the packets of %d alerts were not kept; close alert groups, or raise evidence.bytes", st.NoRoom)
-	case now.Sub(st.LastNotKept) < warnFor:
-		return telemetry.Degraded, fmt.Sprintf("the packets of %d alerts were not kept: %d came too fast, %d met a slow disk, %d a disk error", missed(st), st.Refused, st.Lost, st.Failed)
-	case now.Sub(st.LastDisplaced) < warnFor:
+	case now.Sub(st.LastNotKept) < lossWarningDuration:
+		return telemetry.Degraded, fmt.Sprintf("the packets of %d alerts were not kept: %d came too fast, %d met a slow disk, %d a disk error", countNotStored(st), st.Refused, st.Lost, st.Failed)
+	case now.Sub(st.LastDisplaced) < lossWarningDuration:
 		return telemetry.Degraded, fmt.Sprintf("evidence is full: %d files of open alert groups or incidents were deleted; raise evidence.bytes, or suppress noisy rules", st.Displaced)
 	}
 	return telemetry.OK, ""
@@ -121,11 +121,11 @@ func (m *Module) EvidenceStatus() *api.EvidenceStatus {
 		return nil
 	}
 	out := &api.EvidenceStatus{
-		Files: st.Files, Bytes: st.Bytes, Written: st.Written, Removed: st.Removed, NotKept: missed(st) + st.NoRoom, Error: st.Error,
+		Files: st.Files, Bytes: st.Bytes, Written: st.Written, Removed: st.Removed, NotKept: countNotStored(st) + st.NoRoom, Error: st.Error,
 		FilesMax: st.FilesMax, BytesMax: st.BytesMax, Displaced: st.Displaced,
 	}
-	if out.Error == "" && time.Since(st.LastNoRoom) < warnFor {
-		out.Error = noRoom
+	if out.Error == "" && time.Since(st.LastNoRoom) < lossWarningDuration {
+		out.Error = noSpaceMessage
 	}
 	for i, l := range st.Levels {
 		out.Levels = append(out.Levels, api.EvidenceReach{Level: alert.Level(i + 1).String(), Files: l.Files, Oldest: l.Oldest, RemovedUpTo: l.RemovedUpTo})
@@ -136,21 +136,21 @@ func (m *Module) EvidenceStatus() *api.EvidenceStatus {
 	return out
 }
 
-func (m *Module) countEvidence() {
-	number := func(kind telemetry.Kind, name, help string, read func(*api.EvidenceStatus) uint64) {
+func (m *Module) registerEvidenceMetrics() {
+	addMetric := func(kind telemetry.Kind, name, help string, read func(*api.EvidenceStatus) uint64) {
 		m.AddFamily(telemetry.Family{Name: name, Help: help, Kind: kind, Read: func(emit func(float64, ...string)) {
 			if st := m.EvidenceStatus(); st != nil {
 				emit(float64(read(st)))
 			}
 		}})
 	}
-	number(telemetry.Gauge, "fengsui_evidence_files", "Files of alerts' packets on disk.", func(e *api.EvidenceStatus) uint64 { return e.Files })
-	number(telemetry.Gauge, "fengsui_evidence_bytes", "Size of those files.", func(e *api.EvidenceStatus) uint64 { return e.Bytes })
-	number(telemetry.Gauge, "fengsui_evidence_bytes_max", "Limit of that size.", func(e *api.EvidenceStatus) uint64 { return e.BytesMax })
-	number(telemetry.Counter, "fengsui_evidence_written_total", "Files of alerts' packets written.", func(e *api.EvidenceStatus) uint64 { return e.Written })
-	number(telemetry.Counter, "fengsui_evidence_removed_total", "Files of alerts' packets removed to make room.", func(e *api.EvidenceStatus) uint64 { return e.Removed })
-	number(telemetry.Counter, "fengsui_evidence_displaced_total", "Removed files that an open alert group or an incident protected.", func(e *api.EvidenceStatus) uint64 { return e.Displaced })
-	number(telemetry.Counter, "fengsui_evidence_not_kept_total", "Alerts whose packets were not kept.", func(e *api.EvidenceStatus) uint64 { return e.NotKept })
+	addMetric(telemetry.Gauge, "fengsui_evidence_files", "Files of alerts' packets on disk.", func(e *api.EvidenceStatus) uint64 { return e.Files })
+	addMetric(telemetry.Gauge, "fengsui_evidence_bytes", "Size of those files.", func(e *api.EvidenceStatus) uint64 { return e.Bytes })
+	addMetric(telemetry.Gauge, "fengsui_evidence_bytes_max", "Limit of that size.", func(e *api.EvidenceStatus) uint64 { return e.BytesMax })
+	addMetric(telemetry.Counter, "fengsui_evidence_written_total", "Files of alerts' packets written.", func(e *api.EvidenceStatus) uint64 { return e.Written })
+	addMetric(telemetry.Counter, "fengsui_evidence_removed_total", "Files of alerts' packets removed to make room.", func(e *api.EvidenceStatus) uint64 { return e.Removed })
+	addMetric(telemetry.Counter, "fengsui_evidence_displaced_total", "Removed files that an open alert group or an incident protected.", func(e *api.EvidenceStatus) uint64 { return e.Displaced })
+	addMetric(telemetry.Counter, "fengsui_evidence_not_kept_total", "Alerts whose packets were not kept.", func(e *api.EvidenceStatus) uint64 { return e.NotKept })
 	m.AddFamily(telemetry.Family{
 		Name: "fengsui_evidence_reach_seconds", Help: "How far back no file of a level was removed.", Kind: telemetry.Gauge, Labels: []string{"level"},
 		Read: func(emit func(float64, ...string)) {

@@ -24,14 +24,14 @@ func TestALossDegradesHealthForAWhile(t *testing.T) {
 		"7 alerts were not kept; close alert groups": {NoRoom: 7, LastNoRoom: now, LastNotKept: now},
 		"5 files of open":                            {Removed: 9, Displaced: 5, LastDisplaced: now},
 	} {
-		if state, detail := judgeEvidence(st, now); state != telemetry.Degraded || !strings.Contains(detail, want) {
+		if state, detail := evidenceHealth(st, now); state != telemetry.Degraded || !strings.Contains(detail, want) {
 			t.Errorf("%v %q, want %q", state, detail, want)
 		}
-		if state, _ := judgeEvidence(st, now.Add(warnFor)); state != telemetry.OK {
+		if state, _ := evidenceHealth(st, now.Add(lossWarningDuration)); state != telemetry.OK {
 			t.Errorf("%s: later it is %v", want, state)
 		}
 	}
-	if state, _ := judgeEvidence(evidence.Stats{Removed: 9}, now); state != telemetry.OK {
+	if state, _ := evidenceHealth(evidence.Stats{Removed: 9}, now); state != telemetry.OK {
 		t.Errorf("unprotected files gave way: %v", state)
 	}
 }

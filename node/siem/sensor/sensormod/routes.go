@@ -38,14 +38,14 @@ func EvidenceRoutes(s *api.Router, evidence EvidenceService) {
 	huma.Register(s.Huma, o.Describe("evidence"), func(_ context.Context, in *api.Body[EvidenceRequest]) (*huma.StreamResponse, error) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)
-			what, err := evidence.Open(ctx.Context(), in.Body)
+			content, err := evidence.Open(ctx.Context(), in.Body)
 			if err != nil {
 				api.Refuse(w, s.Problem(ctx.Context(), o.ID, err))
 				return
 			}
-			defer func() { _ = what.Close() }()
+			defer func() { _ = content.Close() }()
 			api.Stream(w, "application/octet-stream", func() error {
-				_, err := io.Copy(w, what)
+				_, err := io.Copy(w, content)
 				return err
 			})
 		}}, nil

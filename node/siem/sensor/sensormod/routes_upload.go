@@ -19,23 +19,23 @@ import (
 type upload struct {
 	Name string `query:"name" required:"true" minLength:"1" maxLength:"200" doc:"of the file, for people"`
 
-	body   io.Reader
-	line   *http.ResponseController
-	length int64
+	body       io.Reader
+	controller *http.ResponseController
+	length     int64
 }
 
 // Resolve implements huma.Resolver.
 func (u *upload) Resolve(ctx huma.Context) []error {
 	r, w := humago.Unwrap(ctx)
-	u.body, u.line, u.length = r.Body, http.NewResponseController(w), r.ContentLength
+	u.body, u.controller, u.length = r.Body, http.NewResponseController(w), r.ContentLength
 	return nil
 }
 
 // Read bounds each pause of the sender, not the whole upload.
 func (u *upload) Read(p []byte) (int, error) {
-	_ = u.line.SetReadDeadline(time.Now().Add(api.BodyTimeout)) // a recorder in a test has none
+	_ = u.controller.SetReadDeadline(time.Now().Add(api.BodyTimeout)) // a recorder in a test has none
 	n, err := u.body.Read(p)
-	_ = u.line.SetReadDeadline(time.Time{})
+	_ = u.controller.SetReadDeadline(time.Time{})
 	if _, over := errors.AsType[*http.MaxBytesError](err); over {
 		err = uploadTooLarge()
 	} else if err != nil && !errors.Is(err, io.EOF) { // not wrapped: an unexpected EOF would pass for a file that was cut off before it was sent

@@ -49,24 +49,24 @@ func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) 
 	return u, nil
 }
 
-// keepPace sets how much garbage may gather, once for the process. A busy node with a small heap would otherwise collect ten times a second.
+// tuneGC sets how much garbage may gather, once for the process. A busy node with a small heap would otherwise collect ten times a second.
 // A larger share than 60 % saves 4 % of the CPU for the packet benchmark, but lets its heap grow by hundreds of MB.
-var keepPace = sync.OnceFunc(gctune.Adaptive{Quiet: gctune.Pace{Percent: 60}, Busy: gctune.Pace{Percent: 60, Bytes: 48 << 20}}.Keep)
+var tuneGC = sync.OnceFunc(gctune.Adaptive{Quiet: gctune.Pace{Percent: 60}, Busy: gctune.Pace{Percent: 60, Bytes: 48 << 20}}.Keep)
 
 // openSensor joins sources and replays with detection and the way into the ledger.
 func (m *Module) openSensor() error {
 	log := m.Log.With("part", "capture")
-	files, beside, err := m.openFiles()
+	files, tasks, err := m.openFiles()
 	if err != nil {
 		return err
 	}
 	g := m.Config.Governor
 	if g.Memory == 0 && os.Getenv("GOGC") == "" {
-		keepPace()
+		tuneGC()
 	}
 	m.Governor = governor.New(governor.Config{
 		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, Upward: g.Upward}, Logger: m.Log.With("part", "governor"),
-		Alarm: m.overloaded,
+		Alarm: m.raiseOverloadAlert,
 	})
 	cfg := sensor.Config{
 		Site: m.Site, Node: m.Config.Node, Intake: m.Intake, FoldWindow: m.Config.FoldWindow, FoldsMax: m.Limits.Value(limits.FoldedAlerts), Logger: log,
@@ -83,7 +83,7 @@ func (m *Module) openSensor() error {
 		},
 		Hints:    m.Hints,
 		OpenFile: openFile, OpenInterface: openInterface(m.Config.Limits.Workers),
-		Events: m.events.Journal, Zones: m.enrich.Zones, Assets: m.enrich.Assets, Home: m.enrich.Inside, Enrich: m.enrich.TagTraffic, Governor: m.Governor, Background: beside,
+		Events: m.events.Journal, Zones: m.enrich.Zones, Assets: m.enrich.Assets, Home: m.enrich.Inside, Enrich: m.enrich.TagTraffic, Governor: m.Governor, Background: tasks,
 	}
 	if err := m.openEvidence(); err != nil {
 		return err
@@ -190,8 +190,8 @@ func openFile(c sensor.Source, rebase bool) (source.Source, error) {
 	return source.PcapFile(c.Path, opts), nil
 }
 
-// overloaded raises an alert: a node beyond its limits inspects less, which is what an attacker may be after.
-func (m *Module) overloaded(s governor.Status) {
+// raiseOverloadAlert raises an alert: a node beyond its limits inspects less, which is what an attacker may be after.
+func (m *Module) raiseOverloadAlert(s governor.Status) {
 	m.Raise(&alert.Alert{
 		Detector: alert.Collection, Rule: "overloaded", Class: "Sensor overloaded", Grade: alert.Medium, Indicator: m.Config.Node,
 		Msg:      fmt.Sprintf("node %s is beyond its limits and inspects less: processors %.0f %%, memory %.0f %%", m.Config.Node, s.CPU, s.Memory),
@@ -199,16 +199,16 @@ func (m *Module) overloaded(s governor.Status) {
 	})
 }
 
-// priorityEvery is how often it is looked at who goes first.
-const priorityEvery = 2 * time.Second
+// priorityCheckInterval is how often it is looked at who goes first.
+const priorityCheckInterval = 2 * time.Second
 
-// givePriority lets packets go before the store while some are read: a packet cannot wait, and an event can, in the journal. When that is half full the
+// prioritizeCapture lets packets go before the store while some are read: a packet cannot wait, and an event can, in the journal. When that is half full the
 // store gets its share again, until a quarter is left.
-func (m *Module) givePriority(ctx context.Context) error {
-	tick := time.NewTicker(priorityEvery)
+func (m *Module) prioritizeCapture(ctx context.Context) error {
+	tick := time.NewTicker(priorityCheckInterval)
 	defer tick.Stop()
 	full := false
-	for told := false; ; {
+	for logged := false; ; {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -216,8 +216,8 @@ func (m *Module) givePriority(ctx context.Context) error {
 		}
 		st := m.events.Journal.Stats()
 		full = st.Held > st.BytesMax/2 || full && st.Held > st.BytesMax/4
-		if err := m.events.Store.StepBack(m.Service.IsReading() && !full); err != nil && !told {
-			told = true
+		if err := m.events.Store.StepBack(m.Service.IsReading() && !full); err != nil && !logged {
+			logged = true
 			m.Log.Info("packets and the event store share the processors alike", "reason", err)
 		}
 	}
