@@ -40,7 +40,7 @@ output; default: SHA256.kept in the current directory). The audit log records wh
 	}
 }
 
-// writeEvidence writes what was recorded under a name, to which the ending is added when it has none.
+// writeEvidence downloads the evidence that args name to a file. It adds extension to a name that has none.
 func writeEvidence(ctx context.Context, e command.Env, args []string, want, extension string) error {
 	f := command.NewFlags(e).ForNode()
 	var r EvidenceRequest

@@ -11,7 +11,7 @@ import (
 
 const (
 	replayPollInterval = 250 * time.Millisecond
-	stalledPolls       = 8 // without a commit, before the node's health is asked for
+	stalledPolls       = 8 // polls without a commit before the node's health is checked
 )
 
 // replayWatcher is the part of api.Client that awaitReplay needs.
@@ -20,7 +20,8 @@ type replayWatcher interface {
 	Health(ctx context.Context) (api.Health, error)
 }
 
-// awaitReplay waits for the end of a replay. It shows the counts, and says what is wrong with the node while alerts are not committed.
+// awaitReplay waits for a replay to end. It shows the counts and, while alerts are not being committed, the node's
+// failing health checks.
 func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string) (ended api.Replay, err error) {
 	done := make(chan struct{})
 	go func() {
@@ -39,7 +40,7 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 		case <-tick.C:
 		}
 		r, pollErr := c.Replay(ctx, id, false)
-		if pollErr != nil { // the waiting call reports it
+		if pollErr != nil { // the blocking call above reports the error
 			continue
 		}
 		progress.Show("replaying: %d packets, %d alerts, %d committed", r.Packets, r.Alerts, r.Committed)
@@ -50,7 +51,7 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 		if stalled++; stalled%stalledPolls != 0 {
 			continue
 		}
-		health, _ := c.Health(ctx) // without it there is no reason to give
+		health, _ := c.Health(ctx) // on error, no reason is shown
 		for _, check := range health.Checks {
 			if check.Status == "failing" && !reported[check.Name] {
 				reported[check.Name] = true

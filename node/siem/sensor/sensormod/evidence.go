@@ -14,10 +14,10 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// digestHexLen is how long the name of a kept file is.
+// digestHexLen is the length of a stored file's name, its SHA-256 in hex.
 const digestHexLen = 64
 
-// Open opens what was recorded: the packets behind an alert, or a file that was kept.
+// Open opens recorded evidence: the packets behind an alert, or a stored file. It audits the access first.
 func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadCloser, err error) {
 	kind := "packets"
 	switch {
@@ -40,7 +40,8 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 	return found, nil
 }
 
-// openPackets opens a file by its name, or that which the alert of this id names: a count of repeats has none of its own. It returns the file's name.
+// openPackets opens a packet file by its name, or by the ID of an alert that refers to it, since an aggregated alert
+// has no file of its own. It also returns the file's name.
 func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, string, error) {
 	found, err := m.Evidence.Open(name)
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -50,7 +51,7 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 	var a *api.PlacedAlert
 	missing := &evidence.MissingError{}
 	if errors.As(err, &missing) && missing.Cause == evidence.Unknown && m.AlertByID != nil {
-		record, _ := journal.ParseID(id) // the store has checked the name
+		record, _ := journal.ParseID(id) // the store has already validated the name
 		if a, err = m.AlertByID(ctx, record); err != nil {
 			return nil, "", api.LedgerProblem(err)
 		}
@@ -74,7 +75,7 @@ const (
 	hintFull    = "the first alert of an open group keeps its packets for 30 days; to keep more, raise evidence.bytes"
 )
 
-// explainLoss returns nil when the store does not know the cause.
+// explainLoss returns the API error for the cause in e, or nil if the store does not know the cause.
 func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 	switch e.Cause {
 	case evidence.Recording:
@@ -99,7 +100,8 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 	}
 }
 
-// explainMissingPackets says what the alert tells of its missing packets; a is nil when the ledger has none of that id.
+// explainMissingPackets infers from the alert why its packets are missing. a is nil if the ledger has no alert with
+// that ID.
 func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api.Problem {
 	switch named := a != nil && len(a.Metadata[api.LabelEvidence]) > 0; {
 	case a != nil && a.Proto == "" && !named:
@@ -107,7 +109,8 @@ func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api
 	case named && (a.Origin != m.Site.String() || a.Sensor != m.Config.Node):
 		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`", "alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
 	case named:
-		// A file is begun a moment before its first alert is recorded, and a window before the count of its repeats is.
+		// A file is created shortly before its first alert is recorded, and one aggregation window before the alert
+		// that counts the repeats.
 		upTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
 		if !a.Detected.After(upTo.Add(m.Config.FoldWindow + time.Minute)) {
 			return api.Problemf(api.CodeNotFound, hintFull, "the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id, beijing.Stamp(upTo))

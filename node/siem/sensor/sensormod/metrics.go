@@ -16,7 +16,7 @@ func (m *Module) LoadStatus() api.LoadStatus {
 	}
 }
 
-// registerLoadMetrics publishes load and shedding.
+// registerLoadMetrics registers the metrics of load and load shedding.
 func (m *Module) registerLoadMetrics() {
 	addMetric := func(kind telemetry.Kind, name, help string, read func(api.LoadStatus) float64) {
 		m.AddFamily(telemetry.Family{Name: name, Help: help, Kind: kind, Read: func(emit func(float64, ...string)) { emit(read(m.LoadStatus())) }})
@@ -41,7 +41,8 @@ func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 			return telemetry.Failing, s.Name + ": " + s.Error
 		}
 	}
-	// Not failing: the rest of the node works, and a load balancer must not take it out for a pulled cable.
+	// Report Degraded, not Failing: the rest of the node works, and a load balancer must not remove it because of a
+	// pulled cable.
 	for _, s := range sources {
 		if s.State == "waiting" {
 			return telemetry.Degraded, s.Name + ": " + s.Error

@@ -1,4 +1,4 @@
-// Package sensormod captures and replays packets, keeps their evidence, and is the way out for the alerts of all modules.
+// Package sensormod captures and replays packets and stores their evidence. All modules raise their alerts through it.
 package sensormod
 
 import (
@@ -41,15 +41,16 @@ type Module struct {
 
 	Service  *sensor.Sensor
 	Evidence *evidence.Store
-	Kept     *file.Store // files carried by traffic; nil when none are kept
+	Kept     *file.Store // files extracted from traffic; nil if none are stored
 	Governor *governor.Governor
 
-	// Set by later modules.
+	// These hooks are set by later modules.
 	Hints     func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
 	Impaired  func() []api.BlindSpot                 // why the configured sources miss packets
-	ScanFiles func(*file.Config, *file.StoreConfig)  // subscribes to kept files
+	ScanFiles func(*file.Config, *file.StoreConfig)  // subscribes to stored files
 
-	// Set by triage and cases: what protects evidence, and what explains its absence.
+	// These hooks are set by the triage and cases modules. They protect evidence from deletion and explain why it is
+	// missing.
 	GroupOf        func(*api.Alert) string
 	ClosedGroups   func() (map[string]time.Time, error)
 	IncidentGroups func(context.Context) ([]string, error)
@@ -78,7 +79,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Lifecycle.OnClose(func() error {
 		if m.Evidence != nil {
-			_ = m.Evidence.Close() // a sensor that has run has closed it, and reported its faults
+			_ = m.Evidence.Close() // a sensor that has run has already closed it and reported any error
 		}
 		return nil
 	})

@@ -16,20 +16,20 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// EvidenceDir holds the packets behind alerts where the configuration names no other place.
+// EvidenceDir holds the packets behind alerts unless the configuration names another directory.
 const EvidenceDir = "evidence"
 
 const (
-	reviewInterval      = time.Minute      // incidents are looked up, and losses are logged
-	decisionsTimeout    = 3 * time.Second  // the writer of evidence waits so long for triage and cases
-	lossWarningDuration = 20 * time.Minute // after a loss; longer than monitoring waits before it reports a degraded check
+	reviewInterval      = time.Minute      // for looking up incidents and logging losses
+	decisionsTimeout    = 3 * time.Second  // how long the evidence writer waits for triage and cases
+	lossWarningDuration = 20 * time.Minute // longer than monitoring waits before it reports a degraded check
 )
 
 const noSpaceMessage = "evidence has no room: close alert groups, or raise evidence.bytes"
 
 func (m *Module) openEvidence() (err error) {
 	e := m.Config.Evidence
-	if e.Dir = cmp.Or(e.Dir, filepath.Join(m.Config.Data, EvidenceDir)); e.Bytes == 0 && os.MkdirAll(e.Dir, 0o700) == nil { // else the store says why
+	if e.Dir = cmp.Or(e.Dir, filepath.Join(m.Config.Data, EvidenceDir)); e.Bytes == 0 && os.MkdirAll(e.Dir, 0o700) == nil { // on error, NewStore reports the cause
 		if size, err := durable.VolumeSize(e.Dir); err == nil {
 			e.Bytes = defaultEvidenceBytes(size)
 		}
@@ -58,7 +58,7 @@ func (m *Module) decisions() (d evidence.Decisions, err error) {
 	return d, err
 }
 
-// watchEvidence keeps the store's knowledge of incidents fresh, and logs losses.
+// watchEvidence periodically refreshes the store's list of incidents, and logs lost evidence.
 func (m *Module) watchEvidence(ctx context.Context) error {
 	tick := time.NewTicker(reviewInterval)
 	defer tick.Stop()
@@ -95,7 +95,7 @@ func (m *Module) logLosses(previous, st evidence.Stats) {
 	}
 }
 
-// countNotStored counts the alerts whose packets were not kept although there was room.
+// countNotStored counts the alerts whose packets were not stored although there was space.
 func countNotStored(st evidence.Stats) uint64 { return st.Refused + st.Lost + st.Failed }
 
 func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
@@ -114,7 +114,7 @@ func evidenceHealth(st evidence.Stats, now time.Time) (telemetry.State, string) 
 	return telemetry.OK, ""
 }
 
-// EvidenceStatus is nil when no packets are kept.
+// EvidenceStatus returns the state of the evidence store, or nil if no packets are stored.
 func (m *Module) EvidenceStatus() *api.EvidenceStatus {
 	st, on := m.Service.Evidence()
 	if !on {

@@ -12,7 +12,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// EvidenceService shows what was recorded. Who asked, and why, is in the audit before anything is shown.
+// EvidenceService opens recorded evidence. It writes the requester and the reason to the audit trail before it returns
+// anything.
 type EvidenceService interface {
 	Open(ctx context.Context, r EvidenceRequest) (io.ReadCloser, error)
 }
@@ -26,13 +27,13 @@ type ReplayService interface {
 	Cancel(ctx context.Context, id string) (api.Replay, error)
 }
 
-// EvidenceRequest asks for what was recorded: the packets behind an alert, or a file that was kept.
+// EvidenceRequest requests recorded evidence: the packets behind an alert, or a stored file.
 type EvidenceRequest struct {
-	Name string `json:"name"` // of packets as the alert's metadata says (evidence), of a file its SHA-256
-	Why  string `json:"why"`  // written into the audit
+	Name string `json:"name"` // for packets, the alert's "evidence" metadata; for a file, its SHA-256
+	Why  string `json:"why"`  // the reason, for the audit trail
 }
 
-// EvidenceRoutes declares the route that gives out kept packets and files.
+// EvidenceRoutes declares the route that serves stored packets and files.
 func EvidenceRoutes(s *api.Router, evidence EvidenceService) {
 	o := api.Operation{Method: "POST", Path: api.RouteEvidence, ID: "evidence", Approval: user.ApproveRaw, Fetch: true, Need: user.RightRaw, Waits: true, Summary: "The packets behind an alert, as pcapng, or a file that was kept"}
 	huma.Register(s.Huma, o.Describe("evidence"), func(_ context.Context, in *api.Body[EvidenceRequest]) (*huma.StreamResponse, error) {

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// upload is the input of a call whose body is read while it arrives.
+// upload is the input of a call whose body is streamed.
 type upload struct {
 	Name string `query:"name" required:"true" minLength:"1" maxLength:"200" doc:"of the file, for people"`
 
@@ -31,14 +31,14 @@ func (u *upload) Resolve(ctx huma.Context) []error {
 	return nil
 }
 
-// Read bounds each pause of the sender, not the whole upload.
+// Read reads the body with an idle timeout, instead of a deadline for the whole upload.
 func (u *upload) Read(p []byte) (int, error) {
-	_ = u.controller.SetReadDeadline(time.Now().Add(api.BodyTimeout)) // a recorder in a test has none
+	_ = u.controller.SetReadDeadline(time.Now().Add(api.BodyTimeout)) // a test's response recorder has no deadlines
 	n, err := u.body.Read(p)
 	_ = u.controller.SetReadDeadline(time.Time{})
 	if _, over := errors.AsType[*http.MaxBytesError](err); over {
 		err = uploadTooLarge()
-	} else if err != nil && !errors.Is(err, io.EOF) { // not wrapped: an unexpected EOF would pass for a file that was cut off before it was sent
+	} else if err != nil && !errors.Is(err, io.EOF) { // not wrapped, or an unexpected EOF would look like a file that was truncated before the upload
 		err = fmt.Errorf("the upload broke off: %s", err.Error())
 	}
 	return n, err

@@ -29,31 +29,33 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// flushRepeats sends what folding has held back of the alerts that no packet set off.
+// flushRepeats emits the repeats that aggregation still holds for alerts from Raise.
 func (m *Module) flushRepeats() error {
 	m.Service.Flush()
 	return nil
 }
 
-// Raise sends an alert that no packet or event has set off the way of all others: suppressed, folded, labelled. It never waits.
+// Raise raises an alert that no packet or event triggered. Like any other alert, it is suppressed, aggregated and
+// labelled. Raise never blocks.
 func (m *Module) Raise(a *alert.Alert) {
 	a.Time, a.Action, a.Count = cmp.Or(a.Time, time.Now()), cmp.Or(a.Action, "allowed"), max(a.Count, 1)
 	a.First, a.Last = cmp.Or(a.First, a.Time), cmp.Or(a.Last, a.Time)
 	m.detection.Suppressions.Gate(m.Service.Raise)(a)
 }
 
-// SetUpward changes what records may use of the line upward, until the node starts again.
+// SetUpward changes the bandwidth limit for records on the link to the parent, until the node restarts.
 func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) {
 	m.Governor.Bucket().Set(u.Limit)
 	m.Log.Info("what records may use of the line upward was changed", "bytes a second", u.Limit)
 	return u, nil
 }
 
-// tuneGC sets how much garbage may gather, once for the process. A busy node with a small heap would otherwise collect ten times a second.
-// A larger share than 60 % saves 4 % of the CPU for the packet benchmark, but lets its heap grow by hundreds of MB.
+// tuneGC sets the garbage collector's pace, once per process. A busy node with a small heap would otherwise collect ten
+// times a second. A share above 60% saves 4% of the CPU in the packet benchmark, but lets the heap grow by hundreds of
+// MB.
 var tuneGC = sync.OnceFunc(gctune.Adaptive{Quiet: gctune.Pace{Percent: 60}, Busy: gctune.Pace{Percent: 60, Bytes: 48 << 20}}.Keep)
 
-// openSensor joins sources and replays with detection and the way into the ledger.
+// openSensor connects capture sources and replays to detection and to the ledger's intake.
 func (m *Module) openSensor() error {
 	log := m.Log.With("part", "capture")
 	files, tasks, err := m.openFiles()
@@ -94,9 +96,9 @@ func (m *Module) openSensor() error {
 	return err
 }
 
-// trafficMemory is one budget for all sources and replays.
+// trafficMemory returns the memory budget that all sources and replays share.
 func (m *Module) trafficMemory() *budget.Budget {
-	machine, _ := governor.Self()() // unknown is 0, which gives the smallest default
+	machine, _ := governor.Self()() // 0 if unknown, which gives the smallest default
 	if percent := m.Config.Governor.Memory; percent > 0 {
 		machine.Memory = uint64(float64(machine.Memory) * percent / 100)
 	}
@@ -115,7 +117,7 @@ func repairs(m config.Mirror) pipeline.Repairs {
 	return r
 }
 
-// SensorSource converts a source of the configuration.
+// SensorSource converts a configured capture source to a sensor.Source.
 func SensorSource(c config.Capture) sensor.Source {
 	return sensor.Source{
 		Name: c.Name, Path: c.Pcap, Speed: c.Speed, Repeat: c.Repeat, Interface: c.Interface, Filter: c.Filter,
@@ -123,7 +125,7 @@ func SensorSource(c config.Capture) sensor.Source {
 	}
 }
 
-// openFiles says what is done with files, and what must run beside the workers for it.
+// openFiles returns the configuration for files extracted from traffic, and the background tasks that it needs.
 func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	c := &m.Config.Files
 	out := &file.Config{Keep: int(c.KeepBytes)}
@@ -156,11 +158,13 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	return out, []sensor.Task{store.Run}, nil
 }
 
-// blockTimeout is how long packets may wait for a worker. The kernel closes a block after it however empty it is, so the 32 blocks of a ring bridge a stall
-// of 1.6 s; with the default it would be 0.3 s, at any rate.
+// blockTimeout is how long packets may wait for a worker. The kernel closes a block after this time however empty it
+// is, so the 32 blocks of a ring cover a stall of 1.6 s. With the default timeout they would cover 0.3 s, regardless of
+// the packet rate.
 const blockTimeout = 50 * time.Millisecond
 
-// openInterface opens the rings of an interface: as many as the source says, else as limits.workers says, else one a core.
+// openInterface returns a function that opens the rings of an interface. Their number is the source's own setting, or
+// else limits.workers, or else one per CPU.
 func openInterface(workers int) func(c sensor.Source, notice func(error)) ([]source.Source, error) {
 	return func(c sensor.Source, notice func(error)) ([]source.Source, error) {
 		if err := source.CheckInterface(c.Interface); err != nil {
@@ -190,7 +194,7 @@ func openFile(c sensor.Source, rebase bool) (source.Source, error) {
 	return source.PcapFile(c.Path, opts), nil
 }
 
-// raiseOverloadAlert raises an alert: a node beyond its limits inspects less, which is what an attacker may be after.
+// raiseOverloadAlert raises an alert because an overloaded node inspects less, which may be an attacker's goal.
 func (m *Module) raiseOverloadAlert(s governor.Status) {
 	m.Raise(&alert.Alert{
 		Detector: alert.Collection, Rule: "overloaded", Class: "Sensor overloaded", Grade: alert.Medium, Indicator: m.Config.Node,
@@ -199,11 +203,12 @@ func (m *Module) raiseOverloadAlert(s governor.Status) {
 	})
 }
 
-// priorityCheckInterval is how often it is looked at who goes first.
+// priorityCheckInterval is how often the event store's CPU priority is reconsidered.
 const priorityCheckInterval = 2 * time.Second
 
-// prioritizeCapture lets packets go before the store while some are read: a packet cannot wait, and an event can, in the journal. When that is half full the
-// store gets its share again, until a quarter is left.
+// prioritizeCapture lowers the event store's CPU priority while packets are being read, because packets cannot wait and
+// events can, in the journal. When the journal is half full, the store has normal priority again until the journal is
+// only a quarter full.
 func (m *Module) prioritizeCapture(ctx context.Context) error {
 	tick := time.NewTicker(priorityCheckInterval)
 	defer tick.Stop()
