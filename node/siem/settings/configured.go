@@ -5,7 +5,7 @@ import "fengsui/node/config"
 // ListConfigured returns the sources and inputs that the configuration file and the stored settings name, as
 // "source NAME" and "input NAME". It needs no running node.
 func ListConfigured(file *config.Config) ([]string, error) {
-	stored, err := read(file.Data)
+	stored, err := readStored(file.Data)
 	if err != nil {
 		return nil, err
 	}

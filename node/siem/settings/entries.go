@@ -20,7 +20,7 @@ const (
 
 // PutSource adds a capture interface, or replaces the settings of one.
 func (m *Manager) PutSource(ctx context.Context, c api.CollectChange) (api.Collected, error) {
-	values := named(c)
+	values := settingsWithName(c)
 	source, err := config.ParseInterface(values)
 	if err != nil {
 		return api.Collected{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
@@ -28,23 +28,23 @@ func (m *Manager) PutSource(ctx context.Context, c api.CollectChange) (api.Colle
 	if len(c.Files) > 0 {
 		return api.Collected{}, api.Problemf(api.CodeBadRequest, "", "a capture source takes no files")
 	}
-	err = m.change(ctx, func(was *state, s *stored) (string, error) {
-		if err := place(was.sources, kindSource, c.Name, source.Name, sourcesMax); err != nil {
+	err = m.change(ctx, func(current *state, s *stored) (string, error) {
+		if err := checkName(current.sources, kindSource, c.Name, source.Name, sourcesMax); err != nil {
 			return "", err
 		}
-		others := slices.DeleteFunc(slices.Clone(was.sources), func(it item) bool { return it.origin == api.OriginAPI && it.name == c.Name })
-		if err := clash(others, sourceItem(api.OriginAPI, source)); err != nil {
+		others := slices.DeleteFunc(slices.Clone(current.sources), func(it item) bool { return it.origin == api.OriginAPI && it.name == c.Name })
+		if err := checkConflict(others, sourceItem(api.OriginAPI, source)); err != nil {
 			return "", api.Problemf(api.CodeConflict, "", "%v", err)
 		}
-		s.Sources = with(s.Sources, c.Name, entry{Name: source.Name, Settings: values})
+		s.Sources = upsertEntry(s.Sources, c.Name, entry{Name: source.Name, Settings: values})
 		return kindSource + " " + source.Name, nil
 	})
-	return find(m.Settings().Sources, source.Name), err
+	return findAPIItem(m.Settings().Sources, source.Name), err
 }
 
 // PutInput adds a log input, or replaces the settings of one.
 func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collected, error) {
-	values := named(c)
+	values := settingsWithName(c)
 	for key, text := range c.Files {
 		if len(text) > fileBytesMax {
 			return api.Collected{}, api.Problemf(api.CodeTooLarge, "", "the text of %.40q is larger than %d KiB", key, fileBytesMax>>10)
@@ -55,20 +55,20 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collec
 	if err != nil {
 		return api.Collected{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	err = m.change(ctx, func(was *state, s *stored) (string, error) {
-		if err := place(was.inputs, kindInput, c.Name, in.Name, inputsMax); err != nil {
+	err = m.change(ctx, func(current *state, s *stored) (string, error) {
+		if err := checkName(current.inputs, kindInput, c.Name, in.Name, inputsMax); err != nil {
 			return "", err
 		}
-		others := slices.DeleteFunc(slices.Clone(was.inputs), func(it item) bool { return it.origin == api.OriginAPI && it.name == c.Name })
-		if err := clash(others, inputItem(api.OriginAPI, in)); err != nil {
+		others := slices.DeleteFunc(slices.Clone(current.inputs), func(it item) bool { return it.origin == api.OriginAPI && it.name == c.Name })
+		if err := checkConflict(others, inputItem(api.OriginAPI, in)); err != nil {
 			return "", api.Problemf(api.CodeConflict, "", "%v", err)
 		}
 		if !c.Operator {
-			if err := permitted(was, c, in); err != nil {
+			if err := checkRemoteInput(current, c, in); err != nil {
 				return "", err
 			}
 		}
-		if err := readable(was.file, in, !c.Operator); err != nil {
+		if err := checkReadable(current.file, in, !c.Operator); err != nil {
 			return "", api.Problemf(api.CodeRefused, "", "input %s: %v", in.Name, err)
 		}
 		for key, path := range in.Files() { // a stored file stays relative, so that the data directory can be moved
@@ -80,18 +80,18 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collec
 			if _, ok := in.Files()[key]; !ok {
 				return "", api.Problemf(api.CodeBadRequest, "", "%s does not name a file", key)
 			}
-			if values[key], err = keepFile(m.dir, strings.TrimPrefix(text, "\ufeff")); err != nil {
+			if values[key], err = storeFile(m.dir, strings.TrimPrefix(text, "\ufeff")); err != nil {
 				return "", err
 			}
 		}
-		s.Inputs = with(s.Inputs, c.Name, entry{Name: in.Name, Settings: values, Confined: !c.Operator})
+		s.Inputs = upsertEntry(s.Inputs, c.Name, entry{Name: in.Name, Settings: values, Confined: !c.Operator})
 		return kindInput + " " + in.Name, nil
 	})
-	return find(m.Settings().Inputs, in.Name), err
+	return findAPIItem(m.Settings().Inputs, in.Name), err
 }
 
-// named copies the settings of a change; what is replaced keeps its name unless they give another.
-func named(c api.CollectChange) config.Values {
+// settingsWithName copies the settings of a change; what is replaced keeps its name unless they give another.
+func settingsWithName(c api.CollectChange) config.Values {
 	values := config.Values{}
 	if c.Name != "" {
 		values["name"] = c.Name
@@ -100,15 +100,15 @@ func named(c api.CollectChange) config.Values {
 	return values
 }
 
-func find(list []api.Collected, name string) api.Collected {
+func findAPIItem(list []api.Collected, name string) api.Collected {
 	if i := slices.IndexFunc(list, func(c api.Collected) bool { return c.Name == name && c.Origin == api.OriginAPI }); i >= 0 {
 		return list[i]
 	}
 	return api.Collected{}
 }
 
-// changeable says why there is no stored item of that name.
-func changeable(list []item, kind, name string) error {
+// checkChangeable says why there is no stored item of that name.
+func checkChangeable(list []item, kind, name string) error {
 	switch {
 	case slices.ContainsFunc(list, func(it item) bool { return it.name == name && it.origin == api.OriginAPI }):
 		return nil
@@ -118,10 +118,10 @@ func changeable(list []item, kind, name string) error {
 	return api.Problemf(api.CodeNotFound, "", "this node has no %s %q", kind, name)
 }
 
-// place says why an item called name cannot replace the one called old, or be added when old is empty.
-func place(list []item, kind, old, name string, most int) error {
+// checkName says why an item called name cannot replace the one called old, or be added when old is empty.
+func checkName(list []item, kind, old, name string, maxItems int) error {
 	if old != "" {
-		if err := changeable(list, kind, old); err != nil {
+		if err := checkChangeable(list, kind, old); err != nil {
 			return err
 		}
 	}
@@ -130,24 +130,24 @@ func place(list []item, kind, old, name string, most int) error {
 		return api.Problemf(api.CodeBadRequest, "", "name: %q cannot be used; choose one without slashes, and without spaces at its ends", name)
 	case name != old && slices.ContainsFunc(list, func(it item) bool { return it.name == name }):
 		return api.Problemf(api.CodeConflict, "give this one another name, or change that one", "there is already the %s %s", kind, name)
-	case old == "" && len(list) >= most:
-		return api.Problemf(api.CodeRefused, "remove one first", "a node has at most %d %ss", most, kind)
+	case old == "" && len(list) >= maxItems:
+		return api.Problemf(api.CodeRefused, "remove one first", "a node has at most %d %ss", maxItems, kind)
 	}
 	return nil
 }
 
 // RemoveSource ends a capture source.
 func (m *Manager) RemoveSource(ctx context.Context, name string) error {
-	return m.change(ctx, func(was *state, s *stored) (string, error) {
+	return m.change(ctx, func(current *state, s *stored) (string, error) {
 		s.Sources = slices.DeleteFunc(slices.Clone(s.Sources), func(e entry) bool { return e.Name == name })
-		return "", changeable(was.sources, kindSource, name)
+		return "", checkChangeable(current.sources, kindSource, name)
 	})
 }
 
 // RemoveInput ends a log input.
 func (m *Manager) RemoveInput(ctx context.Context, name string) error {
-	return m.change(ctx, func(was *state, s *stored) (string, error) {
+	return m.change(ctx, func(current *state, s *stored) (string, error) {
 		s.Inputs = slices.DeleteFunc(slices.Clone(s.Inputs), func(e entry) bool { return e.Name == name })
-		return "", changeable(was.inputs, kindInput, name)
+		return "", checkChangeable(current.inputs, kindInput, name)
 	})
 }

@@ -19,8 +19,8 @@ import (
 // confinable is an input that follows files of this machine.
 type confinable interface{ Confine(tail.Scope) }
 
-// scope is what an input that was made over the network may read.
-func scope(file *config.Config) tail.Scope {
+// remoteScope is what an input that was made over the network may read.
+func remoteScope(file *config.Config) tail.Scope {
 	c := file.Console
 	secret := []string{file.Data, file.Path, file.PassphraseFile, c.Key, c.Certificate, c.PassphraseFile, c.TLCP.SigningKey, c.TLCP.EncryptionKey}
 	return tail.Scope{Within: c.LogDirectories, Except: slices.DeleteFunc(secret, func(path string) bool { return path == "" })}
@@ -31,14 +31,14 @@ func remoteTypes() []string {
 	return []string{"syslog", "http", "file", "journald", "suricata", "zeek", "netflow", "snmptrap", "wef", "agent"}
 }
 
-// permitted refuses an input by which somebody of the console would read what only the node's operator may.
-func permitted(was *state, c api.CollectChange, in config.Input) error {
+// checkRemoteInput refuses an input by which somebody of the console would read what only the node's operator may.
+func checkRemoteInput(current *state, c api.CollectChange, in config.Input) error {
 	const operator = "the node's operator can do that: fengsui input add"
 	if !slices.Contains(remoteTypes(), in.Type) {
 		return api.Problemf(api.CodeNotAllowed, operator, "an input of type %s connects to other machines, and cannot be set from the console", in.Type)
 	}
 	var before map[string]string
-	for _, it := range was.inputs {
+	for _, it := range current.inputs {
 		if it.origin == api.OriginAPI && it.name == c.Name && it.input.Type == in.Type {
 			before = it.input.Files()
 		}
@@ -48,9 +48,9 @@ func permitted(was *state, c api.CollectChange, in config.Input) error {
 			return api.Problemf(api.CodeNotAllowed, "send its text under files; to name a file, ask the node's operator", "%s cannot name a file of the machine from the console", key)
 		}
 	}
-	s := scope(was.file)
-	for _, pattern := range patterns(in) {
-		if slices.Contains(strings.Split(pattern, "/"), "..") || !s.Allows(existing(pattern)) {
+	s := remoteScope(current.file)
+	for _, pattern := range localPatterns(in) {
+		if slices.Contains(strings.Split(pattern, "/"), "..") || !s.Allows(existingPrefix(pattern)) {
 			return api.Problemf(api.CodeNotAllowed, "the node's operator names such directories in console.log_directories",
 				"%s is outside the directories whose logs may be read from the console: %s", pattern, strings.Join(s.Within, ", "))
 		}
@@ -58,8 +58,8 @@ func permitted(was *state, c api.CollectChange, in config.Input) error {
 	return nil
 }
 
-// patterns lists what an input reads on this machine.
-func patterns(in config.Input) (out []string) {
+// localPatterns lists what an input reads on this machine.
+func localPatterns(in config.Input) (out []string) {
 	values := in.Values()
 	if _, local := in.Run.(confinable); local {
 		list, _ := values["paths"].([]any)
@@ -75,8 +75,8 @@ func patterns(in config.Input) (out []string) {
 
 const wildcards = `*?[\`
 
-// existing is the longest beginning of a pattern that has no wildcard and is there.
-func existing(pattern string) string {
+// existingPrefix is the longest beginning of a pattern that has no wildcard and is there.
+func existingPrefix(pattern string) string {
 	for pattern = filepath.Clean(pattern); pattern != filepath.Dir(pattern); pattern = filepath.Dir(pattern) {
 		if _, err := os.Lstat(pattern); err == nil && !strings.ContainsAny(pattern, wildcards) {
 			break
@@ -85,18 +85,18 @@ func existing(pattern string) string {
 	return pattern
 }
 
-// readable finds the mistakes by which an input of files would run and read nothing. A file that is not there yet is none.
-func readable(file *config.Config, in config.Input, confined bool) error {
+// checkReadable finds the mistakes by which an input of files would run and read nothing. A file that is not there yet is none.
+func checkReadable(file *config.Config, in config.Input, confined bool) error {
 	if _, local := in.Run.(confinable); !local {
 		return nil
 	}
-	s := scope(file)
-	for _, pattern := range patterns(in) {
+	s := remoteScope(file)
+	for _, pattern := range localPatterns(in) {
 		dir := filepath.Dir(pattern)
 		for strings.ContainsAny(dir, wildcards) {
 			dir = filepath.Dir(dir)
 		}
-		if err := opens(dir); err != nil {
+		if err := checkCanOpen(dir); err != nil {
 			return err
 		}
 		if info, err := os.Stat(pattern); err == nil && info.IsDir() {
@@ -108,7 +108,7 @@ func readable(file *config.Config, in config.Input, confined bool) error {
 			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || confined && !s.Allows(name) {
 				continue
 			}
-			if refused = opens(name); refused == nil {
+			if refused = checkCanOpen(name); refused == nil {
 				break
 			}
 		}
@@ -119,7 +119,7 @@ func readable(file *config.Config, in config.Input, confined bool) error {
 	return nil
 }
 
-func opens(path string) error {
+func checkCanOpen(path string) error {
 	info, err := os.Stat(path)
 	if err == nil && (info.IsDir() || info.Mode().IsRegular()) { // a pipe would make the open wait
 		var f *os.File
@@ -136,8 +136,8 @@ func opens(path string) error {
 	return err
 }
 
-// portFree tells whether the UDP port of an input is unused. Inputs open theirs so that it can be shared, and two would each get a part of the datagrams.
-func portFree(in config.Input) error {
+// checkPortFree tells whether the UDP port of an input is unused. Inputs open theirs so that it can be shared, and two would each get a part of the datagrams.
+func checkPortFree(in config.Input) error {
 	values := in.Values()
 	if in.Type != "netflow" && in.Type != "snmptrap" && values.Text("protocol") != "udp" {
 		return nil

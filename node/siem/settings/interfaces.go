@@ -16,31 +16,31 @@ func (m *Manager) Interfaces() ([]api.NetworkInterface, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list the network interfaces: %w", err)
 	}
-	counts, running := received(), m.now.Load().running()
+	counts, running := receivedPackets(), m.current.Load().running()
 	out := []api.NetworkInterface{}
 	for _, i := range list {
-		one := api.NetworkInterface{
+		iface := api.NetworkInterface{
 			Name: i.Name, Up: i.Flags&net.FlagUp != 0, Carrier: i.Flags&net.FlagRunning != 0, Loopback: i.Flags&net.FlagLoopback != 0, MAC: i.HardwareAddr.String(),
 			Addresses: []string{}, Received: counts[i.Name],
 		}
 		addrs, _ := i.Addrs() // it may have gone meanwhile
 		for _, a := range addrs {
 			if n, ok := a.(*net.IPNet); ok && !n.IP.IsLinkLocalUnicast() {
-				one.Addresses = append(one.Addresses, n.String())
+				iface.Addresses = append(iface.Addresses, n.String())
 			}
 		}
 		for _, it := range running {
 			if it.source.Interface == i.Name {
-				one.Source = it.name
+				iface.Source = it.name
 			}
 		}
-		out = append(out, one)
+		out = append(out, iface)
 	}
 	return out, nil
 }
 
-// received is how many packets each interface has taken, where the system tells.
-func received() map[string]uint64 {
+// receivedPackets is how many packets each interface has taken, where the system tells.
+func receivedPackets() map[string]uint64 {
 	counts := map[string]uint64{}
 	text, _ := os.ReadFile("/proc/self/net/dev")
 	for line := range strings.Lines(string(text)) {

@@ -30,40 +30,40 @@ type Hooks struct {
 
 // Manager holds the settings of one node.
 type Manager struct {
-	dir   string
-	log   *slog.Logger
-	parts Hooks
-	now   atomic.Pointer[state] // in force; readers do not wait for a change
+	dir     string
+	log     *slog.Logger
+	hooks   Hooks
+	current atomic.Pointer[state] // in force; readers do not wait for a change
 
-	changing sync.Mutex
+	changeMu sync.Mutex
 }
 
 // Open reads the settings in the data directory of a configuration.
 func Open(file *config.Config, log *slog.Logger) (*Manager, error) {
-	s, err := read(file.Data)
+	s, err := readStored(file.Data)
 	if err != nil {
 		return nil, err
 	}
 	m := &Manager{dir: file.Data, log: log}
-	m.now.Store(m.plan(file, s))
+	m.current.Store(m.buildState(file, s))
 	return m, nil
 }
 
 // Attach hands all sources and inputs to the parts, which do not run yet, and were made with HomeNet and Evidence. The error is about the configuration file.
-func (m *Manager) Attach(parts Hooks) error {
-	m.parts = parts
-	was := m.now.Load()
-	if err := m.check(was.file); err != nil {
+func (m *Manager) Attach(hooks Hooks) error {
+	m.hooks = hooks
+	previous := m.current.Load()
+	if err := m.checkInputs(previous.file); err != nil {
 		return err
 	}
-	next := m.plan(was.file, was.stored)
+	next := m.buildState(previous.file, previous.stored)
 	none := *next
 	none.sources, none.inputs = nil, nil
-	m.now.Store(&none)
+	m.current.Store(&none)
 	m.apply(context.Background(), next, "")
 	for _, it := range slices.Concat(next.sources, next.inputs) {
-		if it.unused != nil {
-			m.log.Error("a stored source or input is not used", "name", it.name, "error", it.unused)
+		if it.disabledErr != nil {
+			m.log.Error("a stored source or input is not used", "name", it.name, "error", it.disabledErr)
 		}
 	}
 	return nil
@@ -71,12 +71,12 @@ func (m *Manager) Attach(parts Hooks) error {
 
 // HasInput tells whether an input of that name is configured, also one that cannot run.
 func (m *Manager) HasInput(name string) bool {
-	return slices.ContainsFunc(m.now.Load().inputs, func(it item) bool { return it.name == name })
+	return slices.ContainsFunc(m.current.Load().inputs, func(it item) bool { return it.name == name })
 }
 
-func (m *Manager) check(file *config.Config) error {
+func (m *Manager) checkInputs(file *config.Config) error {
 	for _, in := range file.Inputs {
-		if err := m.parts.CheckInput(in); err != nil {
+		if err := m.hooks.CheckInput(in); err != nil {
 			return fmt.Errorf("input %s: %w", in.Name, err)
 		}
 	}
@@ -85,15 +85,15 @@ func (m *Manager) check(file *config.Config) error {
 
 // Reload puts a configuration file that was read again into force. It returns what could not be opened; after an error nothing has changed.
 func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []string, err error) {
-	m.changing.Lock()
-	defer m.changing.Unlock()
-	if err := m.check(file); err != nil {
+	m.changeMu.Lock()
+	defer m.changeMu.Unlock()
+	if err := m.checkInputs(file); err != nil {
 		return nil, err
 	}
 	if file.Store.Off && len(file.Inputs) > 0 {
 		return nil, errors.New("inputs: this node was started with store.off, and keeps no logs until it is restarted")
 	}
-	for _, err := range m.apply(ctx, m.plan(file, m.now.Load().stored), "") {
+	for _, err := range m.apply(ctx, m.buildState(file, m.current.Load().stored), "") {
 		failed = append(failed, err.Error())
 	}
 	slices.Sort(failed)
@@ -103,22 +103,22 @@ func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []str
 // apply makes the parts run what next says, and leaves alone what has not changed. It returns what could not be opened, by its label. The port of the input
 // whose label is exclusive must not be shared.
 func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[string]error {
-	was := m.now.Swap(next)
-	before, after := was.running(), next.running()
+	previous := m.current.Swap(next)
+	before, after := previous.running(), next.running()
 	for _, it := range before {
 		switch {
 		case slices.ContainsFunc(after, it.same):
 		case it.isSource():
-			m.parts.RemoveSource(it.source)
+			m.hooks.RemoveSource(it.source)
 		default:
-			m.parts.RemoveInput(it.name)
+			m.hooks.RemoveInput(it.name)
 		}
 	}
-	if next.homeNet() != was.homeNet() {
-		m.parts.HomeNet(next.homeNet())
+	if next.homeNet() != previous.homeNet() {
+		m.hooks.HomeNet(next.homeNet())
 	}
-	if keep := next.evidence().Keep; keep != was.evidence().Keep {
-		m.parts.Evidence(keep)
+	if keep := next.evidence().Keep; keep != previous.evidence().Keep {
+		m.hooks.Evidence(keep)
 	}
 	failed := map[string]error{}
 	for _, it := range after {
@@ -127,13 +127,13 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[
 		}
 		var err error
 		if it.isSource() {
-			err = m.parts.AddSource(ctx, it.source)
+			err = m.hooks.AddSource(ctx, it.source)
 		} else {
 			if it.label() == exclusive {
-				err = portFree(it.input)
+				err = checkPortFree(it.input)
 			}
 			if err == nil {
-				err = m.parts.AddInput(ctx, it.input)
+				err = m.hooks.AddInput(ctx, it.input)
 			}
 		}
 		if err != nil {
@@ -144,21 +144,21 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[
 }
 
 // change edits the stored settings, puts them into force and stores them. edit returns the label of the source or input that has to open, or "".
-func (m *Manager) change(ctx context.Context, edit func(was *state, s *stored) (label string, err error)) error {
-	m.changing.Lock()
-	defer m.changing.Unlock()
-	defer func() { m.now.Load().stored.sweep(m.dir) }()
+func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stored) (label string, err error)) error {
+	m.changeMu.Lock()
+	defer m.changeMu.Unlock()
+	defer func() { m.current.Load().stored.removeUnusedFiles(m.dir) }()
 	ctx = context.WithoutCancel(ctx) // what was begun is finished or taken back; every wait has its own limit
-	was := m.now.Load()
+	was := m.current.Load()
 	s := was.stored
 	label, err := edit(was, &s)
 	if err != nil {
 		return err
 	}
-	next := m.plan(was.file, s)
+	next := m.buildState(was.file, s)
 	for _, it := range slices.Concat(next.sources, next.inputs) {
-		if it.label() == label && it.origin == api.OriginAPI && it.unused != nil {
-			return api.Problemf(api.CodeRefused, "", "%s: %v", label, it.unused)
+		if it.label() == label && it.origin == api.OriginAPI && it.disabledErr != nil {
+			return api.Problemf(api.CodeRefused, "", "%s: %v", label, it.disabledErr)
 		}
 	}
 	if err = m.apply(ctx, next, label)[label]; err != nil {
@@ -173,30 +173,30 @@ func (m *Manager) change(ctx context.Context, edit func(was *state, s *stored) (
 }
 
 // HomeNet is HOME_NET as it is in force.
-func (m *Manager) HomeNet() string { return m.now.Load().homeNet() }
+func (m *Manager) HomeNet() string { return m.current.Load().homeNet() }
 
 // Evidence tells whether the packets behind alerts are to be kept.
-func (m *Manager) Evidence() bool { return m.now.Load().evidence().Keep }
+func (m *Manager) Evidence() bool { return m.current.Load().evidence().Keep }
 
 // Settings tells what is set, and how each source and input is doing.
 func (m *Manager) Settings() api.Settings {
-	now := m.now.Load()
+	current := m.current.Load()
 	out := api.Settings{
-		Node: now.file.Node, Sources: []api.Collected{}, Inputs: []api.Collected{}, HomeNetworks: now.homeNetworks(), Evidence: now.evidence(),
-		LogDirectories: append([]string{}, now.file.Console.LogDirectories...),
+		Node: current.file.Node, Sources: []api.Collected{}, Inputs: []api.Collected{}, HomeNetworks: current.homeNetworks(), Evidence: current.evidence(),
+		LogDirectories: append([]string{}, current.file.Console.LogDirectories...),
 	}
-	sources, inputs := m.parts.Sources(), m.parts.Inputs()
-	for _, it := range now.sources {
-		c := it.shown()
-		if i := slices.IndexFunc(sources, func(s api.CaptureStatus) bool { return s.Name == it.name }); i >= 0 && it.unused == nil {
+	sources, inputs := m.hooks.Sources(), m.hooks.Inputs()
+	for _, it := range current.sources {
+		c := it.toAPI()
+		if i := slices.IndexFunc(sources, func(s api.CaptureStatus) bool { return s.Name == it.name }); i >= 0 && it.disabledErr == nil {
 			c.State, c.Error, c.Count = sources[i].State, sources[i].Error, sources[i].Packets
 			sources = slices.Delete(sources, i, i+1) // the file may give two sources one name
 		}
 		out.Sources = append(out.Sources, c)
 	}
-	for _, it := range now.inputs {
-		c := it.shown()
-		if i := slices.IndexFunc(inputs, func(s api.InputStatus) bool { return s.Name == it.name }); i >= 0 && it.unused == nil {
+	for _, it := range current.inputs {
+		c := it.toAPI()
+		if i := slices.IndexFunc(inputs, func(s api.InputStatus) bool { return s.Name == it.name }); i >= 0 && it.disabledErr == nil {
 			c.State, c.Error, c.Count, c.Listens = inputs[i].State, inputs[i].Error, inputs[i].Lines, inputs[i].Listens
 		}
 		out.Inputs = append(out.Inputs, c)
@@ -215,26 +215,26 @@ func (m *Manager) SetHomeNetworks(ctx context.Context, networks []string) (api.H
 	if err != nil {
 		return api.HomeNetworks{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	err = m.change(ctx, func(was *state, s *stored) (string, error) {
-		if was.homeNetworks().Origin == api.OriginFile {
+	err = m.change(ctx, func(previous *state, s *stored) (string, error) {
+		if previous.homeNetworks().Origin == api.OriginFile {
 			return "", errFromFile("capture.home_net")
 		}
 		s.HomeNetworks = list
 		return "", nil
 	})
-	return m.now.Load().homeNetworks(), err
+	return m.current.Load().homeNetworks(), err
 }
 
 // KeepEvidence says whether the packets behind alerts are kept.
 func (m *Manager) KeepEvidence(ctx context.Context, keep bool) (api.EvidenceSetting, error) {
-	err := m.change(ctx, func(was *state, s *stored) (string, error) {
-		if was.evidence().Origin == api.OriginFile {
+	err := m.change(ctx, func(previous *state, s *stored) (string, error) {
+		if previous.evidence().Origin == api.OriginFile {
 			return "", api.Problemf(api.CodeConflict, "change it there, and restart the node", "evidence.dir is set in the configuration file")
 		}
 		s.Evidence = &keep
 		return "", nil
 	})
-	return m.now.Load().evidence(), err
+	return m.current.Load().evidence(), err
 }
 
 // Steps of the setup.
@@ -249,23 +249,23 @@ const (
 
 // Setup tells how far the first steps are. The caller knows whether the site has its accounts, and whether anybody is notified.
 func (m *Manager) Setup(accounts, notified bool) api.Setup {
-	now := m.now.Load()
-	used := func(it item) bool { return it.unused == nil }
+	current := m.current.Load()
+	used := func(it item) bool { return it.disabledErr == nil }
 	out := api.Setup{Complete: true}
 	for _, step := range []struct {
 		id   string
 		done bool
 	}{
 		{stepAccount, accounts},
-		{stepHome, now.homeNetworks().Origin != api.OriginDefault},
-		{stepInterface, slices.ContainsFunc(now.sources, used)},
-		{stepInputs, slices.ContainsFunc(now.inputs, used)},
-		{stepEvidence, now.evidence().Origin != api.OriginDefault},
+		{stepHome, current.homeNetworks().Origin != api.OriginDefault},
+		{stepInterface, slices.ContainsFunc(current.sources, used)},
+		{stepInputs, slices.ContainsFunc(current.inputs, used)},
+		{stepEvidence, current.evidence().Origin != api.OriginDefault},
 		{stepNotification, notified},
 	} {
 		state := "done"
 		if !step.done {
-			if state = "skipped"; !slices.Contains(now.stored.Skipped, step.id) {
+			if state = "skipped"; !slices.Contains(current.stored.Skipped, step.id) {
 				state, out.Complete = "open", false
 			}
 		}

@@ -19,9 +19,9 @@ func ParseNetworks(texts []string) ([]string, error) {
 	text = strings.NewReplacer(" - ", "-", " -", "-", "- ", "-").Replace(text)
 	var out []string
 	for i, word := range strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;、[]", r) }) {
-		list, why := prefixes(word)
-		if why != "" {
-			return nil, fmt.Errorf("entry %d, %.60q, %s", i+1, word, why)
+		list, problem := parsePrefixes(word)
+		if problem != "" {
+			return nil, fmt.Errorf("entry %d, %.60q, %s", i+1, word, problem)
 		}
 		for _, p := range list {
 			if !slices.Contains(out, p.String()) {
@@ -35,8 +35,8 @@ func ParseNetworks(texts []string) ([]string, error) {
 	return out, nil
 }
 
-func prefixes(word string) (list []netip.Prefix, why string) {
-	const neither = "is no address, network or range; write such as 10.20.0.0/16 or 10.20.1.1-10.20.1.99"
+func parsePrefixes(word string) (list []netip.Prefix, problem string) {
+	const invalidMessage = "is no address, network or range; write such as 10.20.0.0/16 or 10.20.1.1-10.20.1.99"
 	if p, err := netip.ParsePrefix(word); err == nil {
 		list = []netip.Prefix{p.Masked()}
 	} else {
@@ -47,9 +47,9 @@ func prefixes(word string) (list []netip.Prefix, why string) {
 		first, _ := netip.ParseAddr(from)
 		last, _ := netip.ParseAddr(to)
 		if !first.IsValid() || first.BitLen() != last.BitLen() || first.Zone()+last.Zone() != "" || last.Less(first) {
-			return nil, neither
+			return nil, invalidMessage
 		}
-		list = cover(first, last)
+		list = rangeToPrefixes(first, last)
 	}
 	if list[0].Bits() == 0 {
 		return nil, "is every address, and nothing would be outside; list the networks to protect"
@@ -57,19 +57,19 @@ func prefixes(word string) (list []netip.Prefix, why string) {
 	return list, ""
 }
 
-// cover returns the fewest networks that hold exactly the addresses from first to last.
-func cover(first, last netip.Addr) (list []netip.Prefix) {
+// rangeToPrefixes returns the fewest networks that hold exactly the addresses from first to last.
+func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix) {
 	for first.IsValid() && !last.Less(first) {
 		p := netip.PrefixFrom(first, 0)
-		for p.Masked().Addr() != first || last.Less(lastOf(p)) {
+		for p.Masked().Addr() != first || last.Less(lastAddr(p)) {
 			p = netip.PrefixFrom(first, p.Bits()+1)
 		}
-		list, first = append(list, p), lastOf(p).Next()
+		list, first = append(list, p), lastAddr(p).Next()
 	}
 	return list
 }
 
-func lastOf(p netip.Prefix) netip.Addr {
+func lastAddr(p netip.Prefix) netip.Addr {
 	b := p.Addr().AsSlice()
 	for i := p.Bits(); i < len(b)*8; i++ {
 		b[i/8] |= 0x80 >> (i % 8)

@@ -30,45 +30,47 @@ type item struct {
 	values             config.Values
 	source             config.Capture
 	input              config.Input
-	print              string // differs when it has to be opened anew
-	unused             error  // why a stored one does not run
+	fingerprint        string // differs when it has to be opened anew
+	disabledErr        error  // why a stored one does not run
 }
 
 func (it item) isSource() bool { return it.kind == kindSource }
 func (it item) label() string  { return it.kind + " " + it.name }
 
-func (it item) same(other item) bool { return it.kind == other.kind && it.print == other.print }
+func (it item) same(other item) bool {
+	return it.kind == other.kind && it.fingerprint == other.fingerprint
+}
 
-func (it item) shown() api.Collected {
+func (it item) toAPI() api.Collected {
 	c := api.Collected{Name: it.name, Origin: it.origin, Settings: it.values, State: "starting"}
-	if it.unused != nil {
-		c.State, c.Error = "unused", it.unused.Error()
+	if it.disabledErr != nil {
+		c.State, c.Error = "unused", it.disabledErr.Error()
 	}
 	return c
 }
 
 func (s *state) running() []item {
-	return slices.DeleteFunc(slices.Concat(s.sources, s.inputs), func(it item) bool { return it.unused != nil })
+	return slices.DeleteFunc(slices.Concat(s.sources, s.inputs), func(it item) bool { return it.disabledErr != nil })
 }
 
 func sourceItem(origin string, c config.Capture) item {
-	return item{kind: kindSource, name: c.Name, origin: origin, values: c.Values(), source: c, print: fmt.Sprintf("%#v", c)}
+	return item{kind: kindSource, name: c.Name, origin: origin, values: c.Values(), source: c, fingerprint: fmt.Sprintf("%#v", c)}
 }
 
 func inputItem(origin string, in config.Input) item {
 	it := item{kind: kindInput, name: in.Name, origin: origin, values: in.Values(), input: in}
-	written := map[string]int64{} // new tokens or certificates are a change too
+	modTimes := map[string]int64{} // new tokens or certificates are a change too
 	for key, path := range in.Files() {
 		if info, err := os.Stat(path); err == nil {
-			written[key] = info.ModTime().UnixNano()
+			modTimes[key] = info.ModTime().UnixNano()
 		}
 	}
-	it.print = fmt.Sprintf("%#v %v", it.values, written)
+	it.fingerprint = fmt.Sprintf("%#v %v", it.values, modTimes)
 	return it
 }
 
-// plan joins the configuration file with the stored settings.
-func (m *Manager) plan(file *config.Config, s stored) *state {
+// buildState joins the configuration file with the stored settings.
+func (m *Manager) buildState(file *config.Config, s stored) *state {
 	out := &state{file: file, stored: s}
 	for _, c := range file.Capture {
 		out.sources = append(out.sources, sourceItem(api.OriginFile, c))
@@ -78,9 +80,9 @@ func (m *Manager) plan(file *config.Config, s stored) *state {
 		c, err := config.ParseInterface(e.Settings)
 		if err == nil {
 			it = sourceItem(api.OriginAPI, c)
-			err = clash(out.sources, it)
+			err = checkConflict(out.sources, it)
 		}
-		it.unused = err
+		it.disabledErr = err
 		out.sources = append(out.sources, it)
 	}
 	for _, in := range file.Inputs {
@@ -95,32 +97,32 @@ func (m *Manager) plan(file *config.Config, s stored) *state {
 func (m *Manager) storedInput(file *config.Config, e entry, before []item) item {
 	in, err := config.ParseInput(e.Settings, m.dir)
 	if err != nil {
-		return item{kind: kindInput, name: e.Name, origin: api.OriginAPI, values: e.Settings, unused: err}
+		return item{kind: kindInput, name: e.Name, origin: api.OriginAPI, values: e.Settings, disabledErr: err}
 	}
 	it := inputItem(api.OriginAPI, in)
 	if files, ok := in.Run.(confinable); ok && e.Confined {
-		files.Confine(scope(file))
-		it.print += fmt.Sprint(scope(file))
+		files.Confine(remoteScope(file))
+		it.fingerprint += fmt.Sprint(remoteScope(file))
 	}
-	switch it.unused = clash(before, it); {
-	case it.unused != nil:
+	switch it.disabledErr = checkConflict(before, it); {
+	case it.disabledErr != nil:
 	case file.Store.Off:
-		it.unused = errors.New("this node keeps no logs: store.off is set in the configuration file")
-	case m.parts.CheckInput != nil:
-		it.unused = m.parts.CheckInput(in)
+		it.disabledErr = errors.New("this node keeps no logs: store.off is set in the configuration file")
+	case m.hooks.CheckInput != nil:
+		it.disabledErr = m.hooks.CheckInput(in)
 	}
 	return it
 }
 
-// clash says why an item cannot run beside those before it.
-func clash(before []item, it item) error {
+// checkConflict says why an item cannot run beside those before it.
+func checkConflict(before []item, it item) error {
 	for _, other := range before {
 		where := other.label()
 		if other.origin == api.OriginFile {
 			where += " of the configuration file"
 		}
 		switch {
-		case other.unused != nil:
+		case other.disabledErr != nil:
 		case it.isSource() && other.source.Interface == it.source.Interface:
 			return fmt.Errorf("interface %s is already captured by %s", it.source.Interface, where)
 		case other.name == it.name:

@@ -237,7 +237,7 @@ func TestARangeIsCoveredExactly(t *testing.T) {
 	for range 100 {
 		from := r.IntN(512)
 		to := from + r.IntN(512)
-		list := cover(at(from), at(to))
+		list := rangeToPrefixes(at(from), at(to))
 		for n := range 1024 {
 			if slices.ContainsFunc(list, func(p netip.Prefix) bool { return p.Contains(at(n)) }) != (n >= from && n <= to) {
 				t.Fatalf("%v-%v gives %v: wrong at %v", at(from), at(to), list, at(n))

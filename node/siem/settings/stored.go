@@ -40,8 +40,8 @@ func index(list []entry, name string) int {
 	return slices.IndexFunc(list, func(e entry) bool { return e.Name == name })
 }
 
-// with returns a copy of the list in which e takes the place of the entry called name, or stands last.
-func with(list []entry, name string, e entry) []entry {
+// upsertEntry returns a copy of the list in which e takes the place of the entry called name, or stands last.
+func upsertEntry(list []entry, name string, e entry) []entry {
 	list = slices.Clone(list)
 	if i := index(list, name); i >= 0 {
 		list[i] = e
@@ -50,7 +50,7 @@ func with(list []entry, name string, e entry) []entry {
 	return append(list, e)
 }
 
-func read(dir string) (s stored, err error) {
+func readStored(dir string) (s stored, err error) {
 	path := filepath.Join(dir, FileName)
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -76,8 +76,8 @@ func (s stored) write(dir string) error {
 	return nil
 }
 
-// keepFile stores the text of a file that an input names, and returns its name relative to the data directory.
-func keepFile(dir, text string) (string, error) {
+// storeFile stores the text of a file that an input names, and returns its name relative to the data directory.
+func storeFile(dir, text string) (string, error) {
 	if err := durable.EnsureDir(filepath.Join(dir, filesDir), 0o700); err != nil {
 		return "", err
 	}
@@ -85,8 +85,8 @@ func keepFile(dir, text string) (string, error) {
 	return name, durable.WriteFile(filepath.Join(dir, name), []byte(text), 0o600)
 }
 
-// sweep removes the stored files that no input names. One that stays is removed by the next change.
-func (s stored) sweep(dir string) {
+// removeUnusedFiles removes the stored files that no input names. One that stays is removed by the next change.
+func (s stored) removeUnusedFiles(dir string) {
 	named := map[string]bool{}
 	for _, e := range s.Inputs {
 		for key := range e.Settings {
