@@ -1,10 +1,12 @@
-// Package settings changes what a node collects while it runs: capture interfaces, log inputs, home networks, and whether evidence is kept.
+// Package settings changes a node's collection settings at run time: capture interfaces, log inputs, home networks, and
+// whether evidence is stored.
 //
-// What is set through the API lies in settings.json in the data directory, beside the configuration file, which is never written. Where both speak of the
-// same thing the configuration file wins. Versions that do not know settings.json ignore it.
+// Settings made through the API are stored in settings.json in the data directory. The configuration file is never
+// written, and takes precedence where both set the same thing. Versions that do not know settings.json ignore it.
 //
-// A change is tried before it is stored: what cannot be opened is refused and leaves everything as it was. At a start or a reload, what cannot be opened is
-// reported and tried again, and the others go on.
+// A change is applied before it is stored. If its source or input cannot be opened, the change is refused and rolled
+// back. At start-up or reload, a source or input that cannot be opened is reported and retried, and the others keep
+// running.
 //
-// A Manager may be used by any number of goroutines; changes are made one at a time.
+// A Manager is safe for concurrent use, and makes changes one at a time.
 package settings

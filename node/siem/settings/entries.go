@@ -11,7 +11,7 @@ import (
 	"fengsui/node/config"
 )
 
-// Limits of what is stored.
+// Limits on the stored settings.
 const (
 	sourcesMax   = 32
 	inputsMax    = 64
@@ -49,7 +49,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collec
 		if len(text) > fileBytesMax {
 			return api.Collected{}, api.Problemf(api.CodeTooLarge, "", "the text of %.40q is larger than %d KiB", key, fileBytesMax>>10)
 		}
-		values[key] = filesDir // stands for the file until all is checked
+		values[key] = filesDir // placeholder for the file's path until validation is done
 	}
 	in, err := config.ParseInput(values, m.dir)
 	if err != nil {
@@ -90,7 +90,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collec
 	return findAPIItem(m.Settings().Inputs, in.Name), err
 }
 
-// settingsWithName copies the settings of a change; what is replaced keeps its name unless they give another.
+// settingsWithName copies the settings of a change. A replaced item keeps its name unless the settings give another.
 func settingsWithName(c api.CollectChange) config.Values {
 	values := config.Values{}
 	if c.Name != "" {
@@ -107,7 +107,7 @@ func findAPIItem(list []api.Collected, name string) api.Collected {
 	return api.Collected{}
 }
 
-// checkChangeable says why there is no stored item of that name.
+// checkChangeable returns an error unless the named item exists and was set through the API.
 func checkChangeable(list []item, kind, name string) error {
 	switch {
 	case slices.ContainsFunc(list, func(it item) bool { return it.name == name && it.origin == api.OriginAPI }):
@@ -118,7 +118,8 @@ func checkChangeable(list []item, kind, name string) error {
 	return api.Problemf(api.CodeNotFound, "", "this node has no %s %q", kind, name)
 }
 
-// checkName says why an item called name cannot replace the one called old, or be added when old is empty.
+// checkName returns an error if an item called name cannot replace the one called old or, if old is empty, cannot be
+// added.
 func checkName(list []item, kind, old, name string, maxItems int) error {
 	if old != "" {
 		if err := checkChangeable(list, kind, old); err != nil {
@@ -136,7 +137,7 @@ func checkName(list []item, kind, old, name string, maxItems int) error {
 	return nil
 }
 
-// RemoveSource ends a capture source.
+// RemoveSource stops and removes a capture source.
 func (m *Manager) RemoveSource(ctx context.Context, name string) error {
 	return m.change(ctx, func(current *state, s *stored) (string, error) {
 		s.Sources = slices.DeleteFunc(slices.Clone(s.Sources), func(e entry) bool { return e.Name == name })
@@ -144,7 +145,7 @@ func (m *Manager) RemoveSource(ctx context.Context, name string) error {
 	})
 }
 
-// RemoveInput ends a log input.
+// RemoveInput stops and removes a log input.
 func (m *Manager) RemoveInput(ctx context.Context, name string) error {
 	return m.change(ctx, func(current *state, s *stored) (string, error) {
 		s.Inputs = slices.DeleteFunc(slices.Clone(s.Inputs), func(e entry) bool { return e.Name == name })

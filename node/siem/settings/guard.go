@@ -16,22 +16,23 @@ import (
 	"fengsui/node/siem/collector"
 )
 
-// confinable is an input that follows files of this machine.
+// confinable is an input that tails local files, and can be restricted to some paths.
 type confinable interface{ Confine(tail.Scope) }
 
-// remoteScope is what an input that was made over the network may read.
+// remoteScope returns the paths that an input created over the network may read.
 func remoteScope(file *config.Config) tail.Scope {
 	c := file.Console
 	secret := []string{file.Data, file.Path, file.PassphraseFile, c.Key, c.Certificate, c.PassphraseFile, c.TLCP.SigningKey, c.TLCP.EncryptionKey}
 	return tail.Scope{Within: c.LogDirectories, Except: slices.DeleteFunc(secret, func(path string) bool { return path == "" })}
 }
 
-// remoteTypes are the inputs that may be made over the network. The others connect to an address of the caller's choice, and send it the content of a file.
+// remoteTypes lists the input types that may be created over the network. The others connect to an address of the
+// caller's choice, and send it the content of a file.
 func remoteTypes() []string {
 	return []string{"syslog", "http", "file", "journald", "suricata", "zeek", "netflow", "snmptrap", "wef", "agent"}
 }
 
-// checkRemoteInput refuses an input by which somebody of the console would read what only the node's operator may.
+// checkRemoteInput refuses an input that would let a console user read files that only the node's operator may read.
 func checkRemoteInput(current *state, c api.CollectChange, in config.Input) error {
 	const operator = "the node's operator can do that: fengsui input add"
 	if !slices.Contains(remoteTypes(), in.Type) {
@@ -58,7 +59,7 @@ func checkRemoteInput(current *state, c api.CollectChange, in config.Input) erro
 	return nil
 }
 
-// localPatterns lists what an input reads on this machine.
+// localPatterns lists the path patterns that an input reads on this machine.
 func localPatterns(in config.Input) (out []string) {
 	values := in.Values()
 	if _, local := in.Run.(confinable); local {
@@ -75,7 +76,7 @@ func localPatterns(in config.Input) (out []string) {
 
 const wildcards = `*?[\`
 
-// existingPrefix is the longest beginning of a pattern that has no wildcard and is there.
+// existingPrefix returns the longest prefix of a pattern that has no wildcard and exists.
 func existingPrefix(pattern string) string {
 	for pattern = filepath.Clean(pattern); pattern != filepath.Dir(pattern); pattern = filepath.Dir(pattern) {
 		if _, err := os.Lstat(pattern); err == nil && !strings.ContainsAny(pattern, wildcards) {
@@ -85,7 +86,8 @@ func existingPrefix(pattern string) string {
 	return pattern
 }
 
-// checkReadable finds the mistakes by which an input of files would run and read nothing. A file that is not there yet is none.
+// checkReadable detects mistakes that would let a file input run without reading anything. A file that does not exist
+// yet is not an error.
 func checkReadable(file *config.Config, in config.Input, confined bool) error {
 	if _, local := in.Run.(confinable); !local {
 		return nil
@@ -102,7 +104,7 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 		if info, err := os.Stat(pattern); err == nil && info.IsDir() {
 			return fmt.Errorf("%s is a directory: name the files in it, such as %s", pattern, filepath.Join(pattern, "*.log"))
 		}
-		names, _ := filepath.Glob(pattern) // the pattern was checked
+		names, _ := filepath.Glob(pattern) // the pattern is already validated
 		var refused error
 		for _, name := range names {
 			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || confined && !s.Allows(name) {
@@ -121,7 +123,7 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 
 func checkCanOpen(path string) error {
 	info, err := os.Stat(path)
-	if err == nil && (info.IsDir() || info.Mode().IsRegular()) { // a pipe would make the open wait
+	if err == nil && (info.IsDir() || info.Mode().IsRegular()) { // opening a named pipe would block
 		var f *os.File
 		if f, err = os.Open(path); err == nil {
 			return f.Close()
@@ -136,7 +138,8 @@ func checkCanOpen(path string) error {
 	return err
 }
 
-// checkPortFree tells whether the UDP port of an input is unused. Inputs open theirs so that it can be shared, and two would each get a part of the datagrams.
+// checkPortFree returns an error if an input's UDP port is in use. Inputs open their ports as shareable, so two on one
+// port would each get only some of the datagrams.
 func checkPortFree(in config.Input) error {
 	values := in.Values()
 	if in.Type != "netflow" && in.Type != "snmptrap" && values.Text("protocol") != "udp" {

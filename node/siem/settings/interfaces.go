@@ -10,7 +10,7 @@ import (
 	"fengsui/node/api"
 )
 
-// Interfaces lists those of this machine, and which source reads each.
+// Interfaces lists this machine's network interfaces, and the source that captures each.
 func (m *Manager) Interfaces() ([]api.NetworkInterface, error) {
 	list, err := net.Interfaces()
 	if err != nil {
@@ -23,7 +23,7 @@ func (m *Manager) Interfaces() ([]api.NetworkInterface, error) {
 			Name: i.Name, Up: i.Flags&net.FlagUp != 0, Carrier: i.Flags&net.FlagRunning != 0, Loopback: i.Flags&net.FlagLoopback != 0, MAC: i.HardwareAddr.String(),
 			Addresses: []string{}, Received: counts[i.Name],
 		}
-		addrs, _ := i.Addrs() // it may have gone meanwhile
+		addrs, _ := i.Addrs() // the interface may have been removed meanwhile
 		for _, a := range addrs {
 			if n, ok := a.(*net.IPNet); ok && !n.IP.IsLinkLocalUnicast() {
 				iface.Addresses = append(iface.Addresses, n.String())
@@ -39,7 +39,7 @@ func (m *Manager) Interfaces() ([]api.NetworkInterface, error) {
 	return out, nil
 }
 
-// receivedPackets is how many packets each interface has taken, where the system tells.
+// receivedPackets returns the number of packets that each interface has received, if the system reports it.
 func receivedPackets() map[string]uint64 {
 	counts := map[string]uint64{}
 	text, _ := os.ReadFile("/proc/self/net/dev")

@@ -13,18 +13,19 @@ import (
 	"fengsui/node/config"
 )
 
-// Hooks are what settings are put into force in. An Add that fails has still added: the part tries again until the Remove.
+// Hooks apply settings to the sensor and the log collector. A source or input whose Add fails is still added, and is
+// retried until its Remove.
 type Hooks struct {
 	AddSource    func(context.Context, config.Capture) error
 	RemoveSource func(config.Capture)
 	Sources      func() []api.CaptureStatus
 
-	CheckInput  func(config.Input) error // what the configuration alone cannot tell
+	CheckInput  func(config.Input) error // checks that need more than the configuration
 	AddInput    func(context.Context, config.Input) error
 	RemoveInput func(name string)
 	Inputs      func() []api.InputStatus
 
-	HomeNet  func(rule string) // in the language of rules
+	HomeNet  func(rule string) // in the syntax of signature rules
 	Evidence func(keep bool)
 }
 
@@ -33,7 +34,7 @@ type Manager struct {
 	dir     string
 	log     *slog.Logger
 	hooks   Hooks
-	current atomic.Pointer[state] // in force; readers do not wait for a change
+	current atomic.Pointer[state] // the settings in force; readers never wait for a change
 
 	changeMu sync.Mutex
 }
@@ -49,7 +50,8 @@ func Open(file *config.Config, log *slog.Logger) (*Manager, error) {
 	return m, nil
 }
 
-// Attach hands all sources and inputs to the parts, which do not run yet, and were made with HomeNet and Evidence. The error is about the configuration file.
+// Attach passes all sources and inputs to the hooks. The components behind the hooks must not be running yet, and must
+// have been created with the values of HomeNet and Evidence. An error concerns only the configuration file.
 func (m *Manager) Attach(hooks Hooks) error {
 	m.hooks = hooks
 	previous := m.current.Load()
@@ -69,7 +71,7 @@ func (m *Manager) Attach(hooks Hooks) error {
 	return nil
 }
 
-// HasInput tells whether an input of that name is configured, also one that cannot run.
+// HasInput reports whether an input of that name is configured, even if it cannot run.
 func (m *Manager) HasInput(name string) bool {
 	return slices.ContainsFunc(m.current.Load().inputs, func(it item) bool { return it.name == name })
 }
@@ -83,7 +85,8 @@ func (m *Manager) checkInputs(file *config.Config) error {
 	return nil
 }
 
-// Reload puts a configuration file that was read again into force. It returns what could not be opened; after an error nothing has changed.
+// Reload applies a configuration file that has been read again. It returns the errors of the sources and inputs that
+// could not be opened. If err is not nil, nothing has changed.
 func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []string, err error) {
 	m.changeMu.Lock()
 	defer m.changeMu.Unlock()
@@ -100,8 +103,8 @@ func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []str
 	return failed, nil
 }
 
-// apply makes the parts run what next says, and leaves alone what has not changed. It returns what could not be opened, by its label. The port of the input
-// whose label is exclusive must not be shared.
+// apply makes next the current state, and restarts only the sources and inputs that changed. It returns the errors of
+// those that could not be opened, by label. The input whose label is exclusive must not share its port.
 func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[string]error {
 	previous := m.current.Swap(next)
 	before, after := previous.running(), next.running()
@@ -143,12 +146,13 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[
 	return failed
 }
 
-// change edits the stored settings, puts them into force and stores them. edit returns the label of the source or input that has to open, or "".
+// change edits the stored settings, applies them and saves them. edit returns the label of the source or input that
+// must open successfully, or "".
 func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stored) (label string, err error)) error {
 	m.changeMu.Lock()
 	defer m.changeMu.Unlock()
 	defer func() { m.current.Load().stored.removeUnusedFiles(m.dir) }()
-	ctx = context.WithoutCancel(ctx) // what was begun is finished or taken back; every wait has its own limit
+	ctx = context.WithoutCancel(ctx) // a change is always completed or rolled back; each wait has its own timeout
 	was := m.current.Load()
 	s := was.stored
 	label, err := edit(was, &s)
@@ -172,13 +176,13 @@ func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stor
 	return err
 }
 
-// HomeNet is HOME_NET as it is in force.
+// HomeNet returns the value of HOME_NET that is in force.
 func (m *Manager) HomeNet() string { return m.current.Load().homeNet() }
 
-// Evidence tells whether the packets behind alerts are to be kept.
+// Evidence reports whether the packets behind alerts are to be stored.
 func (m *Manager) Evidence() bool { return m.current.Load().evidence().Keep }
 
-// Settings tells what is set, and how each source and input is doing.
+// Settings returns the current settings, with the state of each source and input.
 func (m *Manager) Settings() api.Settings {
 	current := m.current.Load()
 	out := api.Settings{
@@ -204,12 +208,12 @@ func (m *Manager) Settings() api.Settings {
 	return out
 }
 
-// errFromFile refuses to change what the configuration file says.
+// errFromFile returns the error for an attempt to change a setting of the configuration file.
 func errFromFile(what string) error {
 	return api.Problemf(api.CodeConflict, "change it there, then: fengsui node reload", "%s is set in the configuration file", what)
 }
 
-// SetHomeNetworks says which addresses are inside; none means the default.
+// SetHomeNetworks sets the internal networks. An empty list means the default.
 func (m *Manager) SetHomeNetworks(ctx context.Context, networks []string) (api.HomeNetworks, error) {
 	list, err := ParseNetworks(networks)
 	if err != nil {
@@ -225,7 +229,7 @@ func (m *Manager) SetHomeNetworks(ctx context.Context, networks []string) (api.H
 	return m.current.Load().homeNetworks(), err
 }
 
-// KeepEvidence says whether the packets behind alerts are kept.
+// KeepEvidence sets whether the packets behind alerts are stored.
 func (m *Manager) KeepEvidence(ctx context.Context, keep bool) (api.EvidenceSetting, error) {
 	err := m.change(ctx, func(previous *state, s *stored) (string, error) {
 		if previous.evidence().Origin == api.OriginFile {
@@ -247,7 +251,8 @@ const (
 	stepNotification = "notification"
 )
 
-// Setup tells how far the first steps are. The caller knows whether the site has its accounts, and whether anybody is notified.
+// Setup returns the progress of the initial setup. The caller reports whether the site has its accounts, and whether
+// alerts notify anyone.
 func (m *Manager) Setup(accounts, notified bool) api.Setup {
 	current := m.current.Load()
 	used := func(it item) bool { return it.disabledErr == nil }
@@ -274,7 +279,7 @@ func (m *Manager) Setup(accounts, notified bool) api.Setup {
 	return out
 }
 
-// Skip says that a step does not apply at this node, or that it does.
+// Skip sets whether a setup step is skipped at this node.
 func (m *Manager) Skip(ctx context.Context, step string, skipped bool) error {
 	if !slices.Contains([]string{stepInterface, stepInputs, stepNotification}, step) {
 		return api.Problemf(api.CodeBadRequest, "", "only %s, %s and %s can be skipped", stepInterface, stepInputs, stepNotification)

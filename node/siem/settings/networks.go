@@ -10,10 +10,11 @@ import (
 	"golang.org/x/text/width"
 )
 
-// networksMax bounds the home networks.
+// networksMax limits the number of home networks.
 const networksMax = 1024
 
-// ParseNetworks reads addresses, networks and ranges (a-b) as people write them, several to a text, and returns them as networks.
+// ParseNetworks parses addresses, networks and ranges (a-b), and returns them as CIDR networks. Each text may hold
+// several, and common variants of punctuation are accepted.
 func ParseNetworks(texts []string) ([]string, error) {
 	text := strings.NewReplacer("。", ".", "~", "-", "—", "-", "–", "-", "\ufeff", "").Replace(width.Fold.String(strings.Join(texts, ",")))
 	text = strings.NewReplacer(" - ", "-", " -", "-", "- ", "-").Replace(text)

@@ -11,14 +11,15 @@ import (
 	"fengsui/node/config"
 )
 
-// state is the configuration file and the stored settings, and what follows from both. It is never changed.
+// state holds the configuration file, the stored settings, and the sources and inputs derived from both. It is
+// immutable.
 type state struct {
 	file            *config.Config
 	stored          stored
 	sources, inputs []item
 }
 
-// Kinds of items, as messages call them.
+// Kinds of items, as named in messages.
 const (
 	kindSource = "source"
 	kindInput  = "input"
@@ -30,8 +31,8 @@ type item struct {
 	values             config.Values
 	source             config.Capture
 	input              config.Input
-	fingerprint        string // differs when it has to be opened anew
-	disabledErr        error  // why a stored one does not run
+	fingerprint        string // changes when the item must be reopened
+	disabledErr        error  // why a stored item does not run
 }
 
 func (it item) isSource() bool { return it.kind == kindSource }
@@ -69,7 +70,7 @@ func inputItem(origin string, in config.Input) item {
 	return it
 }
 
-// buildState joins the configuration file with the stored settings.
+// buildState merges the configuration file with the stored settings.
 func (m *Manager) buildState(file *config.Config, s stored) *state {
 	out := &state{file: file, stored: s}
 	for _, c := range file.Capture {
@@ -114,7 +115,7 @@ func (m *Manager) storedInput(file *config.Config, e entry, before []item) item 
 	return it
 }
 
-// checkConflict says why an item cannot run beside those before it.
+// checkConflict returns an error if an item conflicts with one of those before it.
 func checkConflict(before []item, it item) error {
 	for _, other := range before {
 		where := other.label()

@@ -17,7 +17,7 @@ import (
 // Names in the data directory.
 const (
 	FileName = "settings.json"
-	filesDir = "settings.d" // tokens and certificates that came with inputs
+	filesDir = "settings.d" // tokens and certificates uploaded with inputs
 )
 
 // stored is the content of settings.json.
@@ -25,22 +25,22 @@ type stored struct {
 	Sources      []entry  `json:"sources,omitempty"`
 	Inputs       []entry  `json:"inputs,omitempty"`
 	HomeNetworks []string `json:"home_networks,omitempty"`
-	Evidence     *bool    `json:"evidence,omitempty"` // nil: nobody has decided
-	Skipped      []string `json:"skipped,omitempty"`  // steps of the setup
+	Evidence     *bool    `json:"evidence,omitempty"` // nil = not set
+	Skipped      []string `json:"skipped,omitempty"`  // skipped setup steps
 }
 
 // entry is one source or input.
 type entry struct {
 	Name     string        `json:"name"`
 	Settings config.Values `json:"settings"`
-	Confined bool          `json:"confined,omitempty"` // made over the network: it reads only in console.log_directories
+	Confined bool          `json:"confined,omitempty"` // created over the network, so it may read only in console.log_directories
 }
 
 func index(list []entry, name string) int {
 	return slices.IndexFunc(list, func(e entry) bool { return e.Name == name })
 }
 
-// upsertEntry returns a copy of the list in which e takes the place of the entry called name, or stands last.
+// upsertEntry returns a copy of list in which e replaces the entry called name, or is appended if there is none.
 func upsertEntry(list []entry, name string, e entry) []entry {
 	list = slices.Clone(list)
 	if i := index(list, name); i >= 0 {
@@ -76,7 +76,7 @@ func (s stored) write(dir string) error {
 	return nil
 }
 
-// storeFile stores the text of a file that an input names, and returns its name relative to the data directory.
+// storeFile stores the text of a file that an input names, and returns its path relative to the data directory.
 func storeFile(dir, text string) (string, error) {
 	if err := durable.EnsureDir(filepath.Join(dir, filesDir), 0o700); err != nil {
 		return "", err
@@ -85,7 +85,7 @@ func storeFile(dir, text string) (string, error) {
 	return name, durable.WriteFile(filepath.Join(dir, name), []byte(text), 0o600)
 }
 
-// removeUnusedFiles removes the stored files that no input names. One that stays is removed by the next change.
+// removeUnusedFiles removes the stored files that no input names. If a removal fails, the next change tries again.
 func (s stored) removeUnusedFiles(dir string) {
 	named := map[string]bool{}
 	for _, e := range s.Inputs {
