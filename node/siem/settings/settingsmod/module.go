@@ -1,4 +1,5 @@
-// Package settingsmod reads the settings that were made through the API. Later modules open with the home network that is in force.
+// Package settingsmod loads the settings that were made through the API, so that later modules open with the home
+// networks that are in force.
 package settingsmod
 
 import (
