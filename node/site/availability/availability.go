@@ -22,15 +22,15 @@ import (
 )
 
 const (
-	sampleEvery = 10 * time.Second
+	sampleInterval = 10 * time.Second
 	// gapMax is how far apart two good samples of one span may be. More means that the machine stood still, or that its clock was set.
-	gapMax    = 3 * sampleEvery
-	saveEvery = time.Minute // a crash adds at most this to the downtime
-	spansMax  = 1000        // of a node in a month; beyond it the shortest count as downtime
+	gapMax       = 3 * sampleInterval
+	saveInterval = time.Minute // a crash adds at most this to the downtime
+	spansMax     = 1000        // of a node in a month; beyond it the shortest count as downtime
 	// monthsMax is how many months are kept and reported.
-	monthsMax  = 36
-	windowsMax = 1000
-	monthForm  = "2006-01"
+	monthsMax   = 36
+	windowsMax  = 1000
+	monthLayout = "2006-01"
 )
 
 // Config is what a Service needs.
@@ -71,17 +71,17 @@ func (s *Service) Run(ctx context.Context) error {
 	var saved time.Time
 	for {
 		began := time.Now()
-		ask, cancel := context.WithTimeout(ctx, sampleEvery)
-		serving := s.cfg.Serving(ask)
+		checkCtx, cancel := context.WithTimeout(ctx, sampleInterval)
+		serving := s.cfg.Serving(checkCtx)
 		cancel()
 		if ctx.Err() != nil {
 			break
 		}
-		if s.save(s.sample(serving)); time.Since(saved) >= saveEvery && serving {
-			s.save(s.open())
+		if s.save(s.sample(serving)); time.Since(saved) >= saveInterval && serving {
+			s.save(s.currentSpan())
 			saved = time.Now()
 		}
-		pause := sampleEvery
+		pause := sampleInterval
 		if !serving {
 			pause = time.Second
 		}
@@ -89,7 +89,7 @@ func (s *Service) Run(ctx context.Context) error {
 			break
 		}
 	}
-	s.save(s.open())
+	s.save(s.currentSpan())
 	s.sample(false)
 	return nil
 }
@@ -99,7 +99,7 @@ func (s *Service) sample(serving bool) (ended span) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now().Unix()
-	if serving && s.reaches(now) {
+	if serving && s.continuesSpan(now) {
 		s.current[1] = now
 		return span{}
 	}
@@ -109,15 +109,15 @@ func (s *Service) sample(serving bool) (ended span) {
 	return ended
 }
 
-func (s *Service) reaches(now int64) bool {
+func (s *Service) continuesSpan(now int64) bool {
 	return now >= s.current[1] && now-s.current[1] <= int64(gapMax/time.Second)
 }
 
-// open returns the current span up to now.
-func (s *Service) open() span {
+// currentSpan returns the current span up to now.
+func (s *Service) currentSpan() span {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if now := time.Now().Unix(); s.reaches(now) {
+	if now := time.Now().Unix(); s.continuesSpan(now) {
 		return span{s.current[0], now}
 	}
 	return s.current
@@ -134,14 +134,14 @@ func (s *Service) save(up span) {
 		if part.length() < 0 {
 			continue
 		}
-		key := month.Format(monthForm) + "/" + s.cfg.Node
-		had, _, err := s.uptime.Get(s.cfg.Site, key)
-		list := union(append(slices.Clone(had), part))
+		key := month.Format(monthLayout) + "/" + s.cfg.Node
+		stored, _, err := s.uptime.Get(s.cfg.Site, key)
+		list := union(append(slices.Clone(stored), part))
 		if len(list) > spansMax {
 			i := slices.Index(list, slices.MinFunc(list[1:len(list)-1], func(a, b span) int { return cmp.Compare(a.length(), b.length()) }))
 			list = slices.Delete(list, i, i+1)
 		}
-		if err == nil && !slices.Equal(list, had) {
+		if err == nil && !slices.Equal(list, stored) {
 			err = s.uptime.Put(key, list)
 		}
 		if err != nil {
@@ -152,7 +152,7 @@ func (s *Service) save(up span) {
 
 // spans returns when any node was in service.
 func (s *Service) spans() (all []span, err error) {
-	if up := s.open(); up != (span{}) {
+	if up := s.currentSpan(); up != (span{}) {
 		all = append(all, up)
 	}
 	err = s.uptime.Each(s.cfg.Site, "", func(it lwwstore.Item[[]span]) bool {

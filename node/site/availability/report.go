@@ -65,20 +65,20 @@ func (s *Service) Report() (AvailabilityReport, error) {
 	}
 	for month := monthOf(now); len(r.Months) < monthsMax && month.AddDate(0, 1, 0).Unix() > up[0][0]; month = month.AddDate(0, -1, 0) {
 		observed := span{max(month.Unix(), up[0][0]), min(month.AddDate(0, 1, 0).Unix(), now.Unix())}
-		p := AvailabilityPeriod{Month: month.Format(monthForm), Observed: max(0, observed.length())}
+		p := AvailabilityPeriod{Month: month.Format(monthLayout), Observed: max(0, observed.length())}
 		for _, d := range down {
 			p.Planned += overlap(span{max(d[0], observed[0]), min(d[1], observed[1])}, planned)
 		}
 		p.Unplanned = overlap(observed, down) - p.Planned
-		if r.Months = append(r.Months, p.rated()); len(r.Months) <= 12 {
+		if r.Months = append(r.Months, p.withPercentages()); len(r.Months) <= 12 {
 			r.Year.Observed, r.Year.Planned, r.Year.Unplanned = r.Year.Observed+p.Observed, r.Year.Planned+p.Planned, r.Year.Unplanned+p.Unplanned
 		}
 	}
-	r.Year = r.Year.rated()
+	r.Year = r.Year.withPercentages()
 	return r, nil
 }
 
-func (p AvailabilityPeriod) rated() AvailabilityPeriod {
+func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
 	percent := func(down, of int64) float64 {
 		if of == 0 {
 			return 100
