@@ -1,8 +1,9 @@
 // Package availability computes how much of each month a site was in service.
 //
-// A site is in service while at least one of its nodes runs and reaches a leader with a quorum. Each node notes the spans in which it did, as observations
-// that the other nodes copy. Whatever no span covers is downtime, so a node needs no chance to record its own death. Downtime inside a maintenance window
-// that was announced before it began is planned.
+// A site is in service while at least one of its nodes runs and reaches a leader with a quorum. Each node records the
+// spans in which it did so, in the observation store, which the other nodes copy. Any time that no span covers is
+// downtime, so a node does not need to record its own failure. Downtime counts as planned if it falls inside a
+// maintenance window that was announced in advance.
 package availability
 
 import (
@@ -23,17 +24,18 @@ import (
 
 const (
 	sampleInterval = 10 * time.Second
-	// gapMax is how far apart two good samples of one span may be. More means that the machine stood still, or that its clock was set.
+	// gapMax is the longest gap between two good samples of one span. A longer gap means that the machine was suspended
+	// or that its clock was changed.
 	gapMax       = 3 * sampleInterval
 	saveInterval = time.Minute // a crash adds at most this to the downtime
-	spansMax     = 1000        // of a node in a month; beyond it the shortest count as downtime
+	spansMax     = 1000        // per node and month; beyond that, the shortest spans count as downtime
 	// monthsMax is how many months are kept and reported.
 	monthsMax   = 36
 	windowsMax  = 1000
 	monthLayout = "2006-01"
 )
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	Site         identity.Site
 	Node         string
@@ -43,12 +45,12 @@ type Config struct {
 	Logger       *slog.Logger
 }
 
-// span is from one second to another, since 1970.
+// span is a start and an end time, in Unix seconds.
 type span [2]int64
 
 func (s span) length() int64 { return s[1] - s[0] }
 
-// Service records and reports.
+// Service records uptime and reports availability.
 type Service struct {
 	cfg     Config
 	uptime  *lwwstore.Collection[[]span] // by month and node
@@ -58,7 +60,7 @@ type Service struct {
 	current span // zero while this node is not in service
 }
 
-// New returns the service. Call it before the observations run.
+// New returns the service. Call it before the observation store starts running.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, windows: docstore.Open[*MaintenanceWindow](cfg.Docs, "maintenance windows", windowsMax),
@@ -94,7 +96,7 @@ func (s *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// sample lengthens the current span, or returns it if it has ended.
+// sample extends the current span, or returns it if it has ended.
 func (s *Service) sample(serving bool) (ended span) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -113,7 +115,7 @@ func (s *Service) continuesSpan(now int64) bool {
 	return now >= s.current[1] && now-s.current[1] <= int64(gapMax/time.Second)
 }
 
-// currentSpan returns the current span up to now.
+// currentSpan returns the current span, extended to the present.
 func (s *Service) currentSpan() span {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -123,7 +125,7 @@ func (s *Service) currentSpan() span {
 	return s.current
 }
 
-// save writes a span into the month of its end and the one before; earlier months have their part already.
+// save writes a span into the month of its end and the month before. Earlier months already have their part.
 func (s *Service) save(up span) {
 	if up == (span{}) {
 		return
@@ -150,7 +152,7 @@ func (s *Service) save(up span) {
 	}
 }
 
-// spans returns when any node was in service.
+// spans returns the periods in which any node was in service.
 func (s *Service) spans() (all []span, err error) {
 	if up := s.currentSpan(); up != (span{}) {
 		all = append(all, up)
@@ -162,13 +164,13 @@ func (s *Service) spans() (all []span, err error) {
 	return union(all), err
 }
 
-// monthOf returns the beginning of a month in Beijing time.
+// monthOf returns the start of t's month in Beijing time.
 func monthOf(t time.Time) time.Time {
 	year, month, _ := t.In(logs.China()).Date()
 	return time.Date(year, month, 1, 0, 0, 0, 0, logs.China())
 }
 
-// union sorts spans and joins those that touch.
+// union sorts spans and merges those that overlap or touch.
 func union(list []span) (out []span) {
 	slices.SortFunc(list, func(a, b span) int { return cmp.Compare(a[0], b[0]) })
 	for _, s := range list {
@@ -192,7 +194,8 @@ type MaintenanceWindow struct {
 // windowMax is the longest maintenance window.
 const windowMax = 7 * 24 * time.Hour
 
-// Announce adds a window. It cannot reach into the past, so an outage is never made planned afterwards.
+// Announce adds a maintenance window. A window cannot start in the past, so an outage cannot be declared planned
+// afterwards.
 func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (MaintenanceWindow, error) {
 	now := time.Now().Truncate(time.Second)
 	switch {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Target is the share of the time, in percent, that LD/T 04-2022 asks a site to be in service.
+// Target is the availability, in percent, that LD/T 04-2022 requires of a site.
 const Target = 99.9
 
 // outagesMax is how many outages a report lists.
@@ -90,7 +90,7 @@ func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
 	return p
 }
 
-// gaps returns what lies between sorted spans and behind them, up to now.
+// gaps returns the periods between sorted spans and after the last one, up to now.
 func gaps(up []span, now int64) (down []span) {
 	for i, s := range up {
 		gap := span{s[1], now}
