@@ -118,7 +118,7 @@ func (d *Doctor) Vitals() api.Vitals {
 	system, m := os.DirFS("/"), machine{dir: d.Config.Data}
 	m.askKernel()
 	v := api.Vitals{Node: d.Config.Node, Version: d.Version, Memory: memoryInUse(system), DiskUsed: m.used, DiskFree: m.free, Certificate: d.Expires()}
-	if made := backup.Made(d.Config.Data); len(made) > 0 {
+	if made := backup.History(d.Config.Data); len(made) > 0 {
 		v.Backup = made[0].At
 	}
 	v.ClockTrusted = d.Clock.Trusted()
@@ -180,7 +180,7 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 	}
 	out := api.Diagnosis{
 		Findings: slices.Concat(f.runChecks(checkHealth, checkQuorum, checkLinks, checkDisk, checkCertificates, checkClockOffset, checkNTP, checkUDPBuffers, checkPrivileges, checkFileModes, checkVolumeEncryption, checkBackups), f.blindSpotFindings(), f.childSiteFindings()),
-		Nodes:    f.nodes, Certificates: f.Certificates, Backups: backup.Made(d.Config.Data), Modules: f.runChecks(moduleChecks()...),
+		Nodes:    f.nodes, Certificates: f.Certificates, Backups: backup.History(d.Config.Data), Modules: f.runChecks(moduleChecks()...),
 	}
 	out.Findings = append(out.Findings, f.damageFindings()...)
 	out.Storage, err = d.sizes.get(sizesCacheTTL, func() (list []api.Stored, _ error) {

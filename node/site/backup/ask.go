@@ -31,40 +31,40 @@ type stream struct {
 }
 
 // Ask makes a request of the parent, lets talk use the stream, and closes conn.
-func Ask(ctx context.Context, conn net.Conn, what string, talk func(io.ReadWriter) error) error {
-	s, end := begin(ctx, conn)
+func Ask(ctx context.Context, conn net.Conn, kind string, exchange func(io.ReadWriter) error) error {
+	s, end := newSession(ctx, conn)
 	defer end()
-	if err := s.say(request{what}); err != nil {
+	if err := s.writeMessage(request{kind}); err != nil {
 		return err
 	}
 	var a answer
-	switch err := s.hear(&a); {
+	switch err := s.readMessage(&a); {
 	case err != nil:
 		return err
-	case strings.HasSuffix(a.Refusal, notAPart): // also what release e345e9c0 says
+	case strings.HasSuffix(a.Refusal, notInBackupText): // also what release e345e9c0 says
 		return ErrNotOffered
 	case a.Refusal != "":
 		return errors.New(a.Refusal)
 	}
-	return talk(stream{s.in, s.out})
+	return exchange(stream{s.in, s.out})
 }
 
-const notAPart = "is no part of a backup"
+const notInBackupText = "is no part of a backup"
 
-func (d *Store) answerRequest(ctx context.Context, s session, child identity.Site) error {
+func (st *Store) answerRequest(ctx context.Context, s session, child identity.Site) error {
 	var r request
-	if err := s.hear(&r); err != nil {
+	if err := s.readMessage(&r); err != nil {
 		return err
 	}
-	handler := d.Handlers[r.Ask]
+	handler := st.Handlers[r.Ask]
 	if handler == nil {
-		return s.say(answer{Refusal: fmt.Sprintf("%.80q %s", r.Ask, notAPart)})
+		return s.writeMessage(answer{Refusal: fmt.Sprintf("%.80q %s", r.Ask, notInBackupText)})
 	}
-	if _, busy := d.asking.LoadOrStore(child, true); busy { // each reads through much of this site's data
-		return s.say(answer{Refusal: "another request of this site is being answered"})
+	if _, busy := st.activeRequests.LoadOrStore(child, true); busy { // each reads through much of this site's data
+		return s.writeMessage(answer{Refusal: "another request of this site is being answered"})
 	}
-	defer d.asking.Delete(child)
-	if err := s.say(answer{}); err != nil {
+	defer st.activeRequests.Delete(child)
+	if err := s.writeMessage(answer{}); err != nil {
 		return err
 	}
 	return handler(ctx, stream{s.in, s.out}, child)

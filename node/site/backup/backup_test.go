@@ -35,7 +35,7 @@ func running(t testing.TB) (Site, *archive.Archive, *gmcrypto.PrivateKey) {
 	return Site{
 		Node: "n1", Credentials: cred, Pieces: a,
 		State: func(w io.Writer) (uint64, error) { _, err := io.WriteString(w, "state of a site"); return 7, err },
-		Named: func() (list []archive.Digest, err error) {
+		ListSegments: func() (list []archive.Digest, err error) {
 			return list, a.Files(func(f archive.File) error { list = append(list, f.Digest); return nil })
 		},
 	}, a, key
@@ -93,11 +93,11 @@ func TestDamageIsNamed(t *testing.T) {
 		want string
 	}{
 		"state changed":     {"*" + stateSuffix, "state", "stale", "it is not the state that its note names"},
-		"note changed":      {"*" + noteSuffix, `"index":7`, `"index":8`, "was changed after 440000 had signed it"},
-		"note cut off":      {"*" + noteSuffix, "\n", "", "is damaged: its note"},
-		"note is nonsense":  {"*" + noteSuffix, "{", "", "is damaged: its note"},
-		"a path in it":      {"*" + noteSuffix, `"state":"`, `"state":"../../`, "lacks keys or state"},
-		"of a newer format": {"*" + noteSuffix, `"format":1`, `"format":2`, "format 2, this version reads 1"},
+		"note changed":      {"*" + manifestSuffix, `"index":7`, `"index":8`, "was changed after 440000 had signed it"},
+		"note cut off":      {"*" + manifestSuffix, "\n", "", "is damaged: its note"},
+		"note is nonsense":  {"*" + manifestSuffix, "{", "", "is damaged: its note"},
+		"a path in it":      {"*" + manifestSuffix, `"state":"`, `"state":"../../`, "lacks keys or state"},
+		"of a newer format": {"*" + manifestSuffix, `"format":1`, `"format":2`, "format 2, this version reads 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			to := t.TempDir()
@@ -132,13 +132,13 @@ func TestOnlyTheNewestStatesStay(t *testing.T) {
 	if _, err := Take(t.Context(), site, to); err != nil {
 		t.Fatal(err)
 	}
-	names, err := notes(to)
+	names, err := listManifests(to)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range keptMax + 2 { // as if earlier ones had been made
-		for _, suffix := range []string{noteSuffix, stateSuffix} {
-			b, err := os.ReadFile(filepath.Join(to, strings.TrimSuffix(names[0], noteSuffix)+suffix))
+	for i := range maxRetainedBackups + 2 { // as if earlier ones had been made
+		for _, suffix := range []string{manifestSuffix, stateSuffix} {
+			b, err := os.ReadFile(filepath.Join(to, strings.TrimSuffix(names[0], manifestSuffix)+suffix))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -151,8 +151,8 @@ func TestOnlyTheNewestStatesStay(t *testing.T) {
 		t.Fatal(err)
 	}
 	states, err := filepath.Glob(filepath.Join(to, "*"+stateSuffix))
-	if left, _ := notes(to); err != nil || len(left) != keptMax || len(states) != keptMax {
-		t.Errorf("%d notes and %d states stay, want %d (%v)", len(left), len(states), keptMax, err)
+	if left, _ := listManifests(to); err != nil || len(left) != maxRetainedBackups || len(states) != maxRetainedBackups {
+		t.Errorf("%d notes and %d states stay, want %d (%v)", len(left), len(states), maxRetainedBackups, err)
 	}
 }
 
@@ -169,7 +169,7 @@ func FuzzNote(f *testing.F) {
 	f.Add(append(append([]byte(nil), c.raw...), "\nAAAA\n"...))
 	f.Add([]byte(`{"format":1,"state":"x.state","keys":{"Site":"440000"}}` + "\n"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		c, err := parseNote(b, to)
+		c, err := parseManifest(b, to)
 		if err == nil && (c.Keys == nil || filepath.Dir(filepath.Join(to, c.State)) != to) {
 			t.Errorf("accepted %q", b)
 		}

@@ -27,35 +27,37 @@ const (
 	listBytesMax  = 64 << 20 // of the one chunk that lists the others
 )
 
-// chunks is the chunks of a directory of backups.
-type chunks struct {
+// chunkStore is the chunks of a directory of backups.
+type chunkStore struct {
 	dir    string
 	sealer *gmcrypto.Sealer
 }
 
-func (c chunks) path(name string) string { return segmentPath(filepath.Join(c.dir, chunksDir), name) }
+func (c chunkStore) path(name string) string {
+	return segmentPath(filepath.Join(c.dir, chunksDir), name)
+}
 
 // put stores a chunk unless it is there and whole.
-func (c chunks) put(plain []byte) (name string, fresh bool, err error) {
-	sealed := c.sealer.SealDeterministic([]byte(chunkMagic), s2.Encode(nil, plain))
-	sum := gmcrypto.SM3(sealed)
+func (c chunkStore) put(plain []byte) (name string, fresh bool, err error) {
+	ciphertext := c.sealer.SealDeterministic([]byte(chunkMagic), s2.Encode(nil, plain))
+	sum := gmcrypto.SM3(ciphertext)
 	name = hex.EncodeToString(sum[:])
-	if old, err := os.ReadFile(c.path(name)); err == nil && bytes.Equal(old, sealed) {
+	if old, err := os.ReadFile(c.path(name)); err == nil && bytes.Equal(old, ciphertext) {
 		return name, false, nil
 	}
 	if err := durable.EnsureDir(filepath.Dir(c.path(name)), 0o700); err != nil {
 		return name, false, err
 	}
-	return name, true, durable.WriteFile(c.path(name), sealed, 0o600)
+	return name, true, durable.WriteFile(c.path(name), ciphertext, 0o600)
 }
 
-func (c chunks) get(name string) ([]byte, error) {
+func (c chunkStore) get(name string) ([]byte, error) {
 	if !segmentName.MatchString(name) {
 		return nil, fmt.Errorf("%.80q names no chunk", name)
 	}
-	sealed, err := os.ReadFile(c.path(name))
+	ciphertext, err := os.ReadFile(c.path(name))
 	if errors.Is(err, fs.ErrNotExist) { // a parent of release e345e9c0 keeps chunks among the segments
-		sealed, err = os.ReadFile(segmentPath(filepath.Join(c.dir, segmentsDir), name))
+		ciphertext, err = os.ReadFile(segmentPath(filepath.Join(c.dir, segmentsDir), name))
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("chunk %.16s is not in the backup", name)
@@ -63,10 +65,10 @@ func (c chunks) get(name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if sum := gmcrypto.SM3(sealed); hex.EncodeToString(sum[:]) != name {
+	if sum := gmcrypto.SM3(ciphertext); hex.EncodeToString(sum[:]) != name {
 		return nil, fmt.Errorf("chunk %.16s is damaged", name)
 	}
-	packed, err := c.sealer.OpenDeterministic(nil, bytes.TrimPrefix(sealed, []byte(chunkMagic)))
+	packed, err := c.sealer.OpenDeterministic(nil, bytes.TrimPrefix(ciphertext, []byte(chunkMagic)))
 	if err != nil {
 		return nil, fmt.Errorf("chunk %.16s: %w", name, err)
 	}
@@ -85,15 +87,15 @@ func isChunk(path string) bool {
 	return err == nil && string(head) == chunkMagic
 }
 
-// cutter hands what is written to it to keep, chunk by chunk.
-type cutter struct {
-	keep    func([]byte) error
+// chunker hands what is written to it to keep, chunk by chunk.
+type chunker struct {
+	emit    func([]byte) error
 	pending []byte
 	hash    uint64 // of the last 64 bytes
 }
 
 // Write implements io.Writer.
-func (c *cutter) Write(p []byte) (int, error) {
+func (c *chunker) Write(p []byte) (int, error) {
 	from := 0
 	for i, b := range p {
 		mixed := (uint64(b) + 1) * 0x9e3779b97f4a7c15
@@ -109,18 +111,18 @@ func (c *cutter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (c *cutter) flush() error {
+func (c *chunker) flush() error {
 	if len(c.pending) == 0 {
 		return nil
 	}
 	chunk := c.pending
 	c.pending = c.pending[:0]
-	return c.keep(chunk)
+	return c.emit(chunk)
 }
 
 // chunkReader reads chunks one after the other.
 type chunkReader struct {
-	chunks
+	chunkStore
 	names []string
 	rest  []byte
 }

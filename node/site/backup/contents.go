@@ -18,7 +18,7 @@ type Contents struct {
 	Items map[string][]string `json:"items"` // the chunks of each, by name
 	Facts json.RawMessage     `json:"facts"` // of whoever wrote the items
 
-	store chunks
+	store chunkStore
 }
 
 // Writer adds items to a backup.
@@ -31,7 +31,7 @@ type Writer struct {
 // Add stores what write writes under a name. An item that fails is left out.
 func (w *Writer) Add(name string, write func(io.Writer) error) error {
 	names := []string{}
-	c := &cutter{keep: func(plain []byte) error {
+	c := &chunker{emit: func(plain []byte) error {
 		chunk, fresh, err := w.contents.store.put(plain)
 		if names = append(names, chunk); fresh {
 			w.fresh++
@@ -54,7 +54,7 @@ func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names
 	if s.Contents == nil {
 		return nil, 0, nil
 	}
-	w := &Writer{ctx: ctx, contents: Contents{Items: map[string][]string{}, store: chunks{dir, s.Credentials.Sealer}}}
+	w := &Writer{ctx: ctx, contents: Contents{Items: map[string][]string{}, store: chunkStore{dir, s.Credentials.Sealer}}}
 	facts, err := s.Contents(w)
 	if err != nil {
 		return nil, 0, err
@@ -83,7 +83,7 @@ func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
 	if c.Contents == "" {
 		return nil, nil
 	}
-	out := &Contents{store: chunks{c.dir, sealer}}
+	out := &Contents{store: chunkStore{c.dir, sealer}}
 	list, err := out.store.get(c.Contents)
 	if err == nil {
 		err = json.Unmarshal(list, out)
@@ -96,11 +96,11 @@ func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
 
 // Open reads an item. Damage is an error of Read.
 func (c *Contents) Open(name string) io.Reader {
-	return &chunkReader{chunks: c.store, names: c.Items[name]}
+	return &chunkReader{chunkStore: c.store, names: c.Items[name]}
 }
 
-// tryContents reads the list and the first chunk of some items back. Each chunk was compared with its source when the backup was written.
-func (s *Site) tryContents(c *Copy) error {
+// verifyContents reads the list and the first chunk of some items back. Each chunk was compared with its source when the backup was written.
+func (s *Site) verifyContents(c *Copy) error {
 	contents, err := c.OpenContents(s.Credentials.Sealer)
 	if contents == nil {
 		return err
@@ -119,18 +119,18 @@ func (s *Site) tryContents(c *Copy) error {
 
 // sweepChunks removes the chunks that no backup in the directory names. While one cannot be read, all stay.
 func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
-	names, err := notes(dir)
+	names, err := listManifests(dir)
 	if err != nil {
 		return err
 	}
-	named := map[string]bool{}
+	referenced := map[string]bool{}
 	for _, name := range names {
-		if !addNamed(named, filepath.Join(dir, name), sealer) {
+		if !addReferencedChunks(referenced, filepath.Join(dir, name), sealer) {
 			return nil
 		}
 	}
 	err = filepath.WalkDir(filepath.Join(dir, chunksDir), func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() || named[e.Name()] {
+		if err != nil || e.IsDir() || referenced[e.Name()] {
 			return err
 		}
 		return durable.Remove(path)
@@ -141,8 +141,8 @@ func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
 	return err
 }
 
-func addNamed(named map[string]bool, note string, sealer *gmcrypto.Sealer) (readable bool) {
-	c, err := readNote(note)
+func addReferencedChunks(referenced map[string]bool, note string, sealer *gmcrypto.Sealer) (readable bool) {
+	c, err := readManifest(note)
 	if err != nil {
 		return false
 	}
@@ -150,10 +150,10 @@ func addNamed(named map[string]bool, note string, sealer *gmcrypto.Sealer) (read
 	if contents == nil {
 		return err == nil
 	}
-	named[c.Contents] = true
+	referenced[c.Contents] = true
 	for _, item := range contents.Items {
 		for _, chunk := range item {
-			named[chunk] = true
+			referenced[chunk] = true
 		}
 	}
 	return true

@@ -20,16 +20,16 @@ import (
 )
 
 const (
-	noteFormat   = 1
-	noteSuffix   = ".backup"
-	stateSuffix  = ".state"
-	segmentsDir  = "segments"
-	noteBytesMax = 1 << 20
-	nameForm     = "20060102T150405Z"
-	// keptMax is how many states lie side by side; the oldest goes first. Segments are shared by all.
-	keptMax = 7
+	manifestFormat   = 1
+	manifestSuffix   = ".backup"
+	stateSuffix      = ".state"
+	segmentsDir      = "segments"
+	maxManifestBytes = 1 << 20
+	nameLayout       = "20060102T150405Z"
+	// maxRetainedBackups is how many states lie side by side; the oldest goes first. Segments are shared by all.
+	maxRetainedBackups = 7
 
-	noteLabel gmcrypto.Label = "fengsui backup v1"
+	manifestLabel gmcrypto.Label = "fengsui backup v1"
 )
 
 // Note says what a backup holds.
@@ -63,16 +63,16 @@ func Open(path string) (*Copy, error) {
 		return nil, fmt.Errorf("open the backup: %w", err)
 	}
 	if info.IsDir() {
-		names, err := notes(path)
+		names, err := listManifests(path)
 		if err != nil {
 			return nil, err
 		}
 		if len(names) == 0 {
-			return nil, fmt.Errorf("%s holds no backup: no file there ends in %s", path, noteSuffix)
+			return nil, fmt.Errorf("%s holds no backup: no file there ends in %s", path, manifestSuffix)
 		}
 		path = filepath.Join(path, names[len(names)-1])
 	}
-	c, err := readNote(path)
+	c, err := readManifest(path)
 	if newer, ok := errors.AsType[*format.NewerError](err); ok {
 		newer.What = "the backup " + path
 		return nil, newer
@@ -83,14 +83,14 @@ func Open(path string) (*Copy, error) {
 	return c, nil
 }
 
-// notes lists the notes of a directory, the oldest first.
-func notes(dir string) (names []string, err error) {
+// listManifests lists the notes of a directory, the oldest first.
+func listManifests(dir string) (names []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("look for backups: %w", err)
 	}
 	for _, e := range entries {
-		if strings.HasSuffix(e.Name(), noteSuffix) {
+		if strings.HasSuffix(e.Name(), manifestSuffix) {
 			names = append(names, e.Name())
 		}
 	}
@@ -98,20 +98,20 @@ func notes(dir string) (names []string, err error) {
 	return names, nil
 }
 
-func readNote(path string) (*Copy, error) {
+func readManifest(path string) (*Copy, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }() // only read
-	b, err := io.ReadAll(io.LimitReader(f, noteBytesMax))
+	b, err := io.ReadAll(io.LimitReader(f, maxManifestBytes))
 	if err != nil {
 		return nil, err
 	}
-	return parseNote(b, filepath.Dir(path))
+	return parseManifest(b, filepath.Dir(path))
 }
 
-func parseNote(b []byte, dir string) (*Copy, error) {
+func parseManifest(b []byte, dir string) (*Copy, error) {
 	raw, tail, ok := bytes.Cut(b, []byte("\n"))
 	if !ok {
 		return nil, errors.New("its note is cut off")
@@ -126,15 +126,15 @@ func parseNote(b []byte, dir string) (*Copy, error) {
 	if declared.Data > format.Current {
 		return nil, &format.NewerError{What: "the backup", Found: declared.Data, Most: format.Current}
 	}
-	if declared.Format > noteFormat {
-		return nil, &format.NewerError{What: "the backup", Found: declared.Format, Most: noteFormat}
+	if declared.Format > manifestFormat {
+		return nil, &format.NewerError{What: "the backup", Found: declared.Format, Most: manifestFormat}
 	}
 	c := &Copy{dir: dir, raw: raw}
 	if err := json.Unmarshal(raw, &c.Note); err != nil {
 		return nil, fmt.Errorf("its note: %w", err)
 	}
-	if c.Format != noteFormat {
-		return nil, fmt.Errorf("its note has format %d, this version reads %d", c.Format, noteFormat)
+	if c.Format != manifestFormat {
+		return nil, fmt.Errorf("its note has format %d, this version reads %d", c.Format, manifestFormat)
 	}
 	var err error
 	if c.signature, err = base64.StdEncoding.DecodeString(strings.TrimSpace(string(tail))); err != nil {
@@ -160,7 +160,7 @@ func (c *Copy) Verify(key *gmcrypto.PrivateKey) (*gmcrypto.Sealer, error) {
 }
 
 func (c *Copy) verify(site *gmcrypto.PublicKey) error {
-	if err := site.Verify(noteLabel, c.raw, c.signature); err != nil {
+	if err := site.Verify(manifestLabel, c.raw, c.signature); err != nil {
 		return fmt.Errorf("the note of this backup was changed after %s had signed it: %w", c.Keys.Site, err)
 	}
 	f, err := os.Open(filepath.Join(c.dir, c.State))

@@ -13,13 +13,13 @@ import (
 
 // chooseNameTime returns the time in a new backup's name: now, unless previous or a backup in dir has a later name.
 func chooseNameTime(dir, previous string, now time.Time) (time.Time, error) {
-	names, err := notes(dir)
+	names, err := listManifests(dir)
 	if err != nil {
 		return time.Time{}, err
 	}
 	chosen := now
 	for _, name := range append(names, previous) {
-		taken, err := time.Parse(nameForm+noteSuffix, name)
+		taken, err := time.Parse(nameLayout+manifestSuffix, name)
 		if err == nil && taken.After(now) && !taken.Before(chosen) {
 			chosen = taken.Add(time.Second)
 		}
@@ -38,13 +38,13 @@ func lastBackupName(made []api.Backup) string {
 
 // chooseArrivalTime returns the modification time for the files of an incoming backup, which is later than that of every backup in dir.
 func chooseArrivalTime(dir string) (time.Time, error) {
-	names, err := notes(dir)
+	names, err := listManifests(dir)
 	if err != nil {
 		return time.Time{}, err
 	}
 	arrival := time.Now()
 	for _, name := range names {
-		info, err := os.Stat(filepath.Join(dir, stateOf(name)))
+		info, err := os.Stat(filepath.Join(dir, stateFileOf(name)))
 		if err == nil && !info.ModTime().Before(arrival) {
 			arrival = info.ModTime().Add(time.Second)
 		}

@@ -32,7 +32,7 @@ func TestBackupsAfterTheClockIsSetBackStayWholeAndNewest(t *testing.T) {
 			segment(t, segments, 1)
 			synctest.Test(t, func(t *testing.T) {
 				<-time.After(untilToday + 365*24*time.Hour)
-				takeDaily(t, keptMax)
+				takeDaily(t, maxRetainedBackups)
 			})
 			segment(t, segments, 2)
 			var last string
@@ -41,7 +41,7 @@ func TestBackupsAfterTheClockIsSetBackStayWholeAndNewest(t *testing.T) {
 				last = takeDaily(t, 2)
 			})
 
-			names, err := notes(kept)
+			names, err := listManifests(kept)
 			check(t, err)
 			if names[len(names)-1] != last {
 				t.Fatalf("the last backup is %s, and these are kept: %v", last, names)

@@ -40,7 +40,7 @@ func county(t *testing.T, quota int64) (k *Manager, a *archive.Archive, kept str
 	a, err = archive.Open(archive.Config{Dir: k.Archive, Sealer: site.Credentials.Sealer})
 	check(t, err)
 	site.State, site.Tables, site.Pieces = state.Copy, func() []fsm.Spec { return nil }, a
-	site.Named = func() (list []archive.Digest, err error) {
+	site.ListSegments = func() (list []archive.Digest, err error) {
 		err = a.Files(func(f archive.File) error { list = append(list, f.Digest); return nil })
 		return list, err
 	}
@@ -70,11 +70,11 @@ func TestPlannedBackupsGoToTheParent(t *testing.T) {
 		check(t, a.Files(func(f archive.File) error { return a.Remove(f.Digest) })) // it has expired
 		segment(t, a, 2)
 		runFor(t, k, 3*time.Minute)
-		made := Made(k.Data)
-		if names, _ := notes(kept); len(made) != 4 || made[2].Copied != 1 || made[0].Copied != 0 || len(names) != depositsMax {
+		made := History(k.Data)
+		if names, _ := listManifests(kept); len(made) != 4 || made[2].Copied != 1 || made[0].Copied != 0 || len(names) != maxBackupsPerChild {
 			t.Fatalf("made %+v, kept %v", made, names)
 		}
-		used, err := tidy(kept)
+		used, err := pruneBackups(kept)
 		check(t, err)
 		if got := (&Store{Dir: filepath.Dir(kept)}).Used(); used == 0 || len(got) != 1 || got["440000"] != used {
 			t.Errorf("%d bytes count toward the quota, and after a restart %v", used, got)
@@ -97,7 +97,7 @@ func TestABackupThatFailsIsTold(t *testing.T) {
 				k.Site.State = func(w io.Writer) (uint64, error) { _, err := io.WriteString(w, "no state"); return 0, err }
 			}
 			runFor(t, k, time.Minute)
-			if state, detail := k.Check(t.Context()); state != telemetry.Degraded || !strings.Contains(detail, why) || len(Made(k.Data)) > 0 {
+			if state, detail := k.Check(t.Context()); state != telemetry.Degraded || !strings.Contains(detail, why) || len(History(k.Data)) > 0 {
 				t.Errorf("%s: %s", state, detail)
 			}
 		})
@@ -111,7 +111,7 @@ func TestABadBackupPushesOutNoGoodOne(t *testing.T) {
 		runFor(t, k, time.Minute)
 		k.Site.State = func(io.Writer) (uint64, error) { return 0, nil }
 		runFor(t, k, time.Hour)
-		if names, _ := notes(dir); len(names) != 1 || names[0] != filepath.Base(Made(k.Data)[0].Note) {
+		if names, _ := listManifests(dir); len(names) != 1 || names[0] != filepath.Base(History(k.Data)[0].Note) {
 			t.Errorf("kept: %v", names)
 		}
 	})
@@ -119,7 +119,7 @@ func TestABadBackupPushesOutNoGoodOne(t *testing.T) {
 
 func TestANewKeyMakesABackupDue(t *testing.T) {
 	made := []api.Backup{{At: time.Now(), Key: "new"}, {At: time.Now(), Key: "old", Planned: true}}
-	if due(24*time.Hour, made, "old", "old", time.Hour) || !due(24*time.Hour, made, "new", "new", 0) || !due(24*time.Hour, nil, "old", "new", 0) {
+	if isDue(24*time.Hour, made, "old", "old", time.Hour) || !isDue(24*time.Hour, made, "new", "new", 0) || !isDue(24*time.Hour, nil, "old", "new", 0) {
 		t.Error("only the key decides here")
 	}
 }

@@ -34,20 +34,20 @@ type (
 	}
 )
 
-// silenceMax is how long either side waits for the next bytes.
-const silenceMax = 2 * time.Minute
+// idleTimeout is how long either side waits for the next bytes.
+const idleTimeout = 2 * time.Minute
 
-// patient is a connection that may be slow, but not silent.
-type patient struct{ conn net.Conn }
+// idleTimeoutConn is a connection that may be slow, but not silent.
+type idleTimeoutConn struct{ conn net.Conn }
 
-func (p patient) Read(b []byte) (int, error) {
-	_ = p.conn.SetDeadline(time.Now().Add(silenceMax)) // closed: Read says so
-	return p.conn.Read(b)
+func (c idleTimeoutConn) Read(b []byte) (int, error) {
+	_ = c.conn.SetDeadline(time.Now().Add(idleTimeout)) // closed: Read says so
+	return c.conn.Read(b)
 }
 
-func (p patient) Write(b []byte) (int, error) {
-	_ = p.conn.SetDeadline(time.Now().Add(silenceMax)) // closed: Write says so
-	return p.conn.Write(b)
+func (c idleTimeoutConn) Write(b []byte) (int, error) {
+	_ = c.conn.SetDeadline(time.Now().Add(idleTimeout)) // closed: Write says so
+	return c.conn.Write(b)
 }
 
 // session speaks lines of JSON, each at most as long as the reader's buffer.
@@ -56,14 +56,14 @@ type session struct {
 	out io.Writer
 }
 
-func begin(ctx context.Context, conn net.Conn) (s session, end func()) {
+func newSession(ctx context.Context, conn net.Conn) (s session, end func()) {
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
-	return session{bufio.NewReader(patient{conn}), patient{conn}}, func() { stop(); _ = conn.Close() }
+	return session{bufio.NewReader(idleTimeoutConn{conn}), idleTimeoutConn{conn}}, func() { stop(); _ = conn.Close() }
 }
 
-func (s session) say(v any) error { return json.NewEncoder(s.out).Encode(v) }
+func (s session) writeMessage(v any) error { return json.NewEncoder(s.out).Encode(v) }
 
-func (s session) hear(v any) error {
+func (s session) readMessage(v any) error {
 	line, err := s.in.ReadSlice('\n')
 	if err != nil {
 		return err
@@ -71,30 +71,30 @@ func (s session) hear(v any) error {
 	return json.Unmarshal(line, v)
 }
 
-func (s session) answer() (a answer, err error) {
-	if err = s.hear(&a); err == nil && a.Refusal != "" {
+func (s session) readAnswer() (a answer, err error) {
+	if err = s.readMessage(&a); err == nil && a.Refusal != "" {
 		err = errors.New(a.Refusal)
 	}
 	return a, err
 }
 
 // send hands files over and closes conn. It returns where the last one is kept, and how many segments were new.
-func send(ctx context.Context, conn net.Conn, paths []string) (kept string, copied int, err error) {
-	s, end := begin(ctx, conn)
+func send(ctx context.Context, conn net.Conn, paths []string) (location string, copied int, err error) {
+	s, end := newSession(ctx, conn)
 	defer end()
 	for _, path := range paths {
 		var sent bool
-		if kept, sent, err = s.send(path); err != nil {
+		if location, sent, err = s.sendFile(path); err != nil {
 			return "", copied, fmt.Errorf("%s: %w", filepath.Base(path), err)
 		}
 		if sent && segmentName.MatchString(filepath.Base(path)) && !isChunk(path) {
 			copied++
 		}
 	}
-	return kept, copied, nil
+	return location, copied, nil
 }
 
-func (s session) send(path string) (kept string, sent bool, err error) {
+func (s session) sendFile(path string) (location string, sent bool, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return "", false, err
@@ -104,10 +104,10 @@ func (s session) send(path string) (kept string, sent bool, err error) {
 	if err != nil {
 		return "", false, err
 	}
-	if err := s.say(offer{info.Name(), info.Size(), isChunk(path)}); err != nil {
+	if err := s.writeMessage(offer{info.Name(), info.Size(), isChunk(path)}); err != nil {
 		return "", false, err
 	}
-	a, err := s.answer()
+	a, err := s.readAnswer()
 	if err != nil || a.Kept != "" {
 		return a.Kept, false, err
 	}
@@ -121,6 +121,6 @@ func (s session) send(path string) (kept string, sent bool, err error) {
 	if _, err := s.out.Write(sum.Sum(nil)); err != nil {
 		return "", false, err
 	}
-	a, err = s.answer()
+	a, err = s.readAnswer()
 	return a.Kept, true, err
 }

@@ -22,10 +22,10 @@ import (
 )
 
 const (
-	partSuffix   = ".part"
-	depositsMax  = 3        // states of one child
-	fileBytesMin = 64 << 10 // that any file counts as, which bounds their number
-	spareBytes   = 1 << 30  // that backups leave free on a node's own disk
+	partSuffix         = ".part"
+	maxBackupsPerChild = 3        // states of one child
+	fileBytesMin       = 64 << 10 // that any file counts as, which bounds their number
+	minFreeBytes       = 1 << 30  // that backups leave free on a node's own disk
 )
 
 var (
@@ -36,7 +36,7 @@ var (
 // segmentPath is the layout of federation/archive.
 func segmentPath(dir, name string) string { return filepath.Join(dir, name[:2], name) }
 
-func stateOf(note string) string { return strings.TrimSuffix(note, noteSuffix) + stateSuffix }
+func stateFileOf(note string) string { return strings.TrimSuffix(note, manifestSuffix) + stateSuffix }
 
 // Store keeps the backups of children, each in a directory that can be restored as it is. It cannot open them.
 type Store struct {
@@ -44,31 +44,31 @@ type Store struct {
 	Name  string       // of this node, for the child to know where to look
 	Quota func() int64 // bytes for each child
 
-	Handlers map[string]Handler // by what children ask for; set before Serve
-	asking   sync.Map           // of the children that are being answered
-	used     sync.Map           // bytes by a child's directory, so that Used walks each only once
+	Handlers       map[string]Handler // by what children ask for; set before Serve
+	activeRequests sync.Map           // of the children that are being answered
+	used           sync.Map           // bytes by a child's directory, so that Used walks each only once
 }
 
 // Used returns how much of its quota each child takes, by its code.
-func (d *Store) Used() map[string]int64 {
+func (st *Store) Used() map[string]int64 {
 	out := map[string]int64{}
-	children, _ := os.ReadDir(d.Dir) // there is none before the first backup
+	children, _ := os.ReadDir(st.Dir) // there is none before the first backup
 	for _, child := range children {
 		if !child.IsDir() {
 			continue
 		}
-		dir := filepath.Join(d.Dir, child.Name())
-		used, known := d.used.Load(dir)
+		dir := filepath.Join(st.Dir, child.Name())
+		used, known := st.used.Load(dir)
 		if !known {
-			used, _ = d.used.LoadOrStore(dir, measure(dir))
+			used, _ = st.used.LoadOrStore(dir, quotaUsage(dir))
 		}
 		out[child.Name()], _ = used.(int64)
 	}
 	return out
 }
 
-// measure counts as tidy does, and removes nothing.
-func measure(dir string) (used int64) {
+// quotaUsage counts as tidy does, and removes nothing.
+func quotaUsage(dir string) (used int64) {
 	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // the next backup reports what cannot be read
 		if err == nil && !e.IsDir() {
 			if info, err := e.Info(); err == nil {
@@ -81,20 +81,20 @@ func measure(dir string) (used int64) {
 }
 
 // Serve takes one backup of a child, or answers one request, and closes conn.
-func (d *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
-	s, end := begin(ctx, conn)
+func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
+	s, end := newSession(ctx, conn)
 	defer end()
 	if start, _ := s.in.Peek(len(requestStart)); string(start) == requestStart { // an error comes again with the next read
-		return d.answerRequest(ctx, s, child.Site)
+		return st.answerRequest(ctx, s, child.Site)
 	}
-	err := d.serve(s, filepath.Join(d.Dir, child.Site.String()))
+	err := st.serve(s, filepath.Join(st.Dir, child.Site.String()))
 	if err != nil {
-		_ = s.say(answer{Refusal: err.Error()}) // it may be the line that failed
+		_ = s.writeMessage(answer{Refusal: err.Error()}) // it may be the line that failed
 	}
 	return err
 }
 
-func (d *Store) serve(s session, dir string) error {
+func (st *Store) serve(s session, dir string) error {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
 	}
@@ -103,8 +103,8 @@ func (d *Store) serve(s session, dir string) error {
 		return err
 	}
 	defer func() { _ = unlock() }() // the lock ends with the process at the latest
-	defer func() { d.used.Store(dir, measure(dir)) }()
-	used, err := tidy(dir)
+	defer func() { st.used.Store(dir, quotaUsage(dir)) }()
+	used, err := pruneBackups(dir)
 	if err != nil {
 		return err
 	}
@@ -114,35 +114,35 @@ func (d *Store) serve(s session, dir string) error {
 	}
 	for {
 		var o offer
-		if err := s.hear(&o); err != nil {
+		if err := s.readMessage(&o); err != nil {
 			return err
 		}
 		path, segment := filepath.Join(dir, o.Name), segmentName.MatchString(o.Name)
 		if o.Bytes < 0 || !segment && !datedName.MatchString(o.Name) {
-			return fmt.Errorf("%.80q %s", o.Name, notAPart)
+			return fmt.Errorf("%.80q %s", o.Name, notInBackupText)
 		}
 		if segment && o.Chunk {
-			path = chunks{dir: dir}.path(o.Name)
+			path = chunkStore{dir: dir}.path(o.Name)
 		} else if segment {
 			path = segmentPath(filepath.Join(dir, segmentsDir), o.Name)
 		}
 		if held := segment && touch(path, arrival) == nil; !held {
 			size := max(o.Bytes, fileBytesMin)
-			if free := d.Quota() - used; size > free {
-				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", d.Name, uint64(size-free-1)>>20+1)
+			if free := st.Quota() - used; size > free {
+				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", st.Name, uint64(size-free-1)>>20+1)
 			}
 			used += size
 			if err := s.receive(path, o.Bytes, arrival); err != nil {
 				return err
 			}
 		}
-		last := strings.HasSuffix(o.Name, noteSuffix)
+		last := strings.HasSuffix(o.Name, manifestSuffix)
 		if last {
-			if _, err := tidy(dir); err != nil {
+			if _, err := pruneBackups(dir); err != nil {
 				return err
 			}
 		}
-		if err := s.say(answer{Kept: d.Name + ":" + path}); err != nil || last {
+		if err := s.writeMessage(answer{Kept: st.Name + ":" + path}); err != nil || last {
 			return err
 		}
 	}
@@ -156,7 +156,7 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	if err := durable.EnsureDir(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	if err := durable.CheckFreeSpace(filepath.Dir(path), uint64(size)+spareBytes); err != nil {
+	if err := durable.CheckFreeSpace(filepath.Dir(path), uint64(size)+minFreeBytes); err != nil {
 		return err
 	}
 	f, err := os.OpenFile(path+partSuffix, os.O_CREATE|os.O_RDWR, 0o600)
@@ -169,7 +169,7 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	if err != nil {
 		return err
 	}
-	if err := s.say(answer{Have: have}); err != nil {
+	if err := s.writeMessage(answer{Have: have}); err != nil {
 		return err
 	}
 	if _, err := io.CopyN(io.MultiWriter(f, sum), s.in, size-have); err != nil {
@@ -188,22 +188,22 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	return durable.Replace(f.Name(), path)
 }
 
-// tidy keeps the backups that arrived last and the segments offered since the first of them, and returns what they take.
-func tidy(dir string) (used int64, err error) {
-	names, err := notes(dir)
+// pruneBackups keeps the backups that arrived last and the segments offered since the first of them, and returns what they take.
+func pruneBackups(dir string) (used int64, err error) {
+	names, err := listManifests(dir)
 	if err != nil {
 		return 0, err
 	}
-	began := func(note string) (at time.Time) {
-		if info, err := os.Stat(filepath.Join(dir, stateOf(note))); err == nil {
+	arrivalTime := func(note string) (at time.Time) {
+		if info, err := os.Stat(filepath.Join(dir, stateFileOf(note))); err == nil {
 			at = info.ModTime()
 		}
 		return at
 	}
-	slices.SortFunc(names, func(a, b string) int { return began(b).Compare(began(a)) })
+	slices.SortFunc(names, func(a, b string) int { return arrivalTime(b).Compare(arrivalTime(a)) })
 	kept, since := map[string]bool{}, time.Time{}
-	for _, note := range names[:min(len(names), depositsMax)] {
-		kept[note], kept[stateOf(note)], since = true, true, began(note)
+	for _, note := range names[:min(len(names), maxBackupsPerChild)] {
+		kept[note], kept[stateFileOf(note)], since = true, true, arrivalTime(note)
 	}
 	err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {

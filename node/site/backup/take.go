@@ -25,9 +25,9 @@ type Site struct {
 	Credentials   *enrol.Credentials
 	// State writes a snapshot and returns the index of its last entry.
 	State func(w io.Writer) (index uint64, err error)
-	// Named lists the segments that the state names now, the newest first; nil: it names none.
-	Named  func() ([]archive.Digest, error)
-	Pieces archive.Source // gives them, from this node or another; nil: they are counted, and the caller copies them
+	// ListSegments lists the segments that the state names now, the newest first; nil: it names none.
+	ListSegments func() ([]archive.Digest, error)
+	Pieces       archive.Source // gives them, from this node or another; nil: they are counted, and the caller copies them
 	// Contents adds what lies outside the ledger, and returns facts about it that are kept as JSON; nil: there is nothing.
 	Contents func(*Writer) (facts any, err error)
 	// Scratch is a directory in which the state, which has these Tables, is restored on trial; "" = it is not.
@@ -65,7 +65,7 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 		return nil, err
 	}
 	defer func() { _ = unlock() }() // the lock ends with the process at the latest
-	if err := sameSite(dir, keys); err != nil {
+	if err := checkSameSite(dir, keys); err != nil {
 		return nil, err
 	}
 	at := time.Now().UTC().Truncate(time.Second)
@@ -73,7 +73,7 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	if err != nil {
 		return nil, err
 	}
-	note := Note{Format: noteFormat, Data: format.Current, At: at, Node: s.Node, Version: s.Version, State: nameTime.Format(nameForm) + stateSuffix, Keys: keys}
+	note := Note{Format: manifestFormat, Data: format.Current, At: at, Node: s.Node, Version: s.Version, State: nameTime.Format(nameLayout) + stateSuffix, Keys: keys}
 	if err := s.writeState(filepath.Join(dir, note.State), &note); err != nil {
 		return nil, fmt.Errorf("copying the state: %w", err)
 	}
@@ -85,26 +85,26 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	if err != nil {
 		return nil, errors.Join(err, durable.Remove(filepath.Join(dir, note.State)))
 	}
-	path := filepath.Join(dir, nameTime.Format(nameForm)+noteSuffix)
-	if err := s.writeNote(path, &note); err != nil {
+	path := filepath.Join(dir, nameTime.Format(nameLayout)+manifestSuffix)
+	if err := s.writeManifest(path, &note); err != nil {
 		return nil, err
 	}
 	t := &Taken{Note: path, At: at, Index: note.Index, State: note.Bytes, Segments: note.Segments, Copied: copied, chunks: names, fresh: fresh}
-	if err := s.roomToTry(note.Bytes); err != nil { // on a disk that fills up a backup is wanted all the more
+	if err := s.prepareTrial(note.Bytes); err != nil { // on a disk that fills up a backup is wanted all the more
 		t.Untried = err.Error()
-	} else if err := s.try(ctx, path); err != nil { // it must not push out those that were good
-		return nil, fmt.Errorf("its trial restore failed: %w", errors.Join(err, durable.Remove(path), durable.Remove(stateOf(path))))
+	} else if err := s.trialRestore(ctx, path); err != nil { // it must not push out those that were good
+		return nil, fmt.Errorf("its trial restore failed: %w", errors.Join(err, durable.Remove(path), durable.Remove(stateFileOf(path))))
 	}
-	return t, errors.Join(thin(dir), sweepChunks(dir, s.Credentials.Sealer))
+	return t, errors.Join(removeOldBackups(dir), sweepChunks(dir, s.Credentials.Sealer))
 }
 
-// sameSite keeps two sites from sharing a directory: the second would let go of the first one's states.
-func sameSite(dir string, keys *enrol.Recoverable) error {
-	names, err := notes(dir)
+// checkSameSite keeps two sites from sharing a directory: the second would let go of the first one's states.
+func checkSameSite(dir string, keys *enrol.Recoverable) error {
+	names, err := listManifests(dir)
 	if err != nil || len(names) == 0 {
 		return err
 	}
-	last, err := readNote(filepath.Join(dir, names[len(names)-1]))
+	last, err := readManifest(filepath.Join(dir, names[len(names)-1]))
 	if err != nil {
 		return nil // damaged: this backup takes its place
 	}
@@ -120,7 +120,7 @@ func (s *Site) writeState(path string, note *Note) error {
 		return err
 	}
 	h := gmcrypto.NewSM3()
-	count := &counter{}
+	count := &byteCounter{}
 	note.Index, err = s.State(io.MultiWriter(f, h, count))
 	if err == nil {
 		err = f.Sync()
@@ -132,9 +132,9 @@ func (s *Site) writeState(path string, note *Note) error {
 	return durable.Replace(path+".tmp", path)
 }
 
-type counter struct{ n int64 }
+type byteCounter struct{ n int64 }
 
-func (c *counter) Write(p []byte) (int, error) {
+func (c *byteCounter) Write(p []byte) (int, error) {
 	c.n += int64(len(p))
 	return len(p), nil
 }
@@ -142,10 +142,10 @@ func (c *counter) Write(p []byte) (int, error) {
 // copySegments brings the directory's archive up to what the state names. The list is read after the state, so it has at least
 // what the copied state needs.
 func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTime time.Time) (copied int, err error) {
-	if s.Named == nil {
+	if s.ListSegments == nil {
 		return 0, nil
 	}
-	named, err := s.Named()
+	named, err := s.ListSegments()
 	if err != nil {
 		return 0, err
 	}
@@ -167,28 +167,28 @@ func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTim
 			return copied, fmt.Errorf("going through the backup's segments: %w", err)
 		}
 	}
-	return copied, sweep(dir, target)
+	return copied, sweepSegments(dir, target)
 }
 
-func (s *Site) writeNote(path string, note *Note) error {
+func (s *Site) writeManifest(path string, note *Note) error {
 	raw, err := json.Marshal(note)
 	if err != nil {
 		return fmt.Errorf("writing the backup's note: %w", err)
 	}
-	signature, err := s.Credentials.SiteKey().Sign(noteLabel, raw)
+	signature, err := s.Credentials.SiteKey().Sign(manifestLabel, raw)
 	if err != nil {
 		return fmt.Errorf("signing the backup: %w", err)
 	}
 	return durable.WriteFile(path, append(append(raw, '\n'), base64.StdEncoding.EncodeToString(signature)+"\n"...), 0o600)
 }
 
-// sweep removes the segments that no state kept here names: each backup has touched those that its own did.
-func sweep(dir string, target *archive.Archive) error {
-	names, err := notes(dir)
-	if err != nil || len(names) < keptMax {
+// sweepSegments removes the segments that no state kept here names: each backup has touched those that its own did.
+func sweepSegments(dir string, target *archive.Archive) error {
+	names, err := listManifests(dir)
+	if err != nil || len(names) < maxRetainedBackups {
 		return err
 	}
-	oldest, err := time.Parse(nameForm+noteSuffix, names[len(names)-keptMax+1])
+	oldest, err := time.Parse(nameLayout+manifestSuffix, names[len(names)-maxRetainedBackups+1])
 	if err != nil {
 		return nil // not one of ours: a person has put it here
 	}
@@ -196,15 +196,15 @@ func sweep(dir string, target *archive.Archive) error {
 	return err
 }
 
-// thin lets the oldest states go, with their notes first.
-func thin(dir string) error {
-	names, err := notes(dir)
+// removeOldBackups lets the oldest states go, with their notes first.
+func removeOldBackups(dir string) error {
+	names, err := listManifests(dir)
 	if err != nil {
 		return err
 	}
-	for len(names) > keptMax {
+	for len(names) > maxRetainedBackups {
 		note := filepath.Join(dir, names[0])
-		if err := errors.Join(durable.Remove(note), durable.Remove(stateOf(note))); err != nil {
+		if err := errors.Join(durable.Remove(note), durable.Remove(stateFileOf(note))); err != nil {
 			return err
 		}
 		names = names[1:]

@@ -19,16 +19,16 @@ import (
 // sampleMax is how many segments a trial reads through. Each was checked when it was copied; a year of them every night would be too much.
 const sampleMax = 16
 
-func (s *Site) roomToTry(stateBytes int64) error {
+func (s *Site) prepareTrial(stateBytes int64) error {
 	if s.Scratch == "" {
 		return errors.New("there is no directory for it")
 	}
-	return errors.Join(os.RemoveAll(s.Scratch), durable.CheckFreeSpace(filepath.Dir(s.Scratch), 2*uint64(stateBytes)+spareBytes))
+	return errors.Join(os.RemoveAll(s.Scratch), durable.CheckFreeSpace(filepath.Dir(s.Scratch), 2*uint64(stateBytes)+minFreeBytes))
 }
 
-// try restores a backup's state into a directory that it then removes, and reads some of the segments beside it. The secrets it cannot open: that takes the
+// trialRestore restores a backup's state into a directory that it then removes, and reads some of the segments beside it. The secrets it cannot open: that takes the
 // recovery key.
-func (s *Site) try(ctx context.Context, note string) (err error) {
+func (s *Site) trialRestore(ctx context.Context, note string) (err error) {
 	c, err := Open(note)
 	if err != nil {
 		return err
@@ -51,13 +51,13 @@ func (s *Site) try(ctx context.Context, note string) (err error) {
 	if index, _ := state.Applied(); index != c.Index {
 		return fmt.Errorf("the restored state ends at entry %d, its note says %d", index, c.Index)
 	}
-	if err := s.tryContents(c); err != nil {
+	if err := s.verifyContents(c); err != nil {
 		return err
 	}
-	return s.sample(ctx, filepath.Join(c.dir, segmentsDir))
+	return s.verifySegmentSample(ctx, filepath.Join(c.dir, segmentsDir))
 }
 
-func (s *Site) sample(ctx context.Context, dir string) error {
+func (s *Site) verifySegmentSample(ctx context.Context, dir string) error {
 	copies, err := archive.Open(archive.Config{Dir: dir, Sealer: s.Credentials.Sealer})
 	if err != nil {
 		return err
@@ -81,22 +81,22 @@ func (s *Site) sample(ctx context.Context, dir string) error {
 // older records: so a state from before a change of keys comes back into the tree as long as one later note is there.
 func (c *Copy) NewestKeys(key *gmcrypto.PrivateKey) *enrol.Recoverable {
 	newest := c
-	names, _ := notes(c.dir) // without others its own keys are the newest
+	names, _ := listManifests(c.dir) // without others its own keys are the newest
 	for _, name := range names {
-		other, err := readNote(filepath.Join(c.dir, name))
+		other, err := readManifest(filepath.Join(c.dir, name))
 		if err != nil || other.Keys.Site != c.Keys.Site || !other.At.After(newest.At) {
 			continue
 		}
 		site, sealer, err := other.Keys.Open(key)
-		if err == nil && site.Verify(noteLabel, other.raw, other.signature) == nil && c.openedBy(key, sealer) {
+		if err == nil && site.Verify(manifestLabel, other.raw, other.signature) == nil && c.isDecryptableBy(key, sealer) {
 			newest = other
 		}
 	}
 	return newest.Keys
 }
 
-// openedBy tells a note of the same site from one that a stranger has made: anybody can encrypt to the recovery key.
-func (c *Copy) openedBy(key *gmcrypto.PrivateKey, later *gmcrypto.Sealer) bool {
+// isDecryptableBy tells a note of the same site from one that a stranger has made: anybody can encrypt to the recovery key.
+func (c *Copy) isDecryptableBy(key *gmcrypto.PrivateKey, later *gmcrypto.Sealer) bool {
 	_, own, err := c.Keys.Open(key)
 	if err == nil {
 		_, err = later.Open(nil, own.Seal(nil, c.Digest, nil), nil)

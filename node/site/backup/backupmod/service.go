@@ -60,7 +60,7 @@ const depotDir = "backups"
 func (m *Module) openBackups() error {
 	m.svc = &backup.Manager{
 		Site: backup.Site{
-			Node: m.Config.Node, Version: m.Version, Credentials: m.Cred, State: m.mesh.State.Copy, Named: m.segments, Pieces: pieces{m},
+			Node: m.Config.Node, Version: m.Version, Credentials: m.Cred, State: m.mesh.State.Copy, ListSegments: m.segments, Pieces: pieces{m},
 			Tables: func() []fsm.Spec { return m.mesh.Tables(m.Site) }, Contents: m.contents,
 		},
 		Data: m.Config.Data, Archive: filepath.Join(m.Config.Data, format.ArchiveDir), Ensure: m.storage.Archive.Ensure, Plan: m.backupPlan, Logger: m.Log.With("part", "backup"),
@@ -107,7 +107,7 @@ func (m *Module) countBackups() {
 		},
 	})
 	m.Gauge("fengsui_backup_timestamp_seconds", "When this node last made a backup; 0 = never.", func() uint64 {
-		if made := backup.Made(m.Config.Data); len(made) > 0 {
+		if made := backup.History(m.Config.Data); len(made) > 0 {
 			return uint64(made[0].At.Unix())
 		}
 		return 0
