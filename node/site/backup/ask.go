@@ -11,18 +11,18 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A child may begin a session with a request instead of an offer: it wants something back. The parent answers, and the rest of the stream belongs to
-// the two ends of that request.
+// request is the first message of a session in which a child asks for data back instead of offering a backup. After the
+// parent's answer, the rest of the stream belongs to that request's handler and its caller.
 type request struct {
 	Ask string `json:"ask"`
 }
 
 const requestStart = `{"ask":`
 
-// ErrNotOffered says that the parent's release does not know a request.
+// ErrNotOffered means that the parent's release does not support a request.
 var ErrNotOffered = errors.New("its release hands nothing back")
 
-// Handler serves one kind of request of a child.
+// Handler serves one kind of request from a child.
 type Handler func(ctx context.Context, conn io.ReadWriter, child identity.Site) error
 
 type stream struct {
@@ -30,7 +30,7 @@ type stream struct {
 	io.Writer
 }
 
-// Ask makes a request of the parent, lets talk use the stream, and closes conn.
+// Ask sends a request to the parent, passes the stream to exchange, and closes conn.
 func Ask(ctx context.Context, conn net.Conn, kind string, exchange func(io.ReadWriter) error) error {
 	s, end := newSession(ctx, conn)
 	defer end()
@@ -41,7 +41,7 @@ func Ask(ctx context.Context, conn net.Conn, kind string, exchange func(io.ReadW
 	switch err := s.readMessage(&a); {
 	case err != nil:
 		return err
-	case strings.HasSuffix(a.Refusal, notInBackupText): // also what release e345e9c0 says
+	case strings.HasSuffix(a.Refusal, notInBackupText): // release e345e9c0 also answers with this text
 		return ErrNotOffered
 	case a.Refusal != "":
 		return errors.New(a.Refusal)
@@ -60,7 +60,7 @@ func (st *Store) answerRequest(ctx context.Context, s session, child identity.Si
 	if handler == nil {
 		return s.writeMessage(answer{Refusal: fmt.Sprintf("%.80q %s", r.Ask, notInBackupText)})
 	}
-	if _, busy := st.activeRequests.LoadOrStore(child, true); busy { // each reads through much of this site's data
+	if _, busy := st.activeRequests.LoadOrStore(child, true); busy { // one at a time, because each request reads much of this site's data
 		return s.writeMessage(answer{Refusal: "another request of this site is being answered"})
 	}
 	defer st.activeRequests.Delete(child)

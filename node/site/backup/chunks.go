@@ -16,18 +16,18 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// What lies outside the ledger is cut into chunks where its content says so, and equal chunks are encrypted alike. So a change, also one that shifts
-// what follows, makes few new chunks. A chunk is named by the SM3 of its file.
+// Data outside the ledger is split by content-defined chunking, and the chunks are encrypted deterministically. So a
+// change makes few new chunks, even if it shifts the data after it. A chunk is named by the SM3 of its file.
 const (
 	chunksDir     = "chunks"
 	chunkMagic    = "fengsui chunk v1\n"
 	chunkBytesMin = 128 << 10
 	chunkBytesMax = 2 << 20
-	chunkCutBits  = 18       // a cut every 256 KiB after the least, on average
-	listBytesMax  = 64 << 20 // of the one chunk that lists the others
+	chunkCutBits  = 18       // on average, a cut 256 KiB after chunkBytesMin
+	listBytesMax  = 64 << 20 // size limit of the chunk that lists the others
 )
 
-// chunkStore is the chunks of a directory of backups.
+// chunkStore holds the chunks of a backup directory.
 type chunkStore struct {
 	dir    string
 	sealer *gmcrypto.Sealer
@@ -37,7 +37,7 @@ func (c chunkStore) path(name string) string {
 	return segmentPath(filepath.Join(c.dir, chunksDir), name)
 }
 
-// put stores a chunk unless it is there and whole.
+// put stores a chunk, unless an intact copy already exists.
 func (c chunkStore) put(plain []byte) (name string, fresh bool, err error) {
 	ciphertext := c.sealer.SealDeterministic([]byte(chunkMagic), s2.Encode(nil, plain))
 	sum := gmcrypto.SM3(ciphertext)
@@ -56,7 +56,7 @@ func (c chunkStore) get(name string) ([]byte, error) {
 		return nil, fmt.Errorf("%.80q names no chunk", name)
 	}
 	ciphertext, err := os.ReadFile(c.path(name))
-	if errors.Is(err, fs.ErrNotExist) { // a parent of release e345e9c0 keeps chunks among the segments
+	if errors.Is(err, fs.ErrNotExist) { // a parent of release e345e9c0 stores chunks among the segments
 		ciphertext, err = os.ReadFile(segmentPath(filepath.Join(c.dir, segmentsDir), name))
 	}
 	if errors.Is(err, fs.ErrNotExist) {
@@ -75,23 +75,23 @@ func (c chunkStore) get(name string) ([]byte, error) {
 	return s2.Decode(nil, packed)
 }
 
-// isChunk tells a chunk from a segment.
+// isChunk reports whether the file is a chunk rather than a segment.
 func isChunk(path string) bool {
 	f, err := os.Open(path)
 	if err != nil {
 		return false
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only
 	head := make([]byte, len(chunkMagic))
 	_, err = io.ReadFull(f, head)
 	return err == nil && string(head) == chunkMagic
 }
 
-// chunker hands what is written to it to keep, chunk by chunk.
+// chunker splits the data written to it into chunks, and passes each to emit.
 type chunker struct {
 	emit    func([]byte) error
 	pending []byte
-	hash    uint64 // of the last 64 bytes
+	hash    uint64 // rolling hash of the last 64 bytes
 }
 
 // Write implements io.Writer.
@@ -120,7 +120,7 @@ func (c *chunker) flush() error {
 	return c.emit(chunk)
 }
 
-// chunkReader reads chunks one after the other.
+// chunkReader reads a sequence of chunks as one stream.
 type chunkReader struct {
 	chunkStore
 	names []string

@@ -13,10 +13,11 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Contents lists what a backup holds besides the ledger. It is stored as JSON in one chunk, which the note names. Fields are only ever added.
+// Contents lists the data in a backup other than the ledger. It is stored as JSON in one chunk, which the manifest
+// names. Fields may only be added.
 type Contents struct {
-	Items map[string][]string `json:"items"` // the chunks of each, by name
-	Facts json.RawMessage     `json:"facts"` // of whoever wrote the items
+	Items map[string][]string `json:"items"` // the chunks of each item, by the item's name
+	Facts json.RawMessage     `json:"facts"` // metadata from the writer of the items
 
 	store chunkStore
 }
@@ -28,7 +29,7 @@ type Writer struct {
 	fresh    int
 }
 
-// Add stores what write writes under a name. An item that fails is left out.
+// Add stores the output of write as an item with the given name. An item that fails is omitted.
 func (w *Writer) Add(name string, write func(io.Writer) error) error {
 	names := []string{}
 	c := &chunker{emit: func(plain []byte) error {
@@ -49,7 +50,8 @@ func (w *Writer) Add(name string, write func(io.Writer) error) error {
 	return nil
 }
 
-// writeContents stores the site's other data and notes it. It returns all chunks that belong to it, and how many of its items' were new.
+// writeContents stores the site's data outside the ledger, and records it in the manifest. It returns all chunks of
+// that data, and how many of the items' chunks were new.
 func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names []string, fresh int, err error) {
 	if s.Contents == nil {
 		return nil, 0, nil
@@ -78,7 +80,8 @@ func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names
 	return append(names, note.Contents), w.fresh, nil
 }
 
-// OpenContents reads the list of a backup that Verify has checked. It is nil for a backup of release e345e9c0, which holds the ledger alone.
+// OpenContents reads the list of contents of a backup that Verify has checked. It returns nil for a backup of release
+// e345e9c0, which holds only the ledger.
 func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
 	if c.Contents == "" {
 		return nil, nil
@@ -94,12 +97,13 @@ func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
 	return out, nil
 }
 
-// Open reads an item. Damage is an error of Read.
+// Open returns a reader for an item. Read reports any damage as an error.
 func (c *Contents) Open(name string) io.Reader {
 	return &chunkReader{chunkStore: c.store, names: c.Items[name]}
 }
 
-// verifyContents reads the list and the first chunk of some items back. Each chunk was compared with its source when the backup was written.
+// verifyContents reads back the list and the first chunk of some items. Each chunk was already compared with its source
+// when the backup was written.
 func (s *Site) verifyContents(c *Copy) error {
 	contents, err := c.OpenContents(s.Credentials.Sealer)
 	if contents == nil {
@@ -117,7 +121,8 @@ func (s *Site) verifyContents(c *Copy) error {
 	return nil
 }
 
-// sweepChunks removes the chunks that no backup in the directory names. While one cannot be read, all stay.
+// sweepChunks removes the chunks that no backup in the directory refers to. If any backup cannot be read, it removes
+// none.
 func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
 	names, err := listManifests(dir)
 	if err != nil {

@@ -1,21 +1,21 @@
-// Package backup copies a running site to a directory, and reads such a copy when every machine of the site is gone.
+// Package backup copies a running site to a directory, and reads such a copy when all machines of the site are lost.
 //
-// A backup is the site's state, the segments it names, and the site's secrets, encrypted to the recovery key. The directory is
-// an archive of its own, so a second backup into it copies only the segments that it lacks; each has a note and a state of its
-// own beside them:
+// A backup consists of the site's state, the archive segments that the state refers to, and the site's secrets,
+// encrypted to the recovery key. The directory is itself an archive, so a second backup into it copies only the missing
+// segments. Each backup has its own manifest ([Note]) and state:
 //
-//	DIR/20261217T083000Z.backup   the note: JSON, a newline, the site's signature over the JSON in base64
+//	DIR/20261217T083000Z.backup   the manifest: JSON, a newline, the site's signature over the JSON in base64
 //	DIR/20261217T083000Z.state    a snapshot of the state
 //	DIR/segments/…                as in a node's archive/
-//	DIR/chunks/…                  what lies outside the ledger (package nodefiles), and the list of it
+//	DIR/chunks/…                  data outside the ledger (package nodefiles), and its list
 //
-// The note appears last, whole, and with everything it names on the disk: whatever has a note can be restored. Nothing in the
-// directory can be read without the recovery key, except names of sites, counts and times.
+// The manifest is written last, atomically, and after everything that it names is on disk, so every backup with a
+// manifest can be restored. Without the recovery key, only site names, counts and times can be read.
 //
-// A [Manager] makes backups by a plan and restores each on trial. A site of one machine hands them to the [Store] of its parent, which also
-// answers what a child wants back ([Ask]).
+// A [Manager] makes scheduled backups and verifies each with a trial restore. A site of one machine sends them to the
+// [Store] of its parent, which also answers a child's requests to get data back ([Ask]).
 //
-// What it does not do: it decides nothing about the restored site's life (node).
+// The package does not decide the epoch of a restored site; package node does.
 //
-// Concurrency: one Take at a time may write into a directory.
+// Only one Take at a time may write into a directory.
 package backup

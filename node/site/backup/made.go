@@ -15,7 +15,8 @@ const (
 	maxHistoryEntries = 5
 )
 
-// History lists the last backups that the node of a data directory has made, the newest first. Where that cannot be read there is no evidence of any.
+// History lists the latest backups made by the node of a data directory, newest first. It returns an empty list if the
+// history cannot be read.
 func History(data string) []api.Backup {
 	var list []api.Backup
 	if b, err := os.ReadFile(filepath.Join(data, historyFile)); err != nil || json.Unmarshal(b, &list) != nil {
@@ -24,7 +25,7 @@ func History(data string) []api.Backup {
 	return list
 }
 
-// AddToHistory puts a backup at the head of that list.
+// AddToHistory adds a backup to the front of the node's history.
 func AddToHistory(data string, entry api.Backup) error {
 	list := append([]api.Backup{entry}, History(data)...)
 	b, err := json.Marshal(list[:min(len(list), maxHistoryEntries)])

@@ -26,25 +26,26 @@ const (
 	segmentsDir      = "segments"
 	maxManifestBytes = 1 << 20
 	nameLayout       = "20060102T150405Z"
-	// maxRetainedBackups is how many states lie side by side; the oldest goes first. Segments are shared by all.
+	// maxRetainedBackups is how many states a directory holds; the oldest is deleted first. All backups share the
+	// segments.
 	maxRetainedBackups = 7
 
 	manifestLabel gmcrypto.Label = "fengsui backup v1"
 )
 
-// Note says what a backup holds.
+// Note is the manifest of a backup.
 type Note struct {
 	Format   int                `json:"format"`
-	Data     int                `json:"data_format,omitempty"` // format of the state and segments; absent: 2
+	Data     int                `json:"data_format,omitempty"` // format of the state and segments; 2 if absent
 	At       time.Time          `json:"at"`
-	Node     string             `json:"node"` // that made it
+	Node     string             `json:"node"` // the node that made the backup
 	Version  string             `json:"version"`
-	Index    uint64             `json:"index"` // of the last entry in the state
-	State    string             `json:"state"` // name of the file
-	Bytes    int64              `json:"bytes"` // of the state
+	Index    uint64             `json:"index"` // index of the last entry in the state
+	State    string             `json:"state"` // name of the state's file
+	Bytes    int64              `json:"bytes"` // size of the state
 	Digest   []byte             `json:"digest"`
 	Segments int                `json:"segments"`
-	Contents string             `json:"contents,omitempty"` // the chunk that lists what is held besides the ledger
+	Contents string             `json:"contents,omitempty"` // the chunk that lists the data outside the ledger
 	Keys     *enrol.Recoverable `json:"keys"`
 }
 
@@ -56,7 +57,7 @@ type Copy struct {
 	signature []byte
 }
 
-// Open reads the newest backup of a directory, or the one whose note is named.
+// Open reads a backup's manifest. path is a manifest file, or a directory whose newest backup is used.
 func Open(path string) (*Copy, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -83,7 +84,7 @@ func Open(path string) (*Copy, error) {
 	return c, nil
 }
 
-// listManifests lists the notes of a directory, the oldest first.
+// listManifests lists the manifests in a directory, oldest first.
 func listManifests(dir string) (names []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -103,7 +104,7 @@ func readManifest(path string) (*Copy, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only
 	b, err := io.ReadAll(io.LimitReader(f, maxManifestBytes))
 	if err != nil {
 		return nil, err
@@ -116,7 +117,7 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 	if !ok {
 		return nil, errors.New("its note is cut off")
 	}
-	var declared struct { // first alone: a newer note may give its other fields other types
+	var declared struct { // decode the versions first, because a newer manifest may give its other fields different types
 		Format int `json:"format"`
 		Data   int `json:"data_format"`
 	}
@@ -149,8 +150,8 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 	return c, nil
 }
 
-// Verify opens the backup with the recovery key and makes sure that note and state are what the site wrote.
-// It returns what opens the site's records.
+// Verify opens the backup with the recovery key, and checks that the manifest and the state are as the site wrote them.
+// It returns the sealer that decrypts the site's records.
 func (c *Copy) Verify(key *gmcrypto.PrivateKey) (*gmcrypto.Sealer, error) {
 	site, sealer, err := c.Keys.Open(key)
 	if err != nil {
@@ -167,7 +168,7 @@ func (c *Copy) verify(site *gmcrypto.PublicKey) error {
 	if err != nil {
 		return fmt.Errorf("open the backup's state: %w", err)
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only
 	h := gmcrypto.NewSM3()
 	n, err := io.Copy(h, f)
 	if err != nil {
@@ -179,5 +180,5 @@ func (c *Copy) verify(site *gmcrypto.PublicKey) error {
 	return nil
 }
 
-// OpenState gives the snapshot of the state; Verify has checked it.
+// OpenState opens the snapshot of the state. Call Verify first.
 func (c *Copy) OpenState() (io.ReadCloser, error) { return os.Open(filepath.Join(c.dir, c.State)) }

@@ -8,8 +8,9 @@ import (
 	"fengsui/node/api"
 )
 
-// Backups are deleted and restored in the order of their names, and at the parent in the order of their arrival. Both are times, so they are kept
-// rising here: after a clock was set back, the new backup would otherwise count as the oldest and be deleted first.
+// Backups are deleted and restored in the order of their names, and at the parent in the order of their arrival. Both
+// are times, so this file keeps them increasing. Otherwise, after the clock was set back, a new backup would count as
+// the oldest and be deleted first.
 
 // chooseNameTime returns the time in a new backup's name: now, unless previous or a backup in dir has a later name.
 func chooseNameTime(dir, previous string, now time.Time) (time.Time, error) {
@@ -27,7 +28,7 @@ func chooseNameTime(dir, previous string, now time.Time) (time.Time, error) {
 	return chosen, nil
 }
 
-// lastBackupName returns the latest name among the backups that a node remembers.
+// lastBackupName returns the latest name in a node's backup history.
 func lastBackupName(made []api.Backup) string {
 	var last string
 	for _, b := range made {

@@ -27,35 +27,35 @@ const (
 
 const (
 	pollInterval  = 5 * time.Second
-	startupDelay  = 10 * time.Minute // a node that has just started has better things to do
+	startupDelay  = 10 * time.Minute // keeps load off a node that has just started
 	minRetryDelay = 10 * time.Second
 	maxRetryDelay = time.Hour
 )
 
-// Plan says when and where this node makes backups by itself.
+// Plan is the schedule and destination of this node's automatic backups.
 type Plan struct {
 	Every  time.Duration // 0 = never
 	Dir    string
-	Parent string // the site that keeps them where there is no Dir; "" = none
+	Parent string // the site that stores the backups if Dir is empty; "" = none
 }
 
 func (p Plan) active() bool { return p.Every > 0 && (p.Dir != "" || p.Parent != "") }
 
-// Manager makes the backups of one node, and tries each.
+// Manager makes the backups of one node, and verifies each with a trial restore.
 type Manager struct {
 	Site    Site
-	Data    string // the node's directory
-	Archive string // where its segments lie
+	Data    string // the node's data directory
+	Archive string // directory of the node's archive segments
 	Ensure  func(context.Context, archive.Digest) error
 	Plan    func() Plan
-	Open    func(context.Context) (net.Conn, error) // to the parent
+	Open    func(context.Context) (net.Conn, error) // opens a stream to the parent
 	Logger  *slog.Logger
 
 	takeMu  sync.Mutex
-	lastErr atomic.Pointer[error] // of the last planned backup
+	lastErr atomic.Pointer[error] // error of the last scheduled backup
 }
 
-// Take makes a backup in a directory; "" = where the plan says.
+// Take makes a backup in dir or, if dir is empty, at the plan's destination.
 func (m *Manager) Take(ctx context.Context, dir string) (made api.Backup, err error) {
 	m.takeMu.Lock()
 	defer m.takeMu.Unlock()
@@ -82,7 +82,7 @@ func (m *Manager) keyFingerprint() string {
 	return m.Site.Credentials.SiteKey().Public().Fingerprint().String()
 }
 
-// take also returns the chunks of the backup.
+// take makes a backup in dir, and also returns the names of its chunks.
 func (m *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []string, error) {
 	key := m.keyFingerprint()
 	s.Scratch = filepath.Join(m.Data, trialDir)
@@ -93,7 +93,8 @@ func (m *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []s
 	return api.Backup{Note: t.Note, At: t.At, Index: t.Index, StateBytes: t.State, Segments: t.Segments, Copied: t.Copied, Key: key, UnverifiedReason: t.Untried}, t.chunks, nil
 }
 
-// sendToParent hands a backup to the parent. Segments go from where they lie: the machine may have no room for a second copy.
+// sendToParent makes a backup and sends it to the parent. Segments are sent straight from the archive, because the
+// machine may have no space for a second copy.
 func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Backup, err error) {
 	dir := filepath.Join(m.Data, outgoingDir)
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
@@ -128,7 +129,8 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	return made, nil
 }
 
-// isDue tells whether the plan wants a backup. After a change of keys it does at once: the tree would refuse a site restored from the last one.
+// isDue reports whether a scheduled backup is due. After a change of keys, one is due at once, because the tree would
+// refuse a site restored from the previous backup.
 func isDue(every time.Duration, made []api.Backup, keyAtStart, key string, running time.Duration) bool {
 	i := slices.IndexFunc(made, func(b api.Backup) bool { return b.Planned })
 	switch {
@@ -163,7 +165,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	return nil
 }
 
-// Check is the health of backups.
+// Check is the health check for backups.
 func (m *Manager) Check(context.Context) (telemetry.State, string) {
 	if err := m.lastErr.Load(); err != nil && m.Plan().active() {
 		return telemetry.Degraded, "the planned backup has failed: " + (*err).Error()

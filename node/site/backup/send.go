@@ -15,21 +15,21 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// A backup goes to the parent file by file: the state, the segments, the chunks, the note.
+// A backup is sent to the parent file by file: the state, the segments, the chunks, and the manifest. For each file:
 //
 //	child    offer
-//	parent   answer: it has the file, or so much of it
-//	child    the rest of the bytes, and the SM3 of all of them
-//	parent   answer: it has the file
+//	parent   answer: the file is already stored, or how many bytes of it are
+//	child    the remaining bytes, and the SM3 of the whole file
+//	parent   answer: the file is stored
 type (
 	offer struct {
 		Name  string `json:"name"`
 		Bytes int64  `json:"bytes"`
-		Chunk bool   `json:"chunk,omitempty"` // release e345e9c0 keeps it as a segment
+		Chunk bool   `json:"chunk,omitempty"` // release e345e9c0 stores a chunk as a segment
 	}
 	answer struct {
 		Have    int64  `json:"have,omitempty"`
-		Kept    string `json:"kept,omitempty"` // where; "" = not yet
+		Kept    string `json:"kept,omitempty"` // where the file is stored; "" = not stored yet
 		Refusal string `json:"refusal,omitempty"`
 	}
 )
@@ -37,20 +37,20 @@ type (
 // idleTimeout is how long either side waits for the next bytes.
 const idleTimeout = 2 * time.Minute
 
-// idleTimeoutConn is a connection that may be slow, but not silent.
+// idleTimeoutConn is a connection with an idle timeout instead of an overall deadline.
 type idleTimeoutConn struct{ conn net.Conn }
 
 func (c idleTimeoutConn) Read(b []byte) (int, error) {
-	_ = c.conn.SetDeadline(time.Now().Add(idleTimeout)) // closed: Read says so
+	_ = c.conn.SetDeadline(time.Now().Add(idleTimeout)) // if conn is closed, Read reports that
 	return c.conn.Read(b)
 }
 
 func (c idleTimeoutConn) Write(b []byte) (int, error) {
-	_ = c.conn.SetDeadline(time.Now().Add(idleTimeout)) // closed: Write says so
+	_ = c.conn.SetDeadline(time.Now().Add(idleTimeout)) // if conn is closed, Write reports that
 	return c.conn.Write(b)
 }
 
-// session speaks lines of JSON, each at most as long as the reader's buffer.
+// session exchanges lines of JSON, each at most as long as the reader's buffer.
 type session struct {
 	in  *bufio.Reader
 	out io.Writer
@@ -78,7 +78,7 @@ func (s session) readAnswer() (a answer, err error) {
 	return a, err
 }
 
-// send hands files over and closes conn. It returns where the last one is kept, and how many segments were new.
+// send transfers files and closes conn. It returns where the last file is stored, and how many segments were new.
 func send(ctx context.Context, conn net.Conn, paths []string) (location string, copied int, err error) {
 	s, end := newSession(ctx, conn)
 	defer end()
@@ -99,7 +99,7 @@ func (s session) sendFile(path string) (location string, sent bool, err error) {
 	if err != nil {
 		return "", false, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only
 	info, err := f.Stat()
 	if err != nil {
 		return "", false, err

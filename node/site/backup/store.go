@@ -23,9 +23,9 @@ import (
 
 const (
 	partSuffix         = ".part"
-	maxBackupsPerChild = 3        // states of one child
-	fileBytesMin       = 64 << 10 // that any file counts as, which bounds their number
-	minFreeBytes       = 1 << 30  // that backups leave free on a node's own disk
+	maxBackupsPerChild = 3
+	fileBytesMin       = 64 << 10 // quota charged for any file, which bounds the number of files
+	minFreeBytes       = 1 << 30  // space that backups leave free on a node's own disk
 )
 
 var (
@@ -33,26 +33,26 @@ var (
 	datedName   = regexp.MustCompile(`^\d{8}T\d{6}Z\.(state|backup)$`)
 )
 
-// segmentPath is the layout of federation/archive.
+// segmentPath returns a segment's path in the layout of federation/archive.
 func segmentPath(dir, name string) string { return filepath.Join(dir, name[:2], name) }
 
 func stateFileOf(note string) string { return strings.TrimSuffix(note, manifestSuffix) + stateSuffix }
 
-// Store keeps the backups of children, each in a directory that can be restored as it is. It cannot open them.
+// Store holds the backups of child sites, each in a directory that can be restored as it is. It cannot decrypt them.
 type Store struct {
 	Dir   string
-	Name  string       // of this node, for the child to know where to look
+	Name  string       // this node's name, so that the child knows where its backup is
 	Quota func() int64 // bytes for each child
 
-	Handlers       map[string]Handler // by what children ask for; set before Serve
-	activeRequests sync.Map           // of the children that are being answered
-	used           sync.Map           // bytes by a child's directory, so that Used walks each only once
+	Handlers       map[string]Handler // by kind of request; set before Serve
+	activeRequests sync.Map           // the children whose request is being served
+	used           sync.Map           // cached bytes per child directory, so that Used walks each only once
 }
 
-// Used returns how much of its quota each child takes, by its code.
+// Used returns the bytes of quota that each child uses, by site code.
 func (st *Store) Used() map[string]int64 {
 	out := map[string]int64{}
-	children, _ := os.ReadDir(st.Dir) // there is none before the first backup
+	children, _ := os.ReadDir(st.Dir) // the directory does not exist before the first backup
 	for _, child := range children {
 		if !child.IsDir() {
 			continue
@@ -67,9 +67,9 @@ func (st *Store) Used() map[string]int64 {
 	return out
 }
 
-// quotaUsage counts as tidy does, and removes nothing.
+// quotaUsage counts the used bytes as pruneBackups does, but removes nothing.
 func quotaUsage(dir string) (used int64) {
-	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // the next backup reports what cannot be read
+	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // the next backup reports unreadable files
 		if err == nil && !e.IsDir() {
 			if info, err := e.Info(); err == nil {
 				used += max(info.Size(), fileBytesMin)
@@ -80,16 +80,16 @@ func quotaUsage(dir string) (used int64) {
 	return used
 }
 
-// Serve takes one backup of a child, or answers one request, and closes conn.
+// Serve receives one backup from a child, or answers one request, and closes conn.
 func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
 	s, end := newSession(ctx, conn)
 	defer end()
-	if start, _ := s.in.Peek(len(requestStart)); string(start) == requestStart { // an error comes again with the next read
+	if start, _ := s.in.Peek(len(requestStart)); string(start) == requestStart { // the next read returns any error again
 		return st.answerRequest(ctx, s, child.Site)
 	}
 	err := st.serve(s, filepath.Join(st.Dir, child.Site.String()))
 	if err != nil {
-		_ = s.writeMessage(answer{Refusal: err.Error()}) // it may be the line that failed
+		_ = s.writeMessage(answer{Refusal: err.Error()}) // the connection itself may have failed
 	}
 	return err
 }
@@ -102,7 +102,7 @@ func (st *Store) serve(s session, dir string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = unlock() }() // the lock ends with the process at the latest
+	defer func() { _ = unlock() }() // the lock is released at process exit at the latest
 	defer func() { st.used.Store(dir, quotaUsage(dir)) }()
 	used, err := pruneBackups(dir)
 	if err != nil {
@@ -148,10 +148,10 @@ func (st *Store) serve(s session, dir string) error {
 	}
 }
 
-// touch marks a file as needed by the backup that is coming in.
+// touch marks a file as needed by the incoming backup.
 func touch(path string, arrival time.Time) error { return os.Chtimes(path, time.Time{}, arrival) }
 
-// receive goes on where an earlier session was cut.
+// receive receives one file, resuming where an earlier session was interrupted.
 func (s session) receive(path string, size int64, arrival time.Time) error {
 	if err := durable.EnsureDir(filepath.Dir(path), 0o700); err != nil {
 		return err
@@ -163,7 +163,7 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Close() }() // Sync has told
+	defer func() { _ = f.Close() }() // Sync below reports write errors
 	sum := gmcrypto.NewSM3()
 	have, err := io.Copy(sum, io.LimitReader(f, size))
 	if err != nil {
@@ -188,7 +188,8 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	return durable.Replace(f.Name(), path)
 }
 
-// pruneBackups keeps the backups that arrived last and the segments offered since the first of them, and returns what they take.
+// pruneBackups keeps only the most recently received backups and the segments offered since the oldest of those. It
+// returns the quota that they use.
 func pruneBackups(dir string) (used int64, err error) {
 	names, err := listManifests(dir)
 	if err != nil {

@@ -19,39 +19,42 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Site is the running site as a backup needs it.
+// Site is the view of the running site that a backup needs.
 type Site struct {
 	Node, Version string
 	Credentials   *enrol.Credentials
 	// State writes a snapshot and returns the index of its last entry.
 	State func(w io.Writer) (index uint64, err error)
-	// ListSegments lists the segments that the state names now, the newest first; nil: it names none.
+	// ListSegments lists the segments that the state currently refers to, newest first. Nil means that there are none.
 	ListSegments func() ([]archive.Digest, error)
-	Pieces       archive.Source // gives them, from this node or another; nil: they are counted, and the caller copies them
-	// Contents adds what lies outside the ledger, and returns facts about it that are kept as JSON; nil: there is nothing.
+	Pieces       archive.Source // source of the segments, on this node or another; nil = only count them, and the caller copies them
+	// Contents adds the data outside the ledger, and returns metadata about it that is stored as JSON. Nil means that
+	// there is no such data.
 	Contents func(*Writer) (facts any, err error)
-	// Scratch is a directory in which the state, which has these Tables, is restored on trial; "" = it is not.
+	// Scratch is the directory for the trial restore of the state, with Tables as its tables. If it is empty, there is
+	// no trial.
 	Scratch string
 	Tables  func() []fsm.Spec
 
-	previous string // the name of the last backup, if that lies in another directory
+	previous string // name of the previous backup, if that is in another directory
 }
 
-// Taken tells what a backup did.
+// Taken is the result of a backup.
 type Taken struct {
-	Note     string    `json:"note"` // path
+	Note     string    `json:"note"` // path of the manifest
 	At       time.Time `json:"at"`
 	Index    uint64    `json:"index"`
 	State    int64     `json:"state_bytes"`
-	Segments int       `json:"segments"`          // in all
-	Copied   int       `json:"copied"`            // now
-	Untried  string    `json:"untried,omitempty"` // why there was no trial
+	Segments int       `json:"segments"`          // total
+	Copied   int       `json:"copied"`            // segments copied by this backup
+	Untried  string    `json:"untried,omitempty"` // why there was no trial restore
 
-	chunks []string // of its contents
+	chunks []string // the chunks of its contents
 	fresh  int      // chunks that were not there before
 }
 
-// Take writes a backup into dir, which it makes. What earlier ones have copied is not copied again.
+// Take writes a backup into dir, which it creates if needed. It does not copy again the data that earlier backups have
+// copied.
 func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	keys, err := s.Credentials.Recoverable()
 	if err != nil {
@@ -64,7 +67,7 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = unlock() }() // the lock ends with the process at the latest
+	defer func() { _ = unlock() }() // the lock is released at process exit at the latest
 	if err := checkSameSite(dir, keys); err != nil {
 		return nil, err
 	}
@@ -90,15 +93,15 @@ func Take(ctx context.Context, s Site, dir string) (*Taken, error) {
 		return nil, err
 	}
 	t := &Taken{Note: path, At: at, Index: note.Index, State: note.Bytes, Segments: note.Segments, Copied: copied, chunks: names, fresh: fresh}
-	if err := s.prepareTrial(note.Bytes); err != nil { // on a disk that fills up a backup is wanted all the more
+	if err := s.prepareTrial(note.Bytes); err != nil { // keep the backup, which matters all the more when a disk is filling up
 		t.Untried = err.Error()
-	} else if err := s.trialRestore(ctx, path); err != nil { // it must not push out those that were good
+	} else if err := s.trialRestore(ctx, path); err != nil { // remove it, so that it does not displace good backups
 		return nil, fmt.Errorf("its trial restore failed: %w", errors.Join(err, durable.Remove(path), durable.Remove(stateFileOf(path))))
 	}
 	return t, errors.Join(removeOldBackups(dir), sweepChunks(dir, s.Credentials.Sealer))
 }
 
-// checkSameSite keeps two sites from sharing a directory: the second would let go of the first one's states.
+// checkSameSite keeps two sites from sharing a directory, where the second would delete the first one's states.
 func checkSameSite(dir string, keys *enrol.Recoverable) error {
 	names, err := listManifests(dir)
 	if err != nil || len(names) == 0 {
@@ -106,7 +109,7 @@ func checkSameSite(dir string, keys *enrol.Recoverable) error {
 	}
 	last, err := readManifest(filepath.Join(dir, names[len(names)-1]))
 	if err != nil {
-		return nil // damaged: this backup takes its place
+		return nil // the last manifest is damaged; this backup replaces it
 	}
 	if last.Keys.Site != keys.Site {
 		return fmt.Errorf("%s holds backups of %s: choose another directory for %s", dir, last.Keys.Site, keys.Site)
@@ -139,8 +142,8 @@ func (c *byteCounter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// copySegments brings the directory's archive up to what the state names. The list is read after the state, so it has at least
-// what the copied state needs.
+// copySegments copies the segments that the state refers to into the directory's archive. The list is read after the
+// state was copied, so it includes every segment that the copied state needs.
 func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTime time.Time) (copied int, err error) {
 	if s.ListSegments == nil {
 		return 0, nil
@@ -182,7 +185,8 @@ func (s *Site) writeManifest(path string, note *Note) error {
 	return durable.WriteFile(path, append(append(raw, '\n'), base64.StdEncoding.EncodeToString(signature)+"\n"...), 0o600)
 }
 
-// sweepSegments removes the segments that no state kept here names: each backup has touched those that its own did.
+// sweepSegments removes the segments that no retained state refers to. It goes by modification time, because each
+// backup touches the segments of its state.
 func sweepSegments(dir string, target *archive.Archive) error {
 	names, err := listManifests(dir)
 	if err != nil || len(names) < maxRetainedBackups {
@@ -190,13 +194,13 @@ func sweepSegments(dir string, target *archive.Archive) error {
 	}
 	oldest, err := time.Parse(nameLayout+manifestSuffix, names[len(names)-maxRetainedBackups+1])
 	if err != nil {
-		return nil // not one of ours: a person has put it here
+		return nil // not a generated name; a user has put the file here
 	}
 	_, err = target.Sweep(oldest, func(archive.Digest) bool { return false })
 	return err
 }
 
-// removeOldBackups lets the oldest states go, with their notes first.
+// removeOldBackups deletes the oldest backups beyond maxRetainedBackups, each manifest before its state.
 func removeOldBackups(dir string) error {
 	names, err := listManifests(dir)
 	if err != nil {
@@ -212,7 +216,8 @@ func removeOldBackups(dir string) error {
 	return nil
 }
 
-// CopySegments brings the backup's segments into a node's archive, and returns those that are damaged: the rest is whole.
+// CopySegments copies the backup's segments into a node's archive. It returns those that are damaged; all others are
+// intact.
 func (c *Copy) CopySegments(ctx context.Context, to string, sealer archive.Sealer) (copied int, damaged []archive.Digest, err error) {
 	from, err := archive.Open(archive.Config{Dir: filepath.Join(c.dir, segmentsDir), Sealer: sealer})
 	if err != nil {

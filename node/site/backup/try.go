@@ -16,7 +16,8 @@ import (
 	"fengsui/node/auth/enrol"
 )
 
-// sampleMax is how many segments a trial reads through. Each was checked when it was copied; a year of them every night would be too much.
+// sampleMax is how many segments a trial restore reads. Each was checked when it was copied, and reading a year of them
+// every night would cost too much.
 const sampleMax = 16
 
 func (s *Site) prepareTrial(stateBytes int64) error {
@@ -26,8 +27,8 @@ func (s *Site) prepareTrial(stateBytes int64) error {
 	return errors.Join(os.RemoveAll(s.Scratch), durable.CheckFreeSpace(filepath.Dir(s.Scratch), 2*uint64(stateBytes)+minFreeBytes))
 }
 
-// trialRestore restores a backup's state into a directory that it then removes, and reads some of the segments beside it. The secrets it cannot open: that takes the
-// recovery key.
+// trialRestore restores a backup's state into a temporary directory, and reads a sample of its segments. It cannot
+// check the secrets, because that needs the recovery key.
 func (s *Site) trialRestore(ctx context.Context, note string) (err error) {
 	c, err := Open(note)
 	if err != nil {
@@ -69,7 +70,7 @@ func (s *Site) verifySegmentSample(ctx context.Context, dir string) error {
 	all = slices.DeleteFunc(all, func(d archive.Digest) bool { return isChunk(segmentPath(dir, d.String())) })
 	for _, i := range rand.Perm(len(all))[:min(len(all), sampleMax)] {
 		if err := copies.Check(ctx, all[i], 0); errors.Is(err, archive.ErrDamaged) {
-			return errors.Join(err, copies.Remove(all[i])) // so that the next backup copies it again
+			return errors.Join(err, copies.Remove(all[i])) // removed so that the next backup copies it again
 		} else if err != nil {
 			return err
 		}
@@ -77,11 +78,12 @@ func (s *Site) verifySegmentSample(ctx context.Context, dir string) error {
 	return nil
 }
 
-// NewestKeys returns the site's keys from the newest note beside this backup that is whole. The tree knows a site by its last key, and that opens all
-// older records: so a state from before a change of keys comes back into the tree as long as one later note is there.
+// NewestKeys returns the site's keys from the newest valid manifest in this backup's directory. The tree knows a site
+// by its latest key, which also decrypts all older records. So a state from before a change of keys can rejoin the
+// tree, as long as one later manifest exists.
 func (c *Copy) NewestKeys(key *gmcrypto.PrivateKey) *enrol.Recoverable {
 	newest := c
-	names, _ := listManifests(c.dir) // without others its own keys are the newest
+	names, _ := listManifests(c.dir) // on error, this backup's own keys are used
 	for _, name := range names {
 		other, err := readManifest(filepath.Join(c.dir, name))
 		if err != nil || other.Keys.Site != c.Keys.Site || !other.At.After(newest.At) {
@@ -95,7 +97,8 @@ func (c *Copy) NewestKeys(key *gmcrypto.PrivateKey) *enrol.Recoverable {
 	return newest.Keys
 }
 
-// isDecryptableBy tells a note of the same site from one that a stranger has made: anybody can encrypt to the recovery key.
+// isDecryptableBy reports whether the sealer from a later manifest can decrypt this backup's data. That distinguishes a
+// manifest of the same site from a forged one, since anyone can encrypt to the recovery key.
 func (c *Copy) isDecryptableBy(key *gmcrypto.PrivateKey, later *gmcrypto.Sealer) bool {
 	_, own, err := c.Keys.Open(key)
 	if err == nil {
