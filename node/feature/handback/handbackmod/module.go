@@ -60,11 +60,11 @@ func (m *Module) open(h *module.Host) error {
 		RevokeSite: m.revokeSite, RevokePlatform: m.revokePlatform, RevokeHost: m.revokeHost,
 	}
 	m.backups.Uplink = m.svc.Uplink
-	m.backups.Answer(handback.AskRecords, func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
+	m.backups.HandleRequest(handback.AskRecords, func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 		m.Settle(ctx)
 		return m.svc.Ledger.Serve(ctx, conn, child)
 	})
-	m.backups.Answer(handback.AskObservations, func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
+	m.backups.HandleRequest(handback.AskObservations, func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 		return m.Observations.ServeOwn(ctx, conn, child)
 	})
 	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // an unreadable ledger is reported elsewhere

@@ -43,7 +43,7 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openBackups(); err != nil {
 		return err
 	}
-	m.countBackups()
+	m.registerMetrics()
 	m.Health.Add("backup", m.svc.Check)
 	if m.Standalone {
 		m.Lifecycle.Add(lifecycle.Service{Name: "backup", Order: 460, Budget: 10 * time.Second, Run: m.svc.Run, Restart: true, Why: "it reads the ledger and uses the uplink"})

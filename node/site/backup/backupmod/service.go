@@ -31,15 +31,15 @@ func (m *Module) segments() (list []archive.Digest, err error) {
 	return list, err
 }
 
-// pieces are those of this node's archive, which asks others for what it lacks.
-type pieces struct{ m *Module }
+// segmentSource are those of this node's archive, which asks others for what it lacks.
+type segmentSource struct{ m *Module }
 
 // Pieces makes a segment whole here before it gives it.
-func (p pieces) Pieces(ctx context.Context, d archive.Digest, first, count int, take func([]byte) error) error {
-	if err := p.m.storage.Archive.Ensure(ctx, d); err != nil {
+func (s segmentSource) Pieces(ctx context.Context, d archive.Digest, first, count int, take func([]byte) error) error {
+	if err := s.m.storage.Archive.Ensure(ctx, d); err != nil {
 		return err
 	}
-	return p.m.storage.Archive.Pieces(ctx, d, first, count, take)
+	return s.m.storage.Archive.Pieces(ctx, d, first, count, take)
 }
 
 // Backup copies the site to a directory on this machine, or where planned backups go.
@@ -54,13 +54,13 @@ func (m *Module) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, e
 	return made, nil
 }
 
-// depotDir holds the backups of children.
-const depotDir = "backups"
+// childBackupsDir holds the backups of children.
+const childBackupsDir = "backups"
 
 func (m *Module) openBackups() error {
 	m.svc = &backup.Manager{
 		Site: backup.Site{
-			Node: m.Config.Node, Version: m.Version, Credentials: m.Cred, State: m.mesh.State.Copy, ListSegments: m.segments, Pieces: pieces{m},
+			Node: m.Config.Node, Version: m.Version, Credentials: m.Cred, State: m.mesh.State.Copy, ListSegments: m.segments, Pieces: segmentSource{m},
 			Tables: func() []fsm.Spec { return m.mesh.Tables(m.Site) }, Contents: m.contents,
 		},
 		Data: m.Config.Data, Archive: filepath.Join(m.Config.Data, format.ArchiveDir), Ensure: m.storage.Archive.Ensure, Plan: m.backupPlan, Logger: m.Log.With("part", "backup"),
@@ -72,7 +72,7 @@ func (m *Module) openBackups() error {
 			return m.tree.Throttle(ctx, conn), nil
 		},
 	}
-	m.store = &backup.Store{Dir: filepath.Join(m.Config.Data, depotDir), Name: m.Config.Site + "/" + m.Config.Node, Quota: func() int64 { return m.Live.Load().Backup.Quota }}
+	m.store = &backup.Store{Dir: filepath.Join(m.Config.Data, childBackupsDir), Name: m.Config.Site + "/" + m.Config.Node, Quota: func() int64 { return m.Live.Load().Backup.Quota }}
 	m.store.Handlers = map[string]backup.Handler{}
 	m.tree.Replicate(link.KindBackup, m.store.Serve, func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
 		return m.Uplink(ctx, parent, open)
@@ -80,8 +80,8 @@ func (m *Module) openBackups() error {
 	return nil
 }
 
-// Answer lets a module serve one kind of request of children. Call it from Open.
-func (m *Module) Answer(what string, h backup.Handler) { m.store.Handlers[what] = h }
+// HandleRequest lets a module serve one kind of request of children. Call it from Open.
+func (m *Module) HandleRequest(kind string, h backup.Handler) { m.store.Handlers[kind] = h }
 
 func (m *Module) contents(w *backup.Writer) (any, error) {
 	return nodefiles.Node{Config: m.Live.Load(), Observations: m.Observations, Files: m.BackupFiles, ChildBackups: m.store.Dir}.Save(w)
@@ -96,7 +96,7 @@ func (m *Module) backupPlan() backup.Plan {
 	return plan
 }
 
-func (m *Module) countBackups() {
+func (m *Module) registerMetrics() {
 	m.AddFamily(telemetry.Family{
 		Name: "fengsui_child_backup_bytes", Help: "Disk that the backups of a child take of backup.quota.", Kind: telemetry.Gauge, Labels: []string{"site"},
 		Read: func(emit func(float64, ...string)) {
