@@ -1,4 +1,4 @@
-// Package backupmod makes backups, on request and by plan, and keeps those of child sites.
+// Package backupmod makes backups, on request and on a schedule, and stores those of child sites.
 package backupmod
 
 import (
@@ -21,7 +21,7 @@ type Module struct {
 	storage *storagemod.Module
 	tree    *tree.Tree
 
-	// Uplink is set by a later module. It runs on the leader, with streams on which the parent can be asked (backup.Ask).
+	// Uplink is set by a later module. It runs on the leader, with streams for requests to the parent (backup.Ask).
 	Uplink tree.Uplink
 
 	svc   *backup.Manager

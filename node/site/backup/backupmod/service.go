@@ -19,7 +19,7 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// segments lists what the state names of the archive, the newest first.
+// segments lists the archive segments that the state refers to, newest first.
 func (m *Module) segments() (list []archive.Digest, err error) {
 	runs, err := m.mesh.Runs()
 	slices.SortFunc(runs, func(a, b *journal.Run) int { return int(min(max(b.Newest-a.Newest, -1), 1)) })
@@ -31,10 +31,10 @@ func (m *Module) segments() (list []archive.Digest, err error) {
 	return list, err
 }
 
-// segmentSource are those of this node's archive, which asks others for what it lacks.
+// segmentSource reads segments from this node's archive, which fetches missing ones from other nodes.
 type segmentSource struct{ m *Module }
 
-// Pieces makes a segment whole here before it gives it.
+// Pieces ensures that the whole segment is on this node, and then passes the requested pieces to take.
 func (s segmentSource) Pieces(ctx context.Context, d archive.Digest, first, count int, take func([]byte) error) error {
 	if err := s.m.storage.Archive.Ensure(ctx, d); err != nil {
 		return err
@@ -42,19 +42,19 @@ func (s segmentSource) Pieces(ctx context.Context, d archive.Digest, first, coun
 	return s.m.storage.Archive.Pieces(ctx, d, first, count, take)
 }
 
-// Backup copies the site to a directory on this machine, or where planned backups go.
+// Backup copies the site to a directory on this machine, or to the destination of scheduled backups.
 func (m *Module) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, error) {
 	if within, err := filepath.Rel(m.Config.Data, r.To); err == nil && filepath.IsLocal(within) {
 		return api.Backup{}, api.Problemf(api.CodeBadRequest, "a backup should survive the disk", "%s lies inside the data directory", r.To)
 	}
 	made, err := m.svc.Take(ctx, r.To)
 	if err != nil {
-		return api.Backup{}, api.Problemf(api.CodeRefused, "", "no backup was made: %v", err) // no recovery key, another site's directory, a full disk: for who asked to mend
+		return api.Backup{}, api.Problemf(api.CodeRefused, "", "no backup was made: %v", err) // the caller can fix these: no recovery key, another site's directory, a full disk
 	}
 	return made, nil
 }
 
-// childBackupsDir holds the backups of children.
+// childBackupsDir holds the backups of child sites.
 const childBackupsDir = "backups"
 
 func (m *Module) openBackups() error {
@@ -80,7 +80,7 @@ func (m *Module) openBackups() error {
 	return nil
 }
 
-// HandleRequest lets a module serve one kind of request of children. Call it from Open.
+// HandleRequest registers a module's handler for one kind of request from children. Call it from Open.
 func (m *Module) HandleRequest(kind string, h backup.Handler) { m.store.Handlers[kind] = h }
 
 func (m *Module) contents(w *backup.Writer) (any, error) {
