@@ -79,7 +79,7 @@ func (r *RecoveryResult) noteTreePosition(f *fsm.FSM, cfg *config.Config, copied
 		return errors.Join(errParent, errNodes, errSites)
 	})
 	r.Parent = place.Parent
-	r.MissLater(place, cfg)
+	r.AddMissingSinceBackup(place, cfg)
 	return err
 }
 

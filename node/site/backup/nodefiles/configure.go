@@ -30,7 +30,7 @@ func indexOf(list []config.Setting, key string) int {
 	return slices.IndexFunc(list, func(s config.Setting) bool { return s.Key == key })
 }
 
-func reachedAt(listen, advertise string) string { return cmp.Or(advertise, listen) }
+func reachableAddr(listen, advertise string) string { return cmp.Or(advertise, listen) }
 
 // configure writes the configuration file: the backup's settings as far as they fit this machine, under those that the file has already.
 func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
@@ -43,21 +43,21 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 		given.Keys = slices.DeleteFunc(given.Keys, func(s config.Setting) bool { return s.Key == "capture.external_net" })
 	}
 	if _, held := r.contents.Items[itemConfig]; held {
-		if _, err := r.lay(itemConfig, filepath.Join(r.dir, originalFile)); err != nil {
+		if _, err := r.restoreItem(itemConfig, filepath.Join(r.dir, originalFile)); err != nil {
 			return nil, err
 		}
 	}
-	taken, err := r.fitKeys(given)
+	taken, err := r.adaptKeys(given)
 	if err != nil {
 		return nil, err
 	}
-	lists, err := r.fitLists(given)
+	lists, err := r.adaptLists(given)
 	if err != nil {
 		return nil, err
 	}
 	for i, s := range given.Keys {
 		if s.File {
-			given.Keys[i].Value = r.quote(path, s.Text())
+			given.Keys[i].Value = r.quotePath(path, s.Text())
 		}
 	}
 	var text string
@@ -68,8 +68,8 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 			break
 		}
 		var problems config.Problems
-		if !errors.As(err, &problems) || !r.giveUp(&taken, lists, problems[0]) {
-			r.Miss("configuration", "nothing was taken over, see %s: %v", originalFile, err)
+		if !errors.As(err, &problems) || !r.dropSetting(&taken, lists, problems[0]) {
+			r.AddMissing("configuration", "nothing was taken over, see %s: %v", originalFile, err)
 			return cfg, nil
 		}
 	}
@@ -87,32 +87,32 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	return &merged, nil
 }
 
-// giveUp leaves out the setting that a problem is about, and tells whether it was one of the backup's.
-func (r *restorer) giveUp(taken *[]config.Setting, lists map[string][][]config.Setting, p config.Problem) bool {
+// dropSetting leaves out the setting that a problem is about, and tells whether it was one of the backup's.
+func (r *restorer) dropSetting(taken *[]config.Setting, lists map[string][][]config.Setting, p config.Problem) bool {
 	if i := indexOf(*taken, p.Key); i >= 0 {
-		r.Miss(p.Key, "was %s, and %s", (*taken)[i].Value, p.Text)
+		r.AddMissing(p.Key, "was %s, and %s", (*taken)[i].Value, p.Text)
 		*taken = slices.Delete(*taken, i, i+1)
 		return true
 	}
 	name, rest, _ := strings.Cut(p.Key, "[")
-	place, _, _ := strings.Cut(rest, "]")
-	if i, err := strconv.Atoi(place); err == nil && i < len(lists[name]) {
-		r.Miss(name, "%s: %s: %s", textOf(lists[name][i], "name"), p.Key, p.Text)
+	index, _, _ := strings.Cut(rest, "]")
+	if i, err := strconv.Atoi(index); err == nil && i < len(lists[name]) {
+		r.AddMissing(name, "%s: %s: %s", textOf(lists[name][i], "name"), p.Key, p.Text)
 		lists[name], r.Settings = slices.Delete(lists[name], i, i+1), r.Settings-1
 		return true
 	}
 	return false
 }
 
-// quote writes a path inside the directory of the configuration file relative to it, so that the directory can be moved.
-func (r *restorer) quote(file, path string) string {
+// quotePath writes a path inside the directory of the configuration file relative to it, so that the directory can be moved.
+func (r *restorer) quotePath(file, path string) string {
 	if within, err := filepath.Rel(filepath.Dir(file), path); err == nil && filepath.IsLocal(within) && filepath.Dir(file) == r.dir {
 		path = within
 	}
 	return strconv.Quote(path)
 }
 
-func (r *restorer) fitKeys(given config.Portable) (taken []config.Setting, err error) {
+func (r *restorer) adaptKeys(given config.Portable) (taken []config.Setting, err error) {
 	var certificates []config.Setting
 	complete := true
 	for _, s := range r.Config.Keys {
@@ -124,16 +124,16 @@ func (r *restorer) fitKeys(given config.Portable) (taken []config.Setting, err e
 			s.Value = strconv.Quote(r.rebase(s.Text()))
 			certificates, complete = append(certificates, s), complete && exists(s.Text())
 		default:
-			why, err := r.fit(s.Key, &s)
+			reason, err := r.adaptSetting(s.Key, &s)
 			if err != nil {
 				return nil, err
 			}
-			if why == "" {
+			if reason == "" {
 				taken = append(taken, s)
 			} else if s.Key == "passphrase_file" {
-				r.Miss(s.Key, "%s, so this node's key is not encrypted; to have that, put the file there and restore again", why)
+				r.AddMissing(s.Key, "%s, so this node's key is not encrypted; to have that, put the file there and restore again", reason)
 			} else {
-				r.Miss(s.Key, "%s", why)
+				r.AddMissing(s.Key, "%s", reason)
 			}
 		}
 	}
@@ -141,32 +141,32 @@ func (r *restorer) fitKeys(given config.Portable) (taken []config.Setting, err e
 		return append(taken, certificates...), nil
 	}
 	for _, s := range certificates {
-		r.Miss(s.Key, "was %s; backups hold no keys of the console, which now has a certificate of the site's own authority", s.Text())
+		r.AddMissing(s.Key, "was %s; backups hold no keys of the console, which now has a certificate of the site's own authority", s.Text())
 	}
 	return taken, nil
 }
 
-func (r *restorer) fitLists(given config.Portable) (map[string][][]config.Setting, error) {
+func (r *restorer) adaptLists(given config.Portable) (map[string][][]config.Setting, error) {
 	lists := given.Lists
 	for _, name := range []string{"capture.sources", "inputs", "share"} {
 		own := lists[name]
 		for _, entry := range r.Config.Lists[name] {
-			called, why := textOf(entry, "name"), ""
-			if slices.ContainsFunc(own, func(e []config.Setting) bool { return textOf(e, "name") == called }) {
+			entryName, reason := textOf(entry, "name"), ""
+			if slices.ContainsFunc(own, func(e []config.Setting) bool { return textOf(e, "name") == entryName }) {
 				continue
 			}
-			for i := 0; i < len(entry) && why == ""; i++ {
+			for i := 0; i < len(entry) && reason == ""; i++ {
 				var err error
-				if why, err = r.fit(name+" "+called+": "+entry[i].Key, &entry[i]); err != nil {
+				if reason, err = r.adaptSetting(name+" "+entryName+": "+entry[i].Key, &entry[i]); err != nil {
 					return nil, err
 				}
 			}
-			if why != "" {
-				r.Miss(name, "%s: %s", called, why)
+			if reason != "" {
+				r.AddMissing(name, "%s: %s", entryName, reason)
 				continue
 			}
 			if device := textOf(entry, "interface"); !hasInterface(device) {
-				r.Miss(name, "%s: this machine has no interface %s; the source stays in %s, and is tried again and again", called, device, config.FileName)
+				r.AddMissing(name, "%s: this machine has no interface %s; the source stays in %s, and is tried again and again", entryName, device, config.FileName)
 			}
 			lists[name], r.Settings = append(lists[name], entry), r.Settings+1
 		}
@@ -174,14 +174,14 @@ func (r *restorer) fitLists(given config.Portable) (map[string][][]config.Settin
 	return lists, nil
 }
 
-// fit adapts a setting to this machine, or says why it cannot be used here.
-func (r *restorer) fit(label string, s *config.Setting) (why string, err error) {
+// adaptSetting adapts a setting to this machine, or says why it cannot be used here.
+func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string, err error) {
 	was := s.Text()
 	switch {
 	case s.File:
 		path := r.rebase(was)
 		if !isOutput(s.Key) && !exists(path) {
-			if path, err = r.layNamed(was, path); path == "" {
+			if path, err = r.restoreReferencedFile(was, path); path == "" {
 				return was + " is not on this machine, and not in the backup", err
 			}
 			if path != r.rebase(was) {
@@ -191,7 +191,7 @@ func (r *restorer) fit(label string, s *config.Setting) (why string, err error) 
 		s.Value = strconv.Quote(path)
 	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !isLocal(was):
 		host, port, _ := net.SplitHostPort(was) // isLocal has read it
-		old, _, _ := net.SplitHostPort(reachedAt(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise")))
+		old, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise")))
 		now, _, _ := net.SplitHostPort(r.listen)
 		if ip, _ := netip.ParseAddr(now); host != old || !ip.IsValid() || ip.IsUnspecified() {
 			return was + " is no address of this machine", nil
@@ -212,9 +212,9 @@ func (r *restorer) rebase(path string) string {
 	return path
 }
 
-// layNamed writes a file or directory that the configuration named to path, or below config.d if that lies outside the data directory. It returns where;
+// restoreReferencedFile writes a file or directory that the configuration named to path, or below config.d if that lies outside the data directory. It returns where;
 // "" if the backup does not have it.
-func (r *restorer) layNamed(was, path string) (string, error) {
+func (r *restorer) restoreReferencedFile(was, path string) (string, error) {
 	if within, err := filepath.Rel(r.dir, path); err != nil || !filepath.IsLocal(within) {
 		path = filepath.Join(r.dir, namedDir, filepath.Clean(string(filepath.Separator)+was))
 	}
@@ -222,7 +222,7 @@ func (r *restorer) layNamed(was, path string) (string, error) {
 	for item := range r.contents.Items {
 		name, named := strings.CutPrefix(item, prefixNamed)
 		if within, err := filepath.Rel(was, name); named && err == nil && filepath.IsLocal(within) {
-			if whole, err := r.lay(item, filepath.Join(path, within)); !whole {
+			if complete, err := r.restoreItem(item, filepath.Join(path, within)); !complete {
 				return "", err
 			}
 			found = path

@@ -34,32 +34,32 @@ type Result struct {
 	Missing      []Note `json:"missing,omitempty"`
 }
 
-// Miss notes that something is missing.
-func (r *Result) Miss(what, format string, args ...any) {
+// AddMissing notes that something is missing.
+func (r *Result) AddMissing(what, format string, args ...any) {
 	r.Missing = append(r.Missing, Note{what, fmt.Sprintf(format, args...)})
 }
 
 type restorer struct {
 	*Result
-	facts
+	nodeInfo
 	contents *backup.Contents
 	dir      string // the new data directory
 	listen   string // of the new node
 }
 
-func read(c *backup.Copy, sealer *gmcrypto.Sealer) (*restorer, error) {
+func openBackup(c *backup.Copy, sealer *gmcrypto.Sealer) (*restorer, error) {
 	contents, err := c.OpenContents(sealer)
 	if contents == nil {
 		return nil, err
 	}
 	r := &restorer{contents: contents}
-	return r, json.Unmarshal(contents.Facts, &r.facts)
+	return r, json.Unmarshal(contents.Facts, &r.nodeInfo)
 }
 
 // Addresses returns listen and advertise of the node that made a backup, as far as the backup tells.
 func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 	known := map[string]string{}
-	if r, err := read(c, sealer); r != nil && err == nil {
+	if r, err := openBackup(c, sealer); r != nil && err == nil {
 		for _, key := range []string{"listen", "advertise"} {
 			if text := textOf(r.Config.Keys, key); text != "" {
 				known[key] = text
@@ -73,12 +73,12 @@ func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 // configuration. What is damaged in the backup is noted in out; an error is about the data directory.
 func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *Result) (*config.Config, error) {
 	const lost = "vulnerabilities, found assets, host data, website baselines, intelligence files, learnt baselines and the configuration"
-	r, err := read(c, sealer)
+	r, err := openBackup(c, sealer)
 	if err != nil {
-		out.Miss("files", "%s: %v; an older backup may lie beside this one", lost, err)
+		out.AddMissing("files", "%s: %v; an older backup may lie beside this one", lost, err)
 		return cfg, nil
 	} else if r == nil {
-		out.Miss("files", "%s: release %s, which made this backup, left them out. Import reports and intelligence files (--replace) again; "+
+		out.AddMissing("files", "%s: release %s, which made this backup, left them out. Import reports and intelligence files (--replace) again; "+
 			"set enforce.mode, console.listen, passphrase_file, sources and inputs in %s; events need fengsui store restore", lost, c.Version, config.FileName)
 		return cfg, nil
 	}
@@ -86,37 +86,37 @@ func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *R
 		return nil, err
 	}
 	r.Result, r.listen = out, cfg.Listen
-	if err := r.observations(identity.Site(cfg.Site), sealer, cfg); err != nil {
+	if err := r.restoreObservations(identity.Site(cfg.Site), sealer, cfg); err != nil {
 		return nil, err
 	}
 	for _, item := range slices.Sorted(maps.Keys(r.contents.Items)) {
 		if within, ok := strings.CutPrefix(item, prefixData); ok && filepath.IsLocal(within) {
-			if _, err := r.lay(item, filepath.Join(r.dir, within)); err != nil {
+			if _, err := r.restoreItem(item, filepath.Join(r.dir, within)); err != nil {
 				return nil, err
 			}
 		}
 	}
-	r.notInBackups()
+	r.noteExcluded()
 	r.checkSettingsFile()
 	return r.configure(cfg)
 }
 
-// source remembers why reading failed, which tells a damaged backup from a full disk.
-type source struct {
+// errTrackingReader remembers why reading failed, which tells a damaged backup from a full disk.
+type errTrackingReader struct {
 	io.Reader
 	err error
 }
 
 // Read implements io.Reader.
-func (s *source) Read(p []byte) (int, error) {
-	n, err := s.Reader.Read(p)
+func (r *errTrackingReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
 	if err != nil && !errors.Is(err, io.EOF) {
-		s.err = err
+		r.err = err
 	}
 	return n, err
 }
 
-func (r *restorer) observations(site identity.Site, sealer *gmcrypto.Sealer, cfg *config.Config) error {
+func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Sealer, cfg *config.Config) error {
 	path := filepath.Join(r.dir, observationsFile)
 	if err := durable.Remove(path); err != nil { // of a restore that was interrupted
 		return err
@@ -125,23 +125,23 @@ func (r *restorer) observations(site identity.Site, sealer *gmcrypto.Sealer, cfg
 	if err != nil {
 		return err
 	}
-	from := &source{Reader: r.contents.Open(itemObservations)}
+	from := &errTrackingReader{Reader: r.contents.Open(itemObservations)}
 	own, err := store.Import(from)
 	for _, n := range own {
 		r.Observations += n
 	}
 	if from.err != nil {
-		r.Miss("observations", "all observations after the first %d: %v; an older backup may lie beside this one", r.Observations, from.err)
+		r.AddMissing("observations", "all observations after the first %d: %v; an older backup may lie beside this one", r.Observations, from.err)
 		err = nil
 	}
-	if old := reachedAt(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise")); own["hosts"] > 0 && old != reachedAt(cfg.Listen, cfg.Advertise) {
-		r.Miss("hosts", "the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)", own["hosts"], old)
+	if old := reachableAddr(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise")); own["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
+		r.AddMissing("hosts", "the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)", own["hosts"], old)
 	}
 	return errors.Join(err, store.Close())
 }
 
-// lay writes an item into a file, and tells whether the backup had it whole.
-func (r *restorer) lay(item, path string) (whole bool, err error) {
+// restoreItem writes an item into a file, and tells whether the backup had it whole.
+func (r *restorer) restoreItem(item, path string) (complete bool, err error) {
 	if err := durable.EnsureDir(filepath.Dir(path), 0o700); err != nil {
 		return false, err
 	}
@@ -149,10 +149,10 @@ func (r *restorer) lay(item, path string) (whole bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	from := &source{Reader: r.contents.Open(item)}
+	from := &errTrackingReader{Reader: r.contents.Open(item)}
 	_, err = io.Copy(f, from)
 	if err = errors.Join(err, f.Sync(), f.Close()); from.err != nil {
-		r.Miss("files", "%s: %v", path, from.err)
+		r.AddMissing("files", "%s: %v", path, from.err)
 		return false, durable.Remove(f.Name())
 	} else if err != nil {
 		return false, err
@@ -161,21 +161,21 @@ func (r *restorer) lay(item, path string) (whole bool, err error) {
 	return true, durable.Replace(f.Name(), path)
 }
 
-func (r *restorer) notInBackups() {
+func (r *restorer) noteExcluded() {
 	if r.Events {
-		r.Miss("events", "flows and logs have a backup of their own: bring them back before the first start (fengsui store restore)")
+		r.AddMissing("events", "flows and logs have a backup of their own: bring them back before the first start (fengsui store restore)")
 	}
 	if r.Evidence > 0 {
-		r.Miss("evidence", "%d files with the packets behind alerts", r.Evidence)
+		r.AddMissing("evidence", "%d files with the packets behind alerts", r.Evidence)
 	}
 	if r.Samples > 0 {
-		r.Miss("files.store", "%d files kept from the traffic; the reports about them are back", r.Samples)
+		r.AddMissing("files.store", "%d files kept from the traffic; the reports about them are back", r.Samples)
 	}
 	if len(r.Children) > 0 {
-		r.Miss("backups", "the backups that %s kept here: run fengsui node backup there", strings.Join(r.Children, ", "))
+		r.AddMissing("backups", "the backups that %s kept here: run fengsui node backup there", strings.Join(r.Children, ", "))
 	}
-	for _, why := range r.Unread {
-		r.Miss("files", "could not be read when the backup was made: %s", why)
+	for _, reason := range r.Unread {
+		r.AddMissing("files", "could not be read when the backup was made: %s", reason)
 	}
 }
 
@@ -192,12 +192,12 @@ func (r *restorer) checkSettingsFile() {
 	}
 	for _, s := range stored.Sources {
 		if name := s.Settings.Text("interface"); !hasInterface(name) {
-			r.Miss("capture", "the source %s: this machine has no interface %s (fengsui capture change)", s.Name, name)
+			r.AddMissing("capture", "the source %s: this machine has no interface %s (fengsui capture change)", s.Name, name)
 		}
 	}
 	for _, in := range stored.Inputs {
 		if addr := in.Settings.Text("listen"); !isLocal(addr) {
-			r.Miss("inputs", "the input %s: %s is no address of this machine (fengsui input change)", in.Name, addr)
+			r.AddMissing("inputs", "the input %s: %s is no address of this machine (fengsui input change)", in.Name, addr)
 		}
 	}
 }

@@ -38,8 +38,8 @@ const (
 	namedBytesMax = 256 << 20
 )
 
-// facts is what a backup says of its node. Fields are only ever added.
-type facts struct {
+// nodeInfo is what a backup says of its node. Fields are only ever added.
+type nodeInfo struct {
 	Data     string          `json:"data"` // the node's directory
 	Config   config.Portable `json:"config"`
 	Events   bool            `json:"events,omitempty"` // the node kept events itself
@@ -64,7 +64,7 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &facts{Data: data, Config: c.Portable(), Samples: countFiles(c.Files.Store), Evidence: countFiles(c.Evidence.Dir)}
+	f := &nodeInfo{Data: data, Config: c.Portable(), Samples: countFiles(c.Files.Store), Evidence: countFiles(c.Evidence.Dir)}
 	if c.Evidence.Dir == "" {
 		f.Evidence = countFiles(filepath.Join(data, "evidence"))
 	}
@@ -95,7 +95,7 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 	if c.Path != "" {
 		files[itemConfig] = c.Path
 	}
-	f.named(files)
+	f.addReferencedFiles(files)
 	for _, item := range slices.Sorted(maps.Keys(files)) {
 		if err := f.addFile(w, item, files[item]); err != nil {
 			return nil, err
@@ -111,10 +111,10 @@ func isOutput(key string) bool {
 	return slices.Contains([]string{"data", "files.store", "evidence.dir", "backup.dir"}, key)
 }
 
-// named adds the files that the configuration names.
-func (f *facts) named(files map[string]string) {
-	all := slices.Clone(f.Config.Keys)
-	for _, list := range f.Config.Lists {
+// addReferencedFiles adds the files that the configuration names.
+func (i *nodeInfo) addReferencedFiles(files map[string]string) {
+	all := slices.Clone(i.Config.Keys)
+	for _, list := range i.Config.Lists {
 		all = append(all, slices.Concat(list...)...)
 	}
 	for _, s := range all {
@@ -133,11 +133,11 @@ func (f *facts) named(files map[string]string) {
 	}
 }
 
-func (f *facts) addFile(w *backup.Writer, item, path string) error {
+func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 	file, err := os.Open(path)
 	if err != nil {
 		if !errors.Is(err, fs.ErrNotExist) { // else it has just been replaced by a newer one
-			f.Unread = append(f.Unread, err.Error())
+			i.Unread = append(i.Unread, err.Error())
 		}
 		return nil
 	}
