@@ -6,15 +6,16 @@ import (
 	"fengsui/node/config"
 )
 
-// Place is where a restored site stands in the tree, by its ledger.
+// Place is the position of a restored site in the tree, according to its ledger.
 type Place struct {
 	Parent   string
 	Children []string
-	Others   []string // its nodes besides the one that made the backup
-	Address  string   // of that one; "" if the backup does not tell
+	Others   []string // its nodes other than the one that made the backup
+	Address  string   // of the node that made the backup; "" if unknown
 }
 
-// AddMissingSinceBackup notes what was done after a backup and does not come back, and who will not find the restored node.
+// AddMissingSinceBackup adds notes about the changes made after a backup, which are not restored, and about the
+// children that will not find the restored node.
 func (r *Result) AddMissingSinceBackup(p Place, cfg *config.Config) {
 	if p.Parent == "" {
 		r.AddMissing("later changes", "all that was done here after the backup, since this site has no parent: stop accounts and revoke sites again")

@@ -32,14 +32,15 @@ func indexOf(list []config.Setting, key string) int {
 
 func reachableAddr(listen, advertise string) string { return cmp.Or(advertise, listen) }
 
-// configure writes the configuration file: the backup's settings as far as they fit this machine, under those that the file has already.
+// configure writes the configuration file. It takes the backup's settings that suit this machine, and the file's
+// existing settings take precedence.
 func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	path, given := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName)), cfg.Portable()
 	before, err := os.ReadFile(path)
 	if err == nil {
 		given = config.Peek(path, config.Overrides{}).Portable() // without the environment
 	}
-	if bytes.Contains(before, []byte(config.NewSiteDefaults)) && textOf(given.Keys, "capture.external_net") == "any" { // nobody has chosen it
+	if bytes.Contains(before, []byte(config.NewSiteDefaults)) && textOf(given.Keys, "capture.external_net") == "any" { // a default, not a user's choice
 		given.Keys = slices.DeleteFunc(given.Keys, func(s config.Setting) bool { return s.Key == "capture.external_net" })
 	}
 	if _, held := r.contents.Items[itemConfig]; held {
@@ -74,7 +75,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 		}
 	}
 	r.Settings += len(taken)
-	if len(before) > 0 && !bytes.HasPrefix(before, []byte("# Written by `fengsui node ")) { // a person's file, with their comments
+	if len(before) > 0 && !bytes.HasPrefix(before, []byte("# Written by `fengsui node ")) { // a hand-written file, which may have comments
 		if err := durable.WriteFile(filepath.Join(r.dir, previousFile), before, 0o600); err != nil {
 			return nil, err
 		}
@@ -87,7 +88,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	return &merged, nil
 }
 
-// dropSetting leaves out the setting that a problem is about, and tells whether it was one of the backup's.
+// dropSetting removes the setting that a problem is about, and reports whether that setting came from the backup.
 func (r *restorer) dropSetting(taken *[]config.Setting, lists map[string][][]config.Setting, p config.Problem) bool {
 	if i := indexOf(*taken, p.Key); i >= 0 {
 		r.AddMissing(p.Key, "was %s, and %s", (*taken)[i].Value, p.Text)
@@ -104,7 +105,8 @@ func (r *restorer) dropSetting(taken *[]config.Setting, lists map[string][][]con
 	return false
 }
 
-// quotePath writes a path inside the directory of the configuration file relative to it, so that the directory can be moved.
+// quotePath returns a path in quotes. A path inside the configuration file's directory is made relative, so that the
+// directory can be moved.
 func (r *restorer) quotePath(file, path string) string {
 	if within, err := filepath.Rel(filepath.Dir(file), path); err == nil && filepath.IsLocal(within) && filepath.Dir(file) == r.dir {
 		path = within
@@ -120,7 +122,7 @@ func (r *restorer) adaptKeys(given config.Portable) (taken []config.Setting, err
 		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), indexOf(given.Keys, s.Key) >= 0:
 		case s.Key == "advertise" && r.listen != textOf(r.Config.Keys, "listen"):
 			r.Changed = append(r.Changed, Note{s.Key, fmt.Sprintf("was %s; left out, since listen is another", s.Text())})
-		case s.File && strings.HasPrefix(s.Key, "console."): // they go together
+		case s.File && strings.HasPrefix(s.Key, "console."): // these are restored together or not at all
 			s.Value = strconv.Quote(r.rebase(s.Text()))
 			certificates, complete = append(certificates, s), complete && exists(s.Text())
 		default:
@@ -174,7 +176,7 @@ func (r *restorer) adaptLists(given config.Portable) (map[string][][]config.Sett
 	return lists, nil
 }
 
-// adaptSetting adapts a setting to this machine, or says why it cannot be used here.
+// adaptSetting adapts a setting to this machine, or returns the reason why it cannot be used here.
 func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string, err error) {
 	was := s.Text()
 	switch {
@@ -190,13 +192,13 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 		}
 		s.Value = strconv.Quote(path)
 	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !isLocal(was):
-		host, port, _ := net.SplitHostPort(was) // isLocal has read it
+		host, port, _ := net.SplitHostPort(was) // isLocal has already parsed it
 		old, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"), textOf(r.Config.Keys, "advertise")))
 		now, _, _ := net.SplitHostPort(r.listen)
 		if ip, _ := netip.ParseAddr(now); host != old || !ip.IsValid() || ip.IsUnspecified() {
 			return was + " is no address of this machine", nil
 		}
-		if now != host { // else the machine is yet to get the node's address
+		if now != host { // otherwise the machine has yet to be given the node's address
 			s.Value = strconv.Quote(net.JoinHostPort(now, port))
 			r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", was, s.Text())})
 		}
@@ -204,7 +206,7 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 	return "", nil
 }
 
-// rebase moves a path inside the old data directory into the new one.
+// rebase maps a path inside the old data directory to the new one.
 func (r *restorer) rebase(path string) string {
 	if within, err := filepath.Rel(r.Data, path); err == nil && filepath.IsLocal(within) {
 		return filepath.Join(r.dir, within)
@@ -212,8 +214,8 @@ func (r *restorer) rebase(path string) string {
 	return path
 }
 
-// restoreReferencedFile writes a file or directory that the configuration named to path, or below config.d if that lies outside the data directory. It returns where;
-// "" if the backup does not have it.
+// restoreReferencedFile restores a file or directory that the configuration referred to. It writes to path, or below
+// config.d if path is outside the data directory. It returns the path used, or "" if the backup does not have the file.
 func (r *restorer) restoreReferencedFile(was, path string) (string, error) {
 	if within, err := filepath.Rel(r.dir, path); err != nil || !filepath.IsLocal(within) {
 		path = filepath.Join(r.dir, namedDir, filepath.Clean(string(filepath.Separator)+was))
@@ -244,7 +246,7 @@ func hasInterface(name string) bool {
 	return err == nil
 }
 
-// isLocal is false for an address with a port on which this machine cannot listen.
+// isLocal reports false only for an address and port on which this machine cannot listen.
 func isLocal(addr string) bool {
 	at, err := netip.ParseAddrPort(addr)
 	if err != nil || at.Addr().IsUnspecified() || at.Addr().IsLoopback() {

@@ -19,22 +19,22 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Note is something that a person has to know after a restore.
+// Note is a message for the operator after a restore.
 type Note struct {
-	What string `json:"what"` // a word, or a key of the configuration
+	What string `json:"what"` // a topic, or a key of the configuration
 	Text string `json:"text"`
 }
 
-// Result says what was taken over, and what was not.
+// Result lists the items that were restored and those that were not.
 type Result struct {
 	Observations int    `json:"observations"` // of this site
 	Files        int    `json:"files"`
 	Settings     int    `json:"settings"`
-	Changed      []Note `json:"changed,omitempty"` // taken over with another value
+	Changed      []Note `json:"changed,omitempty"` // restored with a different value
 	Missing      []Note `json:"missing,omitempty"`
 }
 
-// AddMissing notes that something is missing.
+// AddMissing adds a note about an item that was not restored.
 func (r *Result) AddMissing(what, format string, args ...any) {
 	r.Missing = append(r.Missing, Note{what, fmt.Sprintf(format, args...)})
 }
@@ -56,7 +56,8 @@ func openBackup(c *backup.Copy, sealer *gmcrypto.Sealer) (*restorer, error) {
 	return r, json.Unmarshal(contents.Facts, &r.nodeInfo)
 }
 
-// Addresses returns listen and advertise of the node that made a backup, as far as the backup tells.
+// Addresses returns the listen and advertise addresses of the node that made a backup, as far as the backup records
+// them.
 func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 	known := map[string]string{}
 	if r, err := openBackup(c, sealer); r != nil && err == nil {
@@ -69,8 +70,9 @@ func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 	return known
 }
 
-// Restore lays a backup's files into cfg.Data and adds its settings to the configuration file there, whose own values stand. It returns that
-// configuration. What is damaged in the backup is noted in out; an error is about the data directory.
+// Restore writes a backup's files into cfg.Data, and adds its settings to the configuration file there, whose existing
+// values take precedence. It returns that configuration. Damage in the backup is noted in out. A returned error
+// concerns the data directory.
 func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *Result) (*config.Config, error) {
 	const lost = "vulnerabilities, found assets, host data, website baselines, intelligence files, learnt baselines and the configuration"
 	r, err := openBackup(c, sealer)
@@ -101,7 +103,7 @@ func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *R
 	return r.configure(cfg)
 }
 
-// errTrackingReader remembers why reading failed, which tells a damaged backup from a full disk.
+// errTrackingReader records read errors, to distinguish a damaged backup from a full disk.
 type errTrackingReader struct {
 	io.Reader
 	err error
@@ -118,7 +120,7 @@ func (r *errTrackingReader) Read(p []byte) (int, error) {
 
 func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Sealer, cfg *config.Config) error {
 	path := filepath.Join(r.dir, observationsFile)
-	if err := durable.Remove(path); err != nil { // of a restore that was interrupted
+	if err := durable.Remove(path); err != nil { // left by an interrupted restore
 		return err
 	}
 	store, err := lwwstore.Open(lwwstore.Config{Site: site, Path: path, Sealer: sealer})
@@ -140,7 +142,7 @@ func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Seal
 	return errors.Join(err, store.Close())
 }
 
-// restoreItem writes an item into a file, and tells whether the backup had it whole.
+// restoreItem writes an item of the backup to a file, and reports whether the item was complete.
 func (r *restorer) restoreItem(item, path string) (complete bool, err error) {
 	if err := durable.EnsureDir(filepath.Dir(path), 0o700); err != nil {
 		return false, err
@@ -179,7 +181,8 @@ func (r *restorer) noteExcluded() {
 	}
 }
 
-// checkSettingsFile tells of the sources and inputs set at the console that do not fit this machine. They stay, and the node tries them again and again.
+// checkSettingsFile adds notes about the sources and inputs, set in the console, that do not suit this machine. They
+// are kept, and the node retries them.
 func (r *restorer) checkSettingsFile() {
 	var stored struct {
 		Sources, Inputs []struct {

@@ -1,7 +1,8 @@
-// Package nodefiles puts what a node keeps outside the ledger into a backup, and lays it into the data directory of a restored node: the observation
-// store, the files that modules name, and the configuration with the files that it names. It says exactly what it could not take over.
+// Package nodefiles backs up and restores the state that a node keeps outside the ledger: the observation store, the
+// files that modules list, and the configuration with the files that it refers to. It reports exactly which items it
+// could not restore.
 //
-// It writes only inside the data directory. Passphrases and the console's keys stay out of backups.
+// It writes only inside the data directory. Passphrases and the console's keys are never backed up.
 package nodefiles
 
 import (
@@ -22,12 +23,12 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Names of items, and in the data directory.
+// Names of backup items, and of files in the data directory.
 const (
 	itemObservations = "observations"
 	itemConfig       = "configuration"
-	prefixData       = "data/" // then a path inside the data directory
-	prefixNamed      = "file:" // then the absolute path of a file that the configuration names
+	prefixData       = "data/" // followed by a path inside the data directory
+	prefixNamed      = "file:" // followed by the absolute path of a file that the configuration refers to
 
 	observationsFile = "shelves.db"
 	settingsFile     = "settings.json"
@@ -38,26 +39,27 @@ const (
 	namedBytesMax = 256 << 20
 )
 
-// nodeInfo is what a backup says of its node. Fields are only ever added.
+// nodeInfo is a backup's metadata about its node. Fields may only be added.
 type nodeInfo struct {
-	Data     string          `json:"data"` // the node's directory
+	Data     string          `json:"data"` // the node's data directory
 	Config   config.Portable `json:"config"`
-	Events   bool            `json:"events,omitempty"` // the node kept events itself
+	Events   bool            `json:"events,omitempty"` // the node stored events itself
 	Evidence int             `json:"evidence,omitempty"`
 	Samples  int             `json:"samples,omitempty"`
-	Children []string        `json:"children,omitempty"` // whose backups it kept
+	Children []string        `json:"children,omitempty"` // the children whose backups it kept
 	Unread   []string        `json:"unread,omitempty"`   // files that could not be read, each with the reason
 }
 
-// Node is a running node as a backup needs it.
+// Node holds the parts of a running node that a backup needs.
 type Node struct {
 	Config       *config.Config
 	Observations *lwwstore.Store
-	Files        []func() ([]string, error) // files and directories in the data directory; those that are not there are passed over
+	Files        []func() ([]string, error) // list files and directories in the data directory; missing ones are skipped
 	ChildBackups string                     // directory
 }
 
-// Save adds a node's files to a backup and returns the facts about it. A file that cannot be read is noted, and does not cost the backup.
+// Save adds a node's files to a backup and returns metadata about the node. An unreadable file is recorded there, and
+// does not fail the backup.
 func (n Node) Save(w *backup.Writer) (any, error) {
 	c := n.Config
 	data, err := filepath.Abs(c.Data)
@@ -104,14 +106,15 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 	return f, nil
 }
 
-// Keys of the configuration that name a file which no backup holds: secrets, and what a node writes or replays.
+// isSecret and isOutput identify the configuration keys whose files are never backed up: secrets, and the node's own
+// output.
 func isSecret(key string) bool { return key == "passphrase_file" || strings.HasPrefix(key, "console.") }
 
 func isOutput(key string) bool {
 	return slices.Contains([]string{"data", "files.store", "evidence.dir", "backup.dir"}, key)
 }
 
-// addReferencedFiles adds the files that the configuration names.
+// addReferencedFiles adds the files that the configuration refers to.
 func (i *nodeInfo) addReferencedFiles(files map[string]string) {
 	all := slices.Clone(i.Config.Keys)
 	for _, list := range i.Config.Lists {
@@ -136,12 +139,12 @@ func (i *nodeInfo) addReferencedFiles(files map[string]string) {
 func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 	file, err := os.Open(path)
 	if err != nil {
-		if !errors.Is(err, fs.ErrNotExist) { // else it has just been replaced by a newer one
+		if !errors.Is(err, fs.ErrNotExist) { // a missing file has just been replaced by a newer one
 			i.Unread = append(i.Unread, err.Error())
 		}
 		return nil
 	}
-	defer func() { _ = file.Close() }() // only read
+	defer func() { _ = file.Close() }() // opened read-only
 	return w.Add(item, func(to io.Writer) error {
 		if _, err := io.Copy(to, file); err != nil {
 			return fmt.Errorf("%s: %w", path, err)
@@ -150,7 +153,7 @@ func (i *nodeInfo) addFile(w *backup.Writer, item, path string) error {
 	})
 }
 
-// filesIn lists the regular files at and below some paths, without those that are being written.
+// filesIn lists the regular files at and below the roots, except those still being written.
 func filesIn(roots ...string) (list []string) {
 	for _, root := range roots {
 		_ = filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error { // the function returns no error
