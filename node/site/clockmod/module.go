@@ -64,7 +64,8 @@ func (m *Module) run(ctx context.Context) error {
 	return m.Clock.Run(ctx)
 }
 
-// compareWithPeers spreads a confirmation through the site. It also serves a node that was off while the others ran.
+// compareWithPeers propagates a clock confirmation through the site. It also helps a node that was off while the others
+// ran.
 func (m *Module) compareWithPeers(ctx context.Context) {
 	for task.Sleep(ctx, peerInterval) {
 		if m.Clock.Trusted() {

@@ -17,7 +17,7 @@ const (
 	RouteConfirmations = RouteClock + "/confirmations"
 )
 
-// ClockConfirmation says that a node's clock is right.
+// ClockConfirmation confirms that a node's clock is correct.
 type ClockConfirmation struct {
 	Time time.Time `json:"time" doc:"the right time; the call is refused if the node's clock is over an hour from it"`
 }
