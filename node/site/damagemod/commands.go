@@ -21,16 +21,16 @@ func (m *Module) routes(r *api.Router) {
 		if in.Body.All == (len(in.Body.Files) > 0) {
 			return nil, api.Problemf(api.CodeBadRequest, "", "give either files or all")
 		}
-		gone, err := m.Inventory.Acknowledge(in.Body.Files...)
+		acknowledged, err := m.Inventory.Acknowledge(in.Body.Files...)
 		if errors.Is(err, datadir.ErrUnknown) {
 			return nil, api.Problemf(api.CodeNotFound, "fengsui node status lists the files", "%v", err)
 		} else if err != nil {
 			return nil, api.Problemf(api.CodeUnavailable, "", "%v", err)
 		}
-		for _, l := range gone {
+		for _, l := range acknowledged {
 			m.Log.Warn("the loss of a file was acknowledged", "file", l.File, "by", m.ActorName(ctx))
 		}
-		return describe(gone), nil
+		return describe(acknowledged), nil
 	})
 }
 
@@ -55,14 +55,14 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	if *all == (len(f.Args) > 0) {
 		return command.Usagef("want either files or --all")
 	}
-	gone, err := api.Post[[]api.FileLoss](ctx, c, RouteAcknowledge, api.LossAcknowledgement{Files: f.Args, All: *all})
+	acknowledged, err := api.Post[[]api.FileLoss](ctx, c, RouteAcknowledge, api.LossAcknowledgement{Files: f.Args, All: *all})
 	if err != nil {
 		return err
 	}
-	if f.Rows(""); len(gone) == 0 && !*f.JSON {
+	if f.Rows(""); len(acknowledged) == 0 && !*f.JSON {
 		e.Printf("no damaged file is reported\n")
 	}
-	for _, l := range gone {
+	for _, l := range acknowledged {
 		if *f.JSON {
 			err = command.PrintJSON(e.Stdout, l)
 		} else {

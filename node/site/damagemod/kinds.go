@@ -22,23 +22,23 @@ import (
 
 // Names of the kinds of loss. wording says what each costs.
 const (
-	kindKeys         = "keys"
-	kindSettings     = "settings"
-	kindLedger       = mesh.KindLedger
-	kindSpool        = "spool"
-	kindArchive      = "archive"
-	kindObservations = "observations"
-	kindIntel        = "intelligence"
-	kindJournal      = "journal"
-	kindManifest     = "manifest"
-	kindStore        = "store"
-	kindPosition     = "position"
-	kindLearnt       = "baseline"
-	kindEvidence     = "evidence"
-	kindRanks        = "evidence index"
-	kindBackups      = "backups"
-	kindRelease      = "release"
-	kindCache        = "cache"
+	kindKeys          = "keys"
+	kindSettings      = "settings"
+	kindLedger        = mesh.KindLedger
+	kindSpool         = "spool"
+	kindArchive       = "archive"
+	kindObservations  = "observations"
+	kindIntel         = "intelligence"
+	kindJournal       = "journal"
+	kindManifest      = "manifest"
+	kindStore         = "store"
+	kindPosition      = "position"
+	kindBaseline      = "baseline"
+	kindEvidence      = "evidence"
+	kindEvidenceIndex = "evidence index"
+	kindBackups       = "backups"
+	kindRelease       = "release"
+	kindCache         = "cache"
 )
 
 const (
@@ -59,14 +59,14 @@ func kinds(cfg *config.Config) []datadir.Kind {
 	const copied, immutable, database = datadir.Copied, datadir.Immutable, datadir.Database
 	return []datadir.Kind{
 		configKind(),
-		{Name: kindKeys, Patterns: in("node.key", "node.crt", "trust.pem"), Form: copied, Permanent: true, Essential: true, Valid: wholePEM, Parsed: true},
+		{Name: kindKeys, Patterns: in("node.key", "node.crt", "trust.pem"), Form: copied, Permanent: true, Essential: true, Valid: isCompletePEM, Parsed: true},
 		{Name: kindKeys, Patterns: in("data.key", "site.key.sealed"), Form: copied, Permanent: true, Essential: true},
 		{Name: kindKeys, Patterns: in("member.json"), Form: copied, Permanent: true, Essential: true, Valid: json.Valid, Parsed: true},
 		{Name: kindKeys, Patterns: in("recovery.pub"), Form: copied, Permanent: true},
-		{Name: kindCache, Patterns: in(format.File, mesh.StartsFile), Form: copied, Permanent: true, Valid: number},
+		{Name: kindCache, Patterns: in(format.File, mesh.StartsFile), Form: copied, Permanent: true, Valid: isNumber},
 		{Name: kindCache, Patterns: in(mesh.NodesFile), Form: copied, Permanent: true, Valid: json.Valid, Parsed: true},
 		{Name: kindSettings, Patterns: in("settings.json"), Form: copied, Permanent: true, Valid: json.Valid, Parsed: true},
-		{Name: kindSettings, Patterns: in("settings.d/*"), Form: copied, Valid: text},
+		{Name: kindSettings, Patterns: in("settings.d/*"), Form: copied, Valid: isText},
 		{Name: kindSettings, Patterns: in("new-site"), Stays: true},
 
 		{Name: kindLedger, Patterns: in(stateFile), Form: database, Permanent: true, Open: true, Parsed: true},
@@ -79,18 +79,18 @@ func kinds(cfg *config.Config) []datadir.Kind {
 
 		{Name: kindObservations, Patterns: in("shelves.db"), Form: database, Permanent: true, Open: true},
 		{Name: kindIntel, Patterns: in("intel/*"), Form: immutable, Bulk: true},
-		{Name: kindLearnt, Patterns: in("addresses"), Permanent: true, Valid: func(b []byte) bool { _, err := asset.DecodeSeen(b); return err == nil }},
-		{Name: kindLearnt, Patterns: in("baselines", "business"), Permanent: true},
+		{Name: kindBaseline, Patterns: in("addresses"), Permanent: true, Valid: func(b []byte) bool { _, err := asset.DecodeSeen(b); return err == nil }},
+		{Name: kindBaseline, Patterns: in("baselines", "business"), Permanent: true},
 
 		{Name: kindJournal, Patterns: in("events/*.events"), Queue: true, Bulk: true, Stays: true},
 		{Name: kindManifest, Patterns: in("events/*.manifest", "store/*/manifests/*"), Bulk: true, Stays: true},
 		{Name: kindPosition, Patterns: in("events/*.position"), Form: copied, Permanent: true, Bulk: true, Valid: json.Valid, Parsed: true},
-		{Name: kindPosition, Patterns: in("events/*.alerts"), Form: copied, Permanent: true, Bulk: true, Valid: line, Parsed: true},
-		{Name: kindPosition, Patterns: in("positions/*"), Permanent: true, Bulk: true, Valid: position},
+		{Name: kindPosition, Patterns: in("events/*.alerts"), Form: copied, Permanent: true, Bulk: true, Valid: isTextLine, Parsed: true},
+		{Name: kindPosition, Patterns: in("positions/*"), Permanent: true, Bulk: true, Valid: isValidPosition},
 		{Name: kindStore, Patterns: in("store/*/data/partitions/????????"), Form: datadir.Folder, Bulk: true, Expired: func(name string) bool { return dayExpired(cfg, name) }},
 
 		{Name: kindEvidence, Patterns: in("evidence/*.pcapng", "evidence/*.sealed"), Form: immutable, Most: 10000, Bulk: true, Stays: true},
-		{Name: kindRanks, Patterns: in("evidence/index"), Bulk: true, Stays: true},
+		{Name: kindEvidenceIndex, Patterns: in("evidence/index"), Bulk: true, Stays: true},
 		{Name: kindBackups, Patterns: in("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"), Form: immutable, Bulk: true},
 		{Name: kindRelease, Patterns: in(releasesFile), Unlocked: true, Valid: json.Valid},
 		{Name: kindCache, Patterns: in("releases/installation.json"), Harmless: true, Unlocked: true, Valid: json.Valid},
@@ -99,36 +99,36 @@ func kinds(cfg *config.Config) []datadir.Kind {
 		{Name: kindCache, Patterns: in("cases.db"), Form: database, Harmless: true, Open: true},
 		{Name: kindCache, Patterns: in("blobs/*"), Form: immutable, Bulk: true, Harmless: true},
 		{Name: kindCache, Patterns: in("copies/*/*"), Bulk: true, Harmless: true, Stays: true}, // the nodes compare these files themselves
-		{Name: kindCache, Patterns: in("known-addresses"), Harmless: true, Valid: text},
+		{Name: kindCache, Patterns: in("known-addresses"), Harmless: true, Valid: isText},
 		{Name: kindCache, Patterns: in("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
 		{Name: kindCache, Patterns: in("store/*/counts/*.json"), Harmless: true, Valid: json.Valid},
 		{Name: kindCache, Patterns: in("spool/exposed"), Harmless: true},
 	}
 }
 
-func text(b []byte) bool { return bytes.IndexByte(b, 0) < 0 }
+func isText(b []byte) bool { return bytes.IndexByte(b, 0) < 0 }
 
-func line(b []byte) bool { return text(b) && bytes.HasSuffix(b, []byte("\n")) }
+func isTextLine(b []byte) bool { return isText(b) && bytes.HasSuffix(b, []byte("\n")) }
 
-func number(b []byte) bool {
+func isNumber(b []byte) bool {
 	_, err := strconv.ParseUint(strings.TrimSpace(strings.TrimPrefix(string(b), "\ufeff")), 10, 64)
 	return err == nil
 }
 
-// position accepts what any input may have written: most write JSON.
-func position(b []byte) bool {
+// isValidPosition accepts what any input may have written: most write JSON.
+func isValidPosition(b []byte) bool {
 	if bytes.HasPrefix(b, []byte(`{"`)) {
 		return json.Valid(b)
 	}
 	return len(b) <= 8 || bytes.Count(b, []byte{0}) < len(b)
 }
 
-func wholePEM(b []byte) bool {
+func isCompletePEM(b []byte) bool {
 	blocks, rest := 0, b
 	for {
 		var block *pem.Block
 		if block, rest = pem.Decode(rest); block == nil {
-			return text(b) && blocks > 0 && blocks == bytes.Count(b, []byte("-----BEGIN"))
+			return isText(b) && blocks > 0 && blocks == bytes.Count(b, []byte("-----BEGIN"))
 		}
 		blocks++
 	}

@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	lookEvery = 2 * time.Second
-	bulkEvery = 30 // looks
-	namedMax  = 10 // files of one kind in a health report
+	scanInterval     = 2 * time.Second
+	scansPerBulkScan = 30 // looks
+	reportedFilesMax = 10 // files of one kind in a health report
 )
 
 // Module implements module.Module.
@@ -49,7 +49,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.Health.Add("damage", m.check)
+	m.Health.Add("damage", m.checkHealth)
 	m.Gauge("fengsui_damaged_files", "Damaged files of the data directory that are neither refilled nor acknowledged.", func() (n uint64) {
 		for _, l := range m.Inventory.Losses() {
 			if l.Refilled.IsZero() {
@@ -69,9 +69,9 @@ func (m *Module) ready() error {
 }
 
 func (m *Module) run(ctx context.Context) error {
-	for i := 0; task.Sleep(ctx, lookEvery); i++ {
+	for i := 0; task.Sleep(ctx, scanInterval); i++ {
 		m.mesh.KeepRoll(ctx)
-		m.Inventory.Look(ctx, i%bulkEvery == 1)
+		m.Inventory.Look(ctx, i%scansPerBulkScan == 1)
 		m.watchState()
 		m.refill(ctx)
 	}
@@ -89,8 +89,8 @@ func (m *Module) watchState() {
 // Losses lists what is reported, the oldest first.
 func (m *Module) Losses() []api.FileLoss { return describe(m.Inventory.Losses()) }
 
-// check is degraded while something is lost. It still names what has been refilled: the disk may be failing.
-func (m *Module) check(context.Context) (telemetry.State, string) {
+// checkHealth is degraded while something is lost. It still names what has been refilled: the disk may be failing.
+func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 	type group struct {
 		files []string
 		count int
@@ -109,7 +109,7 @@ func (m *Module) check(context.Context) (telemetry.State, string) {
 		if i < 0 {
 			i, groups = len(groups), append(groups, &group{text: text})
 		}
-		if groups[i].count += 1 + l.More; len(groups[i].files) < namedMax {
+		if groups[i].count += 1 + l.More; len(groups[i].files) < reportedFilesMax {
 			groups[i].files = append(groups[i].files, l.File+" ("+l.Problem+")")
 		}
 	}

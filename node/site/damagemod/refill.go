@@ -16,11 +16,11 @@ import (
 	"fengsui/node/storage/datadir"
 )
 
-const askAgain = 30 * time.Second // for an archive segment that nobody had
+const segmentRetryDelay = 30 * time.Second // for an archive segment that nobody had
 
 // refill finds out which losses are over. Most files are fetched by their owners.
 func (m *Module) refill(ctx context.Context) {
-	maps.DeleteFunc(m.tried, func(_ string, at time.Time) bool { return time.Since(at) > askAgain })
+	maps.DeleteFunc(m.tried, func(_ string, at time.Time) bool { return time.Since(at) > segmentRetryDelay })
 	caughtUp := sync.OnceValue(func() bool {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
@@ -30,23 +30,23 @@ func (m *Module) refill(ctx context.Context) {
 		if !l.Refilled.IsZero() || l.Restart || l.More > 0 || ctx.Err() != nil {
 			continue
 		}
-		back := false
+		restored := false
 		switch l.Kind {
 		case kindLedger:
-			back = caughtUp()
+			restored = caughtUp()
 		case kindObservations: // another node has sent all that it had then, or sends no more
 			was := m.copied
 			m.copied = m.Observations.Copied()
-			back = m.copied >= uint64(l.Found.UnixNano()) || m.copied > 0 && m.copied == was && len(m.mesh.Helpers()) > 0
+			restored = m.copied >= uint64(l.Found.UnixNano()) || m.copied > 0 && m.copied == was && len(m.mesh.Helpers()) > 0
 		case kindArchive:
-			back = m.refillSegment(ctx, l.File)
+			restored = m.refillSegment(ctx, l.File)
 		case kindBackups:
-			back = m.backedUpSince(l)
+			restored = m.backedUpSince(l)
 		case kindIntel, kindKeys, kindCache, kindRelease:
 			_, err := os.Stat(filepath.Join(m.Config.Data, l.File))
-			back = err == nil
+			restored = err == nil
 		}
-		if back {
+		if restored {
 			m.Inventory.Refilled(l)
 		}
 	}
@@ -55,15 +55,15 @@ func (m *Module) refill(ctx context.Context) {
 // refillSegment makes an archive segment whole from the other nodes, or else from the site's backup.
 func (m *Module) refillSegment(ctx context.Context, name string) bool {
 	d, err := archive.ParseDigest(path.Base(name))
-	if _, lately := m.tried[name]; err != nil || lately {
+	if _, triedRecently := m.tried[name]; err != nil || triedRecently {
 		return false
 	}
 	m.tried[name] = time.Now()
-	whole := func() bool {
+	repair := func() bool {
 		_ = m.storage.Archive.Check(ctx, d, 0) // it tells the archive that the file is damaged
 		return m.storage.Archive.Ensure(ctx, d) == nil && m.storage.Archive.Check(ctx, d, 0) == nil
 	}
-	if whole() {
+	if repair() {
 		return true
 	}
 	dir := m.Live.Load().Backup.Dir
@@ -75,7 +75,7 @@ func (m *Module) refillSegment(ctx context.Context, name string) bool {
 	if err == nil {
 		err = durable.EnsureDir(filepath.Dir(to), 0o700)
 	}
-	return err == nil && durable.WriteFile(to, b, 0o600) == nil && whole()
+	return err == nil && durable.WriteFile(to, b, 0o600) == nil && repair()
 }
 
 // backedUpSince tells whether the child has sent a whole backup since a file of an earlier one, backups/SITE/…, was lost.

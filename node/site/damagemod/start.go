@@ -52,7 +52,7 @@ func CheckRelease(data string) error {
 func CheckFormat(data string) error {
 	err := format.Check(data)
 	if err != nil && !errors.As(err, new(*format.NewerError)) {
-		if declared, fault := format.Of(filepath.Join(data, datadir.SpareDir)); fault == nil && declared == format.Current {
+		if declared, spareErr := format.Of(filepath.Join(data, datadir.SpareDir)); spareErr == nil && declared == format.Current {
 			return nil
 		}
 	}
@@ -72,17 +72,17 @@ func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 			return n
 		},
 		Another: func() bool {
-			if spare := read(datadir.SpareDir, "node.key"); !wholePEM(spare) {
+			if spare := read(datadir.SpareDir, "node.key"); !isCompletePEM(spare) {
 				return false
 			} else if bytes.Equal(spare, read("node.key")) {
 				return migrate.Due(cfg)
 			}
-			return loads(cfg, cfg.Data)
+			return canLoadKeys(cfg, cfg.Data)
 		},
 	})
 }
 
-func loads(cfg *config.Config, dir string) bool {
+func canLoadKeys(cfg *config.Config, dir string) bool {
 	pass, err := cfg.Passphrase()
 	if err == nil {
 		_, err = enrol.Load(dir, pass)
@@ -94,7 +94,7 @@ func loads(cfg *config.Config, dir string) bool {
 func Inspect(inv *datadir.Inventory) error {
 	err := inv.Inspect()
 	if errors.As(err, new(*datadir.FatalError)) {
-		return fmt.Errorf("%w: %s", err, wayBack)
+		return fmt.Errorf("%w: %s", err, lostKeysRemedy)
 	}
 	return err
 }
@@ -102,12 +102,12 @@ func Inspect(inv *datadir.Inventory) error {
 // Credentials reads the node's keys. One file that is damaged in a way that only its use shows is put back first.
 func Credentials(inv *datadir.Inventory, cfg *config.Config, passphrase []byte) (*enrol.Credentials, error) {
 	cred, err := enrol.Load(cfg.Data, passphrase)
-	if err != nil && loads(cfg, filepath.Join(cfg.Data, datadir.SpareDir)) && inv.Revert() {
+	if err != nil && canLoadKeys(cfg, filepath.Join(cfg.Data, datadir.SpareDir)) && inv.Revert() {
 		cred, err = enrol.Load(cfg.Data, passphrase)
 	}
 	if err != nil && !errors.Is(err, enrol.ErrNotEnrolled) && !errors.Is(err, gmcrypto.ErrPassphrase) {
-		why, _, _ := strings.Cut(err.Error(), "\n")
-		return nil, fmt.Errorf("%s; if it is lost or damaged, %s", why, wayBack)
+		reason, _, _ := strings.Cut(err.Error(), "\n")
+		return nil, fmt.Errorf("%s; if it is lost or damaged, %s", reason, lostKeysRemedy)
 	}
 	return cred, err
 }

@@ -5,12 +5,12 @@ import (
 	"fengsui/node/storage/datadir"
 )
 
-// wayBack is for a node that has lost its keys.
-const wayBack = "put the file back from a copy of this directory; or set the node up anew in an empty directory: " +
+// lostKeysRemedy is for a node that has lost its keys.
+const lostKeysRemedy = "put the file back from a copy of this directory; or set the node up anew in an empty directory: " +
 	"in a site of several nodes with `fengsui node replace` at another node, in a site of one with `fengsui node restore`"
 
-// wording says what a kind of file held, and how to get it back.
-func wording(kind string) (lost, remedy api.Wording) {
+// lossTexts says what a kind of file held, and how to get it back.
+func lossTexts(kind string) (lost, remedy api.Wording) {
 	w, ok := map[string][4]string{
 		kindKeys: {
 			"本节点的密钥或证书", "a key or certificate of this node",
@@ -62,7 +62,7 @@ func wording(kind string) (lost, remedy api.Wording) {
 			"日志输入或转发的读取位置", "the read position of a log input or of forwarding",
 			"读取会重新开始；请检查这段时间的事件是否重复或缺失", "reading begins anew: check the events of that time for repeats and gaps",
 		},
-		kindLearnt: {
+		kindBaseline: {
 			"已学习的基线和地址首次出现的时间", "learnt baselines, and when addresses were first seen",
 			"节点会重新学习，期间行为检测不够准确", "the node learns them again; until then behaviour detection is less exact",
 		},
@@ -70,7 +70,7 @@ func wording(kind string) (lost, remedy api.Wording) {
 			"一条告警的取证数据包", "the packets kept for one alert",
 			"无副本；告警本身仍在", "there is no other copy; the alert itself is kept",
 		},
-		kindRanks: {
+		kindEvidenceIndex: {
 			"取证数据包的级别和所属告警组", "the levels and alert groups of kept packets",
 			"数据包仍可读取；存储已满时按中危告警对待", "the packets can still be read; when room is short they count as medium",
 		},
@@ -98,10 +98,10 @@ func describe(list []datadir.Loss) []api.FileLoss {
 	out := make([]api.FileLoss, 0, len(list))
 	for _, l := range list {
 		f := api.FileLoss{File: l.File, Kind: l.Kind, Problem: l.Problem, Found: l.Found, Aside: l.Aside, Refilled: l.Refilled, More: l.More}
-		f.Lost, f.Remedy = wording(l.Kind)
+		f.Lost, f.Remedy = lossTexts(l.Kind)
 		switch {
 		case !l.Refilled.IsZero():
-			_, f.Remedy = wording(datadir.KindIntact)
+			_, f.Remedy = lossTexts(datadir.KindIntact)
 		case l.Restart:
 			f.Remedy = api.Wording{ZH: "文件正在使用，请重启节点；" + f.Remedy.ZH, EN: "the file is in use: restart the node; " + f.Remedy.EN}
 		}
