@@ -11,7 +11,7 @@ import (
 	"fengsui/node/storage/datadir"
 )
 
-// RouteAcknowledge takes losses off the node's status.
+// RouteAcknowledge removes losses from the node's status.
 const RouteAcknowledge = api.Prefix + "/damage/acknowledge"
 
 func (m *Module) routes(r *api.Router) {
@@ -72,7 +72,7 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
-// StatusLines are the names and values that `node status` shows for losses.
+// StatusLines returns the names and values that `node status` shows for losses.
 func StatusLines(e command.Env, list []api.FileLoss) (lines []any) {
 	for _, l := range list {
 		text := e.Sprintf("%s (%s), found %s", l.File, command.Word(l.Problem), command.FormatTime(l.Found))

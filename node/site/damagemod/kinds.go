@@ -20,7 +20,7 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Names of the kinds of loss. wording says what each costs.
+// These are the names of the kinds of loss. lossTexts describes the cost of each.
 const (
 	kindKeys          = "keys"
 	kindSettings      = "settings"
@@ -50,7 +50,8 @@ func configKind() datadir.Kind {
 	return datadir.Kind{Name: kindSettings, Patterns: []string{config.FileName}, Form: datadir.Copied, Edited: true}
 }
 
-// kinds lists every file that a node writes into its data directory. A new file needs a line here: the test that damages each file fails without it.
+// kinds lists every file that a node writes into its data directory. A new file needs a line here, or the test that
+// damages each file fails.
 func kinds(cfg *config.Config) []datadir.Kind {
 	in := func(patterns ...string) []string { return patterns }
 	raft := filepath.Join(cfg.Data, format.RaftDir)
@@ -115,7 +116,7 @@ func isNumber(b []byte) bool {
 	return err == nil
 }
 
-// isValidPosition accepts what any input may have written: most write JSON.
+// isValidPosition accepts any read position that a log input may have written. Most inputs write JSON.
 func isValidPosition(b []byte) bool {
 	if bytes.HasPrefix(b, []byte(`{"`)) {
 		return json.Valid(b)
@@ -134,13 +135,14 @@ func isCompletePEM(b []byte) bool {
 	}
 }
 
-// dayExpired tells whether a day of the event store, store/CLASS/data/partitions/DAY, may be gone: by its age, or because an operator has moved it.
+// dayExpired reports whether a day of the event store, store/CLASS/data/partitions/DAY, may legitimately be missing,
+// because of its age or because an operator has moved it.
 func dayExpired(cfg *config.Config, name string) bool {
 	parts := strings.Split(name, "/")
 	class, day := parts[1], parts[len(parts)-1]
 	began, err := time.Parse("20060102", day)
 	_, aside := os.Stat(filepath.Join(cfg.Data, format.StoreDir, class, "quarantine", day))
-	const legalDays = 184 // kept whatever the configuration says
+	const legalDays = 184 // retained regardless of the configuration
 	days := max(legalDays, map[string]int{"events": cfg.Store.EventDays, "logs": cfg.Store.LogDays, "alerts": cfg.Store.AlertDays}[class])
 	return err != nil || aside == nil || cfg.Store.Off || cfg.Store.IsExternal() || time.Since(began) > time.Duration(days-1)*24*time.Hour
 }

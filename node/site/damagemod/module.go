@@ -1,5 +1,6 @@
-// Package damagemod watches the files of the data directory. It lists their kinds, reports each loss in status and health with the way back, and
-// follows it until it is refilled or acknowledged. start.go is what runs before any module opens.
+// Package damagemod watches the files of the data directory. It lists their kinds, reports each loss with its remedy in
+// the status and health checks, and tracks the loss until the content is restored or the loss is acknowledged. start.go
+// has the code that runs before any module opens.
 package damagemod
 
 import (
@@ -21,7 +22,7 @@ import (
 
 const (
 	scanInterval     = 2 * time.Second
-	scansPerBulkScan = 30 // looks
+	scansPerBulkScan = 30 // Bulk files are included once in this many scans
 	reportedFilesMax = 10 // files of one kind in a health report
 )
 
@@ -32,9 +33,9 @@ type Module struct {
 	storage *storagemod.Module
 
 	// Owned by run.
-	unreadable uint64               // states of the ledger that were set aside and reported
-	copied     uint64               // how far observations had been copied at the last look
-	tried      map[string]time.Time // when an archive segment was last asked for
+	unreadable uint64               // ledger states that were moved aside and reported
+	copied     uint64               // how far observations had been copied at the last scan
+	tried      map[string]time.Time // when each archive segment was last requested
 }
 
 // New returns the module, not yet open.
@@ -78,7 +79,7 @@ func (m *Module) run(ctx context.Context) error {
 	return nil
 }
 
-// watchState reports a state that the ledger has set aside by itself.
+// watchState reports a state file that the ledger has moved aside by itself.
 func (m *Module) watchState() {
 	if n := m.mesh.State.Stats().Unreadable; n > m.unreadable {
 		m.unreadable = n
@@ -86,10 +87,11 @@ func (m *Module) watchState() {
 	}
 }
 
-// Losses lists what is reported, the oldest first.
+// Losses lists the reported losses, the oldest first.
 func (m *Module) Losses() []api.FileLoss { return describe(m.Inventory.Losses()) }
 
-// checkHealth is degraded while something is lost. It still names what has been refilled: the disk may be failing.
+// checkHealth reports a degraded state while any data is lost. It also names files that have been restored, because the
+// disk may be failing.
 func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 	type group struct {
 		files []string

@@ -16,9 +16,9 @@ import (
 	"fengsui/node/storage/datadir"
 )
 
-const segmentRetryDelay = 30 * time.Second // for an archive segment that nobody had
+const segmentRetryDelay = 30 * time.Second // after no source had the segment
 
-// refill finds out which losses are over. Most files are fetched by their owners.
+// refill marks the losses whose content has been restored. Most files are fetched by their owners.
 func (m *Module) refill(ctx context.Context) {
 	maps.DeleteFunc(m.tried, func(_ string, at time.Time) bool { return time.Since(at) > segmentRetryDelay })
 	caughtUp := sync.OnceValue(func() bool {
@@ -34,7 +34,7 @@ func (m *Module) refill(ctx context.Context) {
 		switch l.Kind {
 		case kindLedger:
 			restored = caughtUp()
-		case kindObservations: // another node has sent all that it had then, or sends no more
+		case kindObservations: // another node has sent everything up to the loss, or has stopped sending
 			was := m.copied
 			m.copied = m.Observations.Copied()
 			restored = m.copied >= uint64(l.Found.UnixNano()) || m.copied > 0 && m.copied == was && len(m.mesh.Helpers()) > 0
@@ -52,7 +52,7 @@ func (m *Module) refill(ctx context.Context) {
 	}
 }
 
-// refillSegment makes an archive segment whole from the other nodes, or else from the site's backup.
+// refillSegment repairs an archive segment from the other nodes, or else from the site's backup.
 func (m *Module) refillSegment(ctx context.Context, name string) bool {
 	d, err := archive.ParseDigest(path.Base(name))
 	if _, triedRecently := m.tried[name]; err != nil || triedRecently {
@@ -60,7 +60,7 @@ func (m *Module) refillSegment(ctx context.Context, name string) bool {
 	}
 	m.tried[name] = time.Now()
 	repair := func() bool {
-		_ = m.storage.Archive.Check(ctx, d, 0) // it tells the archive that the file is damaged
+		_ = m.storage.Archive.Check(ctx, d, 0) // makes the archive notice that the file is damaged
 		return m.storage.Archive.Ensure(ctx, d) == nil && m.storage.Archive.Check(ctx, d, 0) == nil
 	}
 	if repair() {
@@ -78,9 +78,10 @@ func (m *Module) refillSegment(ctx context.Context, name string) bool {
 	return err == nil && durable.WriteFile(to, b, 0o600) == nil && repair()
 }
 
-// backedUpSince tells whether the child has sent a whole backup since a file of an earlier one, backups/SITE/…, was lost.
+// backedUpSince reports whether the child has sent a complete backup since a file of an earlier one, backups/SITE/…,
+// was lost.
 func (m *Module) backedUpSince(l datadir.Loss) bool {
-	entries, _ := os.ReadDir(filepath.Join(m.Config.Data, filepath.Join(strings.Split(l.File, "/")[:2]...))) // then it has not
+	entries, _ := os.ReadDir(filepath.Join(m.Config.Data, filepath.Join(strings.Split(l.File, "/")[:2]...))) // on error there is no backup
 	return slices.ContainsFunc(entries, func(e os.DirEntry) bool {
 		info, err := e.Info()
 		return err == nil && path.Ext(e.Name()) == ".backup" && info.ModTime().After(l.Found)

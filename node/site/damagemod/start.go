@@ -21,7 +21,7 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// RestoreConfig puts back a destroyed configuration file that lies in a data directory.
+// RestoreConfig restores a destroyed configuration file that is inside a data directory.
 func RestoreConfig(path string) error {
 	if filepath.Base(path) != config.FileName {
 		return nil
@@ -32,7 +32,8 @@ func RestoreConfig(path string) error {
 	return nil
 }
 
-// CheckRelease lets the installed program run if that of an upgrade bundle is damaged, or the file that names it.
+// CheckRelease falls back to the installed program if the program from an upgrade bundle, or the file that names it, is
+// damaged.
 func CheckRelease(data string) error {
 	state, err := upgrade.In(data).State()
 	if errors.As(err, new(*json.SyntaxError)) {
@@ -48,7 +49,8 @@ func CheckRelease(data string) error {
 	return nil
 }
 
-// CheckFormat refuses the directory of a newer release, and writes nothing. A damaged format file is left to Inspect if it has a second copy.
+// CheckFormat refuses the directory of a newer release, and writes nothing. A damaged format file is left to Inspect if
+// it has a spare copy.
 func CheckFormat(data string) error {
 	err := format.Check(data)
 	if err != nil && !errors.As(err, new(*format.NewerError)) {
@@ -59,10 +61,10 @@ func CheckFormat(data string) error {
 	return err
 }
 
-// Lock takes the data directory of a node that is about to run.
+// Lock locks the data directory of a node that is about to run.
 func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 	read := func(name ...string) []byte {
-		b, _ := os.ReadFile(filepath.Join(cfg.Data, filepath.Join(name...))) // Inspect finds what is wrong
+		b, _ := os.ReadFile(filepath.Join(cfg.Data, filepath.Join(name...))) // Inspect reports any damage
 		return b
 	}
 	return datadir.Lock(datadir.Config{
@@ -90,7 +92,8 @@ func canLoadKeys(cfg *config.Config, dir string) bool {
 	return err == nil
 }
 
-// Inspect looks for damage before anything is opened. If the node cannot be itself any more, the error names the file and the way back.
+// Inspect checks for damage before anything is opened. If the node has lost its identity, the error names the file and
+// the remedy.
 func Inspect(inv *datadir.Inventory) error {
 	err := inv.Inspect()
 	if errors.As(err, new(*datadir.FatalError)) {
@@ -99,7 +102,8 @@ func Inspect(inv *datadir.Inventory) error {
 	return err
 }
 
-// Credentials reads the node's keys. One file that is damaged in a way that only its use shows is put back first.
+// Credentials reads the node's keys. If one file has damage that shows only when it is used, that file is first
+// restored from its spare copy.
 func Credentials(inv *datadir.Inventory, cfg *config.Config, passphrase []byte) (*enrol.Credentials, error) {
 	cred, err := enrol.Load(cfg.Data, passphrase)
 	if err != nil && canLoadKeys(cfg, filepath.Join(cfg.Data, datadir.SpareDir)) && inv.Revert() {

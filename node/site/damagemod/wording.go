@@ -5,11 +5,11 @@ import (
 	"fengsui/node/storage/datadir"
 )
 
-// lostKeysRemedy is for a node that has lost its keys.
+// lostKeysRemedy is the advice for a node that has lost its keys.
 const lostKeysRemedy = "put the file back from a copy of this directory; or set the node up anew in an empty directory: " +
 	"in a site of several nodes with `fengsui node replace` at another node, in a site of one with `fengsui node restore`"
 
-// lossTexts says what a kind of file held, and how to get it back.
+// lossTexts describes the data that a kind of file held, and how to get it back.
 func lossTexts(kind string) (lost, remedy api.Wording) {
 	w, ok := map[string][4]string{
 		kindKeys: {
@@ -93,7 +93,7 @@ func lossTexts(kind string) (lost, remedy api.Wording) {
 	return api.Wording{ZH: w[0], EN: w[1]}, api.Wording{ZH: w[2], EN: w[3]}
 }
 
-// describe puts losses into words.
+// describe converts losses to their API form, with descriptions and remedies.
 func describe(list []datadir.Loss) []api.FileLoss {
 	out := make([]api.FileLoss, 0, len(list))
 	for _, l := range list {
