@@ -52,7 +52,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	}
 	out.Restarts, out.Limits = s.restarts(), s.limitsStatus()
 	out.Damage = s.damage.Losses()
-	out.Keys, out.Halted = s.tree.Keys.Fault(), s.mesh.Halted()
+	out.Keys, out.Halted = s.tree.Keys.LastError(), s.mesh.Halted()
 	if r := s.mesh.Link.Revoked(); r != nil && (r.By == s.Site || r.By.String() == s.Parent().GetSite()) {
 		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}

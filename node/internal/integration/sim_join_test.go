@@ -167,7 +167,7 @@ func TestJoinACityOfThreeNodesWithACounty(t *testing.T) {
 		county.appliesAnew("440100")
 		joinExports(county, city, province)
 		for _, n := range s.nodes {
-			if fault := n.node.tree.Keys.Fault(); fault != "" {
+			if fault := n.node.tree.Keys.LastError(); fault != "" {
 				t.Errorf("%s/%s: %s", n.cfg.Site, n.cfg.Node, fault)
 			}
 		}
@@ -191,7 +191,7 @@ func TestJoinAfterARestoreFromBeforeAKeyChange(t *testing.T) {
 		sure(county.node.tree.RemoveNode(t.Context(), "n2", "stolen"))
 		spare.crash()
 		newKey := func() error {
-			if fault := county.node.tree.Keys.Fault(); fault != "" || county.node.Cred.SiteKey().Public().Equal(old) {
+			if fault := county.node.tree.Keys.LastError(); fault != "" || county.node.Cred.SiteKey().Public().Equal(old) {
 				return fmt.Errorf("not yet: %q", fault)
 			}
 			return nil

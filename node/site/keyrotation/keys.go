@@ -20,11 +20,11 @@ import (
 
 // Config is what a Manager needs; all of it is required.
 type Config struct {
-	Credentials *enrol.Credentials
-	Register    *register.Server
-	Roll        func() (enrol.NodeKeys, error)
-	Leads       func() bool
-	LeadChanged func() <-chan struct{} // closed when Leads may answer otherwise
+	Credentials   *enrol.Credentials
+	Register      *register.Server
+	NodeKeys      func() (enrol.NodeKeys, error)
+	IsLeader      func() bool
+	LeaderChanged func() <-chan struct{} // closed when IsLeader may answer otherwise
 	// Open opens a stream for a renewal to the parent. It is not asked at the root.
 	Open func(ctx context.Context) (net.Conn, error)
 	// Renewed is told that the site's key has changed, and this node's certificate with it.
@@ -33,67 +33,67 @@ type Config struct {
 	Parent func() []*identity.Certificate
 	Tree   *topology.Lineage
 	Roots  Roots
-	// SignAnew signs one document of this site anew that was signed with a replaced key, and tells whether there was one.
-	SignAnew func(ctx context.Context) (bool, error)
-	Logger   *slog.Logger
+	// Resign signs one document of this site anew that was signed with a replaced key, and tells whether there was one.
+	Resign func(ctx context.Context) (bool, error)
+	Logger *slog.Logger
 }
 
 // Roots is how the tree is told of its roots.
 type Roots interface {
-	// Told is the line of roots, the newest first, that the topmost site told last; nil when it never did.
-	Told() ([]*identity.Certificate, error)
-	// Changed is closed when Told may answer otherwise.
+	// Announced is the line of roots, the newest first, that the topmost site told last; nil when it never did.
+	Announced() ([]*identity.Certificate, error)
+	// Changed is closed when Announced may answer otherwise.
 	Changed() <-chan struct{}
-	// Tell tells every site. It is asked at the topmost one.
-	Tell(ctx context.Context, line []*identity.Certificate) error
+	// Announce tells every site. It is asked at the topmost one.
+	Announce(ctx context.Context, line []*identity.Certificate) error
 }
 
 // Manager keeps the keys of one node up to date, and, while that node leads, those of its site.
 type Manager struct {
 	cfg Config
 
-	mu      sync.Mutex           // one thing is changed at a time
-	adopted uint64               // number of the keys taken over last
-	site    *gmcrypto.PrivateKey // the site key among them, perhaps not certified yet
-	undue   time.Time            // when this node started, or last found that the root has time
+	mu         sync.Mutex           // one thing is changed at a time
+	adopted    uint64               // number of the keys taken over last
+	site       *gmcrypto.PrivateKey // the site key among them, perhaps not certified yet
+	lastNotDue time.Time            // when this node started, or last found that the root has time
 
-	fault atomic.Pointer[string] // why the keys are not as they should be; nil when they are
+	lastError atomic.Pointer[string] // why the keys are not as they should be; nil when they are
 }
 
-// Fault says why the site's keys are not as they should be yet; "" when they are.
-func (k *Manager) Fault() string {
-	if why := k.fault.Load(); why != nil {
-		return *why
+// LastError says why the site's keys are not as they should be yet; "" when they are.
+func (m *Manager) LastError() string {
+	if reason := m.lastError.Load(); reason != nil {
+		return *reason
 	}
 	return ""
 }
 
 // New returns a Manager; nothing happens before Run.
 func New(cfg Config) *Manager {
-	return &Manager{cfg: cfg, site: cfg.Credentials.SiteKey(), undue: time.Now()}
+	return &Manager{cfg: cfg, site: cfg.Credentials.SiteKey(), lastNotDue: time.Now()}
 }
 
 // Times at which a Manager looks without being woken: the clock may make something due, and what failed is tried again.
 const (
-	lookAgain = time.Minute
-	tryAgain  = 2 * time.Second
+	pollInterval = time.Minute
+	retryDelay   = 2 * time.Second
 )
 
 // Run keeps them until ctx ends, and then returns nil.
-func (k *Manager) Run(ctx context.Context) error {
+func (m *Manager) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		changed, lead, told := k.cfg.Register.Changed(), k.cfg.LeadChanged(), k.cfg.Roots.Changed()
-		wait := lookAgain
-		more, err := k.step(ctx)
-		k.fault.Store(nil)
+		changed, lead, rootsChanged := m.cfg.Register.Changed(), m.cfg.LeaderChanged(), m.cfg.Roots.Changed()
+		wait := pollInterval
+		more, err := m.step(ctx)
+		m.lastError.Store(nil)
 		if err != nil && ctx.Err() == nil {
-			why := err.Error()
+			reason := err.Error()
 			if hint := enrol.ClockHint(err, time.Now()); hint != "" {
-				why += " (" + hint + "; else the parent's clock is)"
+				reason += " (" + hint + "; else the parent's clock is)"
 			}
-			k.fault.Store(&why)
-			k.cfg.Logger.Warn("the site's keys are not as they should be yet", "error", err)
-			wait = tryAgain
+			m.lastError.Store(&reason)
+			m.cfg.Logger.Warn("the site's keys are not as they should be yet", "error", err)
+			wait = retryDelay
 		}
 		if more && err == nil {
 			continue
@@ -103,7 +103,7 @@ func (k *Manager) Run(ctx context.Context) error {
 		case <-ctx.Done():
 		case <-changed:
 		case <-lead:
-		case <-told:
+		case <-rootsChanged:
 		case <-late.C:
 		}
 		late.Stop()
@@ -112,64 +112,64 @@ func (k *Manager) Run(ctx context.Context) error {
 }
 
 // step adopts what is there and does the one next thing that is wanted; more says that something was done.
-func (k *Manager) step(ctx context.Context) (more bool, err error) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	shared, err := k.cfg.Register.Shared()
+func (m *Manager) step(ctx context.Context) (more bool, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	shared, err := m.cfg.Register.Shared()
 	if err != nil {
 		return false, err
 	}
-	if k.cfg.Credentials.Superseded(shared.Chain) { // the parent that the site has joined certifies its key again
+	if m.cfg.Credentials.Superseded(shared.Chain) { // the parent that the site has joined certifies its key again
 		shared.Chain = nil
 	}
-	if err := k.adopt(shared); err != nil {
+	if err := m.adopt(shared); err != nil {
 		return false, err
 	}
-	told, err := k.learn()
+	announced, err := m.learnRoots()
 	if err != nil {
 		return false, err
 	}
-	c := k.cfg.Credentials
-	if !k.cfg.Leads() || !shared.HasNode(c.Member.Node) { // who is revoked must not draw what the others will use
+	c := m.cfg.Credentials
+	if !m.cfg.IsLeader() || !shared.HasNode(c.Member.Node) { // who is revoked must not draw what the others will use
 		return false, nil
 	}
 	top, now := c.IsTop(), time.Now()
 	switch {
 	case shared.Left:
-		k.cfg.Logger.Info("a node has left: drawing new keys for the others")
-		roll, err := k.cfg.Roll()
+		m.cfg.Logger.Info("a node has left: drawing new keys for the others")
+		nodeKeys, err := m.cfg.NodeKeys()
 		if err != nil {
 			return false, err
 		}
-		drawn, err := c.RotatedSecrets(roll)
+		secrets, err := c.RotatedSecrets(nodeKeys)
 		if err != nil {
 			return false, err
 		}
 		shared.Chain, shared.Drawn = nil, now
 		if top {
-			if shared.Chain, err = c.SuccessorRoots(drawn.SiteKey.Public(), now); err != nil {
+			if shared.Chain, err = c.SuccessorRoots(secrets.SiteKey.Public(), now); err != nil {
 				return false, err
 			}
 		}
-		return true, k.commit(ctx, shared, drawn)
-	case top && k.rootDue(now):
-		return true, k.succeed(ctx, shared)
-	case top && len(c.Roots()) > 1 && !slices.EqualFunc(told, c.Roots(), (*identity.Certificate).Equal):
-		return true, k.cfg.Roots.Tell(ctx, c.Roots())
+		return true, m.commit(ctx, shared, secrets)
+	case top && m.rootDue(now):
+		return true, m.rotateRoot(ctx, shared)
+	case top && len(c.Roots()) > 1 && !slices.EqualFunc(announced, c.Roots(), (*identity.Certificate).Equal):
+		return true, m.cfg.Roots.Announce(ctx, c.Roots())
 	case shared.Number > 0 && len(shared.Chain) == 0:
-		return true, k.certify(ctx, shared)
+		return true, m.certify(ctx, shared)
 	case shared.Number > 0 && len(shared.Missing) > 0:
-		return true, k.commit(ctx, shared, k.present())
-	case !top && (!now.Before(renewAt(c.SiteCertificate())) || k.overtaken(c.SiteChain()) || k.moved(c.SiteChain())):
-		return true, k.certify(ctx, shared)
+		return true, m.commit(ctx, shared, m.currentSecrets())
+	case !top && (!now.Before(renewAt(c.SiteCertificate())) || m.hasNewerIssuer(c.SiteChain()) || m.issuerNoLongerAbove(c.SiteChain())):
+		return true, m.certify(ctx, shared)
 	}
-	return k.cfg.SignAnew(ctx)
+	return m.cfg.Resign(ctx)
 }
 
-// overtaken tells whether the parent has a newer certificate than the one by which the site's own was issued: it has another key, or leads to another
+// hasNewerIssuer tells whether the parent has a newer certificate than the one by which the site's own was issued: it has another key, or leads to another
 // root. So what changes at the top of a tree arrives at its leaves, a tier at a time.
-func (k *Manager) overtaken(chain []*identity.Certificate) bool {
-	for _, shown := range k.cfg.Parent() { // the parent of a site that was moved shows its issuer further up
+func (m *Manager) hasNewerIssuer(chain []*identity.Certificate) bool {
+	for _, shown := range m.cfg.Parent() { // the parent of a site that was moved shows its issuer further up
 		if shown.Site() == chain[1].Site() {
 			return !shown.Equal(chain[1]) && !shown.NotBefore().Before(chain[1].NotBefore())
 		}
@@ -177,45 +177,45 @@ func (k *Manager) overtaken(chain []*identity.Certificate) bool {
 	return false
 }
 
-// moved tells whether the site's certificate is by one that no longer stands above it, and the new parent is there to be asked.
-func (k *Manager) moved(chain []*identity.Certificate) bool {
-	return k.cfg.Parent() != nil && !k.cfg.Tree.Above(chain[1].Site(), chain[0].Site())
+// issuerNoLongerAbove tells whether the site's certificate is by one that no longer stands above it, and the new parent is there to be asked.
+func (m *Manager) issuerNoLongerAbove(chain []*identity.Certificate) bool {
+	return m.cfg.Parent() != nil && !m.cfg.Tree.Above(chain[1].Site(), chain[0].Site())
 }
 
-// learn takes over the roots that the tree was told of.
-func (k *Manager) learn() (told []*identity.Certificate, err error) {
-	if told, err = k.cfg.Roots.Told(); err != nil || len(told) == 0 {
+// learnRoots takes over the roots that the tree was told of.
+func (m *Manager) learnRoots() (announced []*identity.Certificate, err error) {
+	if announced, err = m.cfg.Roots.Announced(); err != nil || len(announced) == 0 {
 		return nil, err
 	}
-	news, err := k.cfg.Credentials.UpdateRoots(told, time.Now())
-	if news {
-		k.cfg.Logger.Info("the tree has another root", "root", told[0].Fingerprint().String(), "earlier", len(told)-1)
+	changed, err := m.cfg.Credentials.UpdateRoots(announced, time.Now())
+	if changed {
+		m.cfg.Logger.Info("the tree has another root", "root", announced[0].Fingerprint().String(), "earlier", len(announced)-1)
 	}
-	return told, err
+	return announced, err
 }
 
 // RenewRoot draws a new root and returns the line that begins with it, which every node takes over from the ledger. It may be asked at any node of the
 // topmost site.
-func (k *Manager) RenewRoot(ctx context.Context) ([]*identity.Certificate, error) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	shared, err := k.cfg.Register.Shared()
+func (m *Manager) RenewRoot(ctx context.Context) ([]*identity.Certificate, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	shared, err := m.cfg.Register.Shared()
 	if err != nil {
 		return nil, err
 	}
-	if err := k.adopt(shared); err != nil {
+	if err := m.adopt(shared); err != nil {
 		return nil, err
 	}
-	if shared.Number != k.adopted || !shared.HasNode(k.cfg.Credentials.Member.Node) {
+	if shared.Number != m.adopted || !shared.HasNode(m.cfg.Credentials.Member.Node) {
 		return nil, errBehind
 	}
-	err = k.succeed(ctx, shared)
+	err = m.rotateRoot(ctx, shared)
 	return shared.Chain, err
 }
 
-// succeed draws another root key, certified by the present one.
-func (k *Manager) succeed(ctx context.Context, shared *register.Shared) error {
-	c, secrets := k.cfg.Credentials, k.present()
+// rotateRoot draws another root key, certified by the present one.
+func (m *Manager) rotateRoot(ctx context.Context, shared *register.Shared) error {
+	c, secrets := m.cfg.Credentials, m.currentSecrets()
 	var err error
 	if secrets.SiteKey, err = gmcrypto.GenerateKey(); err != nil {
 		return err
@@ -223,20 +223,20 @@ func (k *Manager) succeed(ctx context.Context, shared *register.Shared) error {
 	if shared.Chain, err = c.SuccessorRoots(secrets.SiteKey.Public(), time.Now()); err != nil {
 		return err
 	}
-	return k.commit(ctx, shared, secrets)
+	return m.commit(ctx, shared, secrets)
 }
 
-// rootPatience is how long the clock alone must have said that the root is due.
-const rootPatience = 30 * 24 * time.Hour
+// rootRenewalDelay is how long the clock alone must have said that the root is due.
+const rootRenewalDelay = 30 * 24 * time.Hour
 
 // rootDue does not go by one look at one clock: a root drawn in the future would lock the whole tree out when that clock is set right.
-func (k *Manager) rootDue(now time.Time) bool {
-	at := renewAt(k.cfg.Credentials.Root())
+func (m *Manager) rootDue(now time.Time) bool {
+	at := renewAt(m.cfg.Credentials.Root())
 	if now.Before(at) {
-		k.undue = now
+		m.lastNotDue = now
 		return false
 	}
-	return k.cfg.Register.ChildConnectedAfter(at) || now.Sub(k.undue) > rootPatience // a monotonic span, which no jump lengthens
+	return m.cfg.Register.ChildConnectedAfter(at) || now.Sub(m.lastNotDue) > rootRenewalDelay // a monotonic span, which no jump lengthens
 }
 
 // renewAt is two thirds into a certificate's life.
@@ -244,30 +244,30 @@ func renewAt(c *identity.Certificate) time.Time {
 	return c.NotBefore().Add(c.NotAfter().Sub(c.NotBefore()) * 2 / 3)
 }
 
-// present is what the site's nodes share now, with the site key that may still wait for its certificate.
-func (k *Manager) present() enrol.Secrets {
-	s := k.cfg.Credentials.Secrets(nil)
-	s.SiteKey = k.site
+// currentSecrets is what the site's nodes share now, with the site key that may still wait for its certificate.
+func (m *Manager) currentSecrets() enrol.Secrets {
+	s := m.cfg.Credentials.Secrets(nil)
+	s.SiteKey = m.site
 	return s
 }
 
 // adopt takes over keys that this node has not seen yet.
-func (k *Manager) adopt(shared *register.Shared) error {
-	if shared.Number == k.adopted {
+func (m *Manager) adopt(shared *register.Shared) error {
+	if shared.Number == m.adopted {
 		return nil
 	}
-	sealed := shared.Wrapped[k.cfg.Credentials.Member.Node]
+	sealed := shared.Wrapped[m.cfg.Credentials.Member.Node]
 	if sealed == nil {
 		return nil // the leader will see it
 	}
-	site, renewed, err := k.cfg.Credentials.Adopt(sealed, shared.Chain, time.Now())
+	site, renewed, err := m.cfg.Credentials.Adopt(sealed, shared.Chain, time.Now())
 	if err != nil {
 		return fmt.Errorf("taking over the site's keys number %d: %w", shared.Number, err)
 	}
-	k.site, k.adopted = site, shared.Number
+	m.site, m.adopted = site, shared.Number
 	if renewed {
-		k.cfg.Logger.Info("the site has a new key, and this node a certificate by it", "number", shared.Number)
-		k.cfg.Renewed()
+		m.cfg.Logger.Info("the site has a new key, and this node a certificate by it", "number", shared.Number)
+		m.cfg.Renewed()
 	}
 	return nil
 }
@@ -279,26 +279,26 @@ var errBehind = errors.New("this node has not got the site's present keys")
 var errParentBehind = errors.New("the parent's node certifies with what the parent has replaced")
 
 // certify has the parent certify the site key and commits the answer.
-func (k *Manager) certify(ctx context.Context, shared *register.Shared) error {
-	if shared.Number != k.adopted {
+func (m *Manager) certify(ctx context.Context, shared *register.Shared) error {
+	if shared.Number != m.adopted {
 		return errBehind
 	}
-	conn, err := k.cfg.Open(ctx)
+	conn, err := m.cfg.Open(ctx)
 	if err != nil {
 		return fmt.Errorf("asking the parent for a certificate: %w", err)
 	}
-	c := k.cfg.Credentials
-	if shared.Chain, err = register.Renew(ctx, conn, c.Member.Site, c.SiteKey(), k.site, c.Trust); err != nil {
+	c := m.cfg.Credentials
+	if shared.Chain, err = register.Renew(ctx, conn, c.Member.Site, c.SiteKey(), m.site, c.Trust); err != nil {
 		return err
 	}
-	if k.overtaken(shared.Chain) {
+	if m.hasNewerIssuer(shared.Chain) {
 		return errParentBehind
 	}
-	return k.commit(ctx, shared, k.present())
+	return m.commit(ctx, shared, m.currentSecrets())
 }
 
 // commit wraps secrets for every listed node and puts them into the ledger.
-func (k *Manager) commit(ctx context.Context, shared *register.Shared, secrets enrol.Secrets) error {
+func (m *Manager) commit(ctx context.Context, shared *register.Shared, secrets enrol.Secrets) error {
 	shared.SiteKey = secrets.SiteKey.Public()
-	return k.cfg.Register.Share(ctx, shared, secrets.Seal)
+	return m.cfg.Register.Share(ctx, shared, secrets.Seal)
 }

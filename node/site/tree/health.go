@@ -160,7 +160,7 @@ func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 }
 
 func (t *Tree) checkKeys(context.Context) (telemetry.State, string) {
-	if why := t.Keys.Fault(); why != "" {
+	if why := t.Keys.LastError(); why != "" {
 		return telemetry.Degraded, why
 	}
 	return telemetry.OK, ""

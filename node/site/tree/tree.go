@@ -66,8 +66,8 @@ func (t *Tree) openServers() error {
 		return err
 	}
 	t.Keys = keyrotation.New(keyrotation.Config{
-		Credentials: t.Cred, Register: t.Register, Roll: t.mesh.Roll, Leads: t.Cluster.IsLeader, LeadChanged: t.Cluster.LeaderWatch,
-		Open: t.Up.openRenew, Renewed: t.mesh.Link.Renewed, Parent: t.parentChain, Tree: &t.Lineage, Roots: roots{t}, SignAnew: t.signAnew, Logger: log,
+		Credentials: t.Cred, Register: t.Register, NodeKeys: t.mesh.Roll, IsLeader: t.Cluster.IsLeader, LeaderChanged: t.Cluster.LeaderWatch,
+		Open: t.Up.openRenew, Renewed: t.mesh.Link.Renewed, Parent: t.parentChain, Tree: &t.Lineage, Roots: roots{t}, Resign: t.signAnew, Logger: log,
 	})
 	t.openSteering()
 	t.openFormerRoots()

@@ -31,8 +31,8 @@ func (r roots) Changed() <-chan struct{} {
 	return r.t.Table(schema.TableIssue).WatchTopic(issue.TopicDocuments)
 }
 
-// Tell issues the next version.
-func (r roots) Tell(ctx context.Context, line []*identity.Certificate) error {
+// Announce issues the next version.
+func (r roots) Announce(ctx context.Context, line []*identity.Certificate) error {
 	_, err := r.t.Publisher.Issue(ctx, issue.Draft{Kind: kindRoots, Name: nameRoots, Body: identity.MarshalPEM(line)})
 	return err
 }

@@ -199,8 +199,8 @@ func (t *Tree) self() *wire.SiteState {
 	return s
 }
 
-// Told reads the newest version that has arrived here.
-func (r roots) Told() (line []*identity.Certificate, err error) {
+// Announced reads the newest version that has arrived here.
+func (r roots) Announced() (line []*identity.Certificate, err error) {
 	t := r.t
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) error {
 		doc, err := issue.Newest(b, issue.Key{Issuer: t.Cred.Root().Site(), Kind: kindRoots, Name: nameRoots})
