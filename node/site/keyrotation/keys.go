@@ -18,49 +18,51 @@ import (
 	"fengsui/node/auth/enrol"
 )
 
-// Config is what a Manager needs; all of it is required.
+// Config configures a Manager. All fields are required.
 type Config struct {
 	Credentials   *enrol.Credentials
 	Register      *register.Server
 	NodeKeys      func() (enrol.NodeKeys, error)
 	IsLeader      func() bool
-	LeaderChanged func() <-chan struct{} // closed when IsLeader may answer otherwise
-	// Open opens a stream for a renewal to the parent. It is not asked at the root.
+	LeaderChanged func() <-chan struct{} // closed when the result of IsLeader may have changed
+	// Open opens a renewal stream to the parent. It is not called at the top site.
 	Open func(ctx context.Context) (net.Conn, error)
-	// Renewed is told that the site's key has changed, and this node's certificate with it.
+	// Renewed is called after the site's key, and with it this node's certificate, has changed.
 	Renewed func()
-	// Parent is the newest chain that the parent's nodes have shown of their site; nil before, and at the root.
+	// Parent returns the newest site chain that the parent's nodes have presented. It returns nil before the first
+	// contact, and at the top site.
 	Parent func() []*identity.Certificate
 	Tree   *topology.Lineage
 	Roots  Roots
-	// Resign signs one document of this site anew that was signed with a replaced key, and tells whether there was one.
+	// Resign signs one document of this site again that was signed with a replaced key, and reports whether there was
+	// one.
 	Resign func(ctx context.Context) (bool, error)
 	Logger *slog.Logger
 }
 
-// Roots is how the tree is told of its roots.
+// Roots distributes the root certificates through the tree.
 type Roots interface {
-	// Announced is the line of roots, the newest first, that the topmost site told last; nil when it never did.
+	// Announced returns the roots that the top site last announced, the newest first, or nil if it never did.
 	Announced() ([]*identity.Certificate, error)
-	// Changed is closed when Announced may answer otherwise.
+	// Changed returns a channel that is closed when the result of Announced may have changed.
 	Changed() <-chan struct{}
-	// Announce tells every site. It is asked at the topmost one.
+	// Announce sends the roots to every site. It is called at the top site.
 	Announce(ctx context.Context, line []*identity.Certificate) error
 }
 
-// Manager keeps the keys of one node up to date, and, while that node leads, those of its site.
+// Manager keeps the keys of one node up to date and, while that node leads, those of its site.
 type Manager struct {
 	cfg Config
 
-	mu         sync.Mutex           // one thing is changed at a time
-	adopted    uint64               // number of the keys taken over last
-	site       *gmcrypto.PrivateKey // the site key among them, perhaps not certified yet
-	lastNotDue time.Time            // when this node started, or last found that the root has time
+	mu         sync.Mutex           // serializes changes
+	adopted    uint64               // number of the keys adopted last
+	site       *gmcrypto.PrivateKey // the site key among them, which may not be certified yet
+	lastNotDue time.Time            // when this node started, or last found the root not due for renewal
 
-	lastError atomic.Pointer[string] // why the keys are not as they should be; nil when they are
+	lastError atomic.Pointer[string] // why the keys are not up to date; nil if they are
 }
 
-// LastError says why the site's keys are not as they should be yet; "" when they are.
+// LastError returns why the site's keys are not up to date yet, or "" if they are.
 func (m *Manager) LastError() string {
 	if reason := m.lastError.Load(); reason != nil {
 		return *reason
@@ -73,13 +75,13 @@ func New(cfg Config) *Manager {
 	return &Manager{cfg: cfg, site: cfg.Credentials.SiteKey(), lastNotDue: time.Now()}
 }
 
-// Times at which a Manager looks without being woken: the clock may make something due, and what failed is tried again.
+// A Manager also runs without being woken, because time alone can make a renewal due, and failures are retried.
 const (
 	pollInterval = time.Minute
 	retryDelay   = 2 * time.Second
 )
 
-// Run keeps them until ctx ends, and then returns nil.
+// Run maintains the keys until ctx ends, and then returns nil.
 func (m *Manager) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed, lead, rootsChanged := m.cfg.Register.Changed(), m.cfg.LeaderChanged(), m.cfg.Roots.Changed()
@@ -111,7 +113,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	return nil
 }
 
-// step adopts what is there and does the one next thing that is wanted; more says that something was done.
+// step adopts the current keys and takes the next required step. more reports whether it did anything.
 func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -119,7 +121,7 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if m.cfg.Credentials.Superseded(shared.Chain) { // the parent that the site has joined certifies its key again
+	if m.cfg.Credentials.Superseded(shared.Chain) { // the site has joined a parent, which must certify its key again
 		shared.Chain = nil
 	}
 	if err := m.adopt(shared); err != nil {
@@ -130,7 +132,7 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 		return false, err
 	}
 	c := m.cfg.Credentials
-	if !m.cfg.IsLeader() || !shared.HasNode(c.Member.Node) { // who is revoked must not draw what the others will use
+	if !m.cfg.IsLeader() || !shared.HasNode(c.Member.Node) { // a revoked node must not generate the keys that the others will use
 		return false, nil
 	}
 	top, now := c.IsTop(), time.Now()
@@ -166,10 +168,10 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	return m.cfg.Resign(ctx)
 }
 
-// hasNewerIssuer tells whether the parent has a newer certificate than the one by which the site's own was issued: it has another key, or leads to another
-// root. So what changes at the top of a tree arrives at its leaves, a tier at a time.
+// hasNewerIssuer reports whether the parent has a newer certificate than the one that issued the site's own, with
+// another key or another root. A change at the top of the tree thus reaches its leaves one tier at a time.
 func (m *Manager) hasNewerIssuer(chain []*identity.Certificate) bool {
-	for _, shown := range m.cfg.Parent() { // the parent of a site that was moved shows its issuer further up
+	for _, shown := range m.cfg.Parent() { // after a move, the issuer is further up in the new parent's chain
 		if shown.Site() == chain[1].Site() {
 			return !shown.Equal(chain[1]) && !shown.NotBefore().Before(chain[1].NotBefore())
 		}
@@ -177,12 +179,13 @@ func (m *Manager) hasNewerIssuer(chain []*identity.Certificate) bool {
 	return false
 }
 
-// issuerNoLongerAbove tells whether the site's certificate is by one that no longer stands above it, and the new parent is there to be asked.
+// issuerNoLongerAbove reports whether the site's certificate was issued by a site that is no longer above it, and the
+// new parent is known.
 func (m *Manager) issuerNoLongerAbove(chain []*identity.Certificate) bool {
 	return m.cfg.Parent() != nil && !m.cfg.Tree.Above(chain[1].Site(), chain[0].Site())
 }
 
-// learnRoots takes over the roots that the tree was told of.
+// learnRoots adopts the roots that were announced to the tree.
 func (m *Manager) learnRoots() (announced []*identity.Certificate, err error) {
 	if announced, err = m.cfg.Roots.Announced(); err != nil || len(announced) == 0 {
 		return nil, err
@@ -194,8 +197,8 @@ func (m *Manager) learnRoots() (announced []*identity.Certificate, err error) {
 	return announced, err
 }
 
-// RenewRoot draws a new root and returns the line that begins with it, which every node takes over from the ledger. It may be asked at any node of the
-// topmost site.
+// RenewRoot generates a new root and returns the sequence of roots that begins with it. Every node adopts it from the
+// ledger. RenewRoot may be called at any node of the top site.
 func (m *Manager) RenewRoot(ctx context.Context) ([]*identity.Certificate, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -213,7 +216,7 @@ func (m *Manager) RenewRoot(ctx context.Context) ([]*identity.Certificate, error
 	return shared.Chain, err
 }
 
-// rotateRoot draws another root key, certified by the present one.
+// rotateRoot generates a new root key, certified by the current one.
 func (m *Manager) rotateRoot(ctx context.Context, shared *register.Shared) error {
 	c, secrets := m.cfg.Credentials, m.currentSecrets()
 	var err error
@@ -226,39 +229,41 @@ func (m *Manager) rotateRoot(ctx context.Context, shared *register.Shared) error
 	return m.commit(ctx, shared, secrets)
 }
 
-// rootRenewalDelay is how long the clock alone must have said that the root is due.
+// rootRenewalDelay is how long the root must have been due by the local clock alone before it is renewed.
 const rootRenewalDelay = 30 * 24 * time.Hour
 
-// rootDue does not go by one look at one clock: a root drawn in the future would lock the whole tree out when that clock is set right.
+// rootDue reports whether the root should be renewed. It does not rely on one reading of one clock, because a root
+// dated in the future would lock out the whole tree once that clock is corrected.
 func (m *Manager) rootDue(now time.Time) bool {
 	at := renewAt(m.cfg.Credentials.Root())
 	if now.Before(at) {
 		m.lastNotDue = now
 		return false
 	}
-	return m.cfg.Register.ChildConnectedAfter(at) || now.Sub(m.lastNotDue) > rootRenewalDelay // a monotonic span, which no jump lengthens
+	return m.cfg.Register.ChildConnectedAfter(at) || now.Sub(m.lastNotDue) > rootRenewalDelay // monotonic, so a clock jump does not lengthen it
 }
 
-// renewAt is two thirds into a certificate's life.
+// renewAt returns the time at two thirds of a certificate's validity.
 func renewAt(c *identity.Certificate) time.Time {
 	return c.NotBefore().Add(c.NotAfter().Sub(c.NotBefore()) * 2 / 3)
 }
 
-// currentSecrets is what the site's nodes share now, with the site key that may still wait for its certificate.
+// currentSecrets returns the secrets that the site's nodes share now, including a site key that may still await its
+// certificate.
 func (m *Manager) currentSecrets() enrol.Secrets {
 	s := m.cfg.Credentials.Secrets(nil)
 	s.SiteKey = m.site
 	return s
 }
 
-// adopt takes over keys that this node has not seen yet.
+// adopt installs the keys that this node has not seen yet.
 func (m *Manager) adopt(shared *register.Shared) error {
 	if shared.Number == m.adopted {
 		return nil
 	}
 	sealed := shared.Wrapped[m.cfg.Credentials.Member.Node]
 	if sealed == nil {
-		return nil // the leader will see it
+		return nil // the leader will notice, and wrap them for this node
 	}
 	site, renewed, err := m.cfg.Credentials.Adopt(sealed, shared.Chain, time.Now())
 	if err != nil {
@@ -272,13 +277,14 @@ func (m *Manager) adopt(shared *register.Shared) error {
 	return nil
 }
 
-// errBehind means that this node leads but holds no present keys: another must.
+// errBehind means that this node leads but lacks the current keys, so another node must do the work.
 var errBehind = errors.New("this node has not got the site's present keys")
 
-// errParentBehind means that the node asked has not taken over yet what another node of the parent has shown.
+// errParentBehind means that the parent's node that answered has not yet adopted the certificate that another of its
+// nodes presented.
 var errParentBehind = errors.New("the parent's node certifies with what the parent has replaced")
 
-// certify has the parent certify the site key and commits the answer.
+// certify asks the parent to certify the site key, and commits the certificate.
 func (m *Manager) certify(ctx context.Context, shared *register.Shared) error {
 	if shared.Number != m.adopted {
 		return errBehind
