@@ -127,13 +127,13 @@ func (h *Handler) join(ctx context.Context, req request, peer identity.Peer) rep
 
 // Join asks over conn to be taken in as node at addr, and closes conn.
 func Join(ctx context.Context, conn net.Conn, node, addr string) error {
-	_, err := ask(ctx, conn, request{Op: opJoin, Node: node, Addr: addr})
+	_, err := roundTrip(ctx, conn, request{Op: opJoin, Node: node, Addr: addr})
 	return err
 }
 
 // AskSite asks over conn what the other node knows of the site, and closes conn.
 func AskSite(ctx context.Context, conn net.Conn) (Site, error) {
-	rep, err := ask(ctx, conn, request{Op: opSite})
+	rep, err := roundTrip(ctx, conn, request{Op: opSite})
 	if err != nil || rep.Site == nil {
 		return Site{}, errors.Join(err, conn.Close())
 	}
@@ -142,18 +142,18 @@ func AskSite(ctx context.Context, conn net.Conn) (Site, error) {
 
 // AskVitals asks over conn how the other node's machine is, and closes conn.
 func AskVitals(ctx context.Context, conn net.Conn) (api.Vitals, error) {
-	rep, err := ask(ctx, conn, request{Op: opVitals})
+	rep, err := roundTrip(ctx, conn, request{Op: opVitals})
 	return rep.Vitals, err
 }
 
 // AskHealth asks over conn for the other node's encoded health, and closes conn. An older release refuses.
 func AskHealth(ctx context.Context, conn net.Conn) ([]byte, error) {
-	rep, err := ask(ctx, conn, request{Op: opHealth})
+	rep, err := roundTrip(ctx, conn, request{Op: opHealth})
 	return rep.Health, err
 }
 
-// ask makes one exchange and closes conn.
-func ask(ctx context.Context, conn net.Conn, req request) (rep reply, err error) {
+// roundTrip makes one exchange and closes conn.
+func roundTrip(ctx context.Context, conn net.Conn, req request) (rep reply, err error) {
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
