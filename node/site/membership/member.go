@@ -37,7 +37,7 @@ const (
 	codeRetry   = "retry"
 )
 
-// ErrRefused means the site will not take this node in.
+// ErrRefused means that the site will not admit this node.
 var ErrRefused = errors.New("the site refuses this node")
 
 type request struct {
@@ -55,22 +55,22 @@ type reply struct {
 	Health []byte     `json:"health,omitempty"`
 }
 
-// Site is what one node of a site knows and another may have missed.
+// Site is the information about a site that a node may have missed while it was away.
 type Site struct {
-	Roll   map[string]gmcrypto.Fingerprint `json:"roll"`   // keys of the site's nodes by name
-	Starts uint64                          `json:"starts"` // how often the node that asks has been seen to start
+	Roll   map[string]gmcrypto.Fingerprint `json:"roll"`   // key fingerprints of the site's nodes, by name
+	Starts uint64                          `json:"starts"` // how often the asking node has been seen to start
 }
 
 // Handler answers the other nodes of the site.
 type Handler struct {
-	// Join takes the node into the cluster at the address, or updates its address. ErrRefused means that asking again is of no use; any other
-	// error may pass.
+	// Join adds the node to the cluster at the address, or updates its address. ErrRefused is permanent, and any other
+	// error may be temporary.
 	Join func(ctx context.Context, node identity.Peer, addr string) error
-	// Site tells a node of the site what this one knows.
+	// Site returns this node's information about the site, for the given peer.
 	Site func(node identity.Peer) (Site, error)
-	// Vitals tells of this node's machine.
+	// Vitals returns the state of this node's machine.
 	Vitals func() api.Vitals
-	// Health is this node's last encoded report, or nil.
+	// Health returns this node's last encoded health report, or nil.
 	Health func() []byte
 }
 
@@ -125,13 +125,13 @@ func (h *Handler) join(ctx context.Context, req request, peer identity.Peer) rep
 	return reply{Code: codeRetry, Text: err.Error()}
 }
 
-// Join asks over conn to be taken in as node at addr, and closes conn.
+// Join asks over conn to be added as node at addr, and closes conn.
 func Join(ctx context.Context, conn net.Conn, node, addr string) error {
 	_, err := roundTrip(ctx, conn, request{Op: opJoin, Node: node, Addr: addr})
 	return err
 }
 
-// AskSite asks over conn what the other node knows of the site, and closes conn.
+// AskSite requests the other node's information about the site, and closes conn.
 func AskSite(ctx context.Context, conn net.Conn) (Site, error) {
 	rep, err := roundTrip(ctx, conn, request{Op: opSite})
 	if err != nil || rep.Site == nil {
@@ -140,7 +140,7 @@ func AskSite(ctx context.Context, conn net.Conn) (Site, error) {
 	return *rep.Site, nil
 }
 
-// AskVitals asks over conn how the other node's machine is, and closes conn.
+// AskVitals requests the state of the other node's machine, and closes conn.
 func AskVitals(ctx context.Context, conn net.Conn) (api.Vitals, error) {
 	rep, err := roundTrip(ctx, conn, request{Op: opVitals})
 	return rep.Vitals, err
@@ -152,7 +152,7 @@ func AskHealth(ctx context.Context, conn net.Conn) ([]byte, error) {
 	return rep.Health, err
 }
 
-// roundTrip makes one exchange and closes conn.
+// roundTrip sends one request, reads the reply and closes conn.
 func roundTrip(ctx context.Context, conn net.Conn, req request) (rep reply, err error) {
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
