@@ -71,7 +71,7 @@ func (m *Module) compareWithPeers(ctx context.Context) {
 		if m.Clock.Trusted() {
 			continue
 		}
-		for _, node := range m.mesh.Helpers() {
+		for _, node := range m.mesh.LivePeers() {
 			vitals, err := m.askVitals(ctx, node)
 			if err == nil && vitals.ClockTrusted {
 				m.Clock.CompareWithPeer("node "+node, vitals.Clock)

@@ -37,7 +37,7 @@ func (m *Module) refill(ctx context.Context) {
 		case kindObservations: // another node has sent everything up to the loss, or has stopped sending
 			was := m.copied
 			m.copied = m.Observations.Copied()
-			restored = m.copied >= uint64(l.Found.UnixNano()) || m.copied > 0 && m.copied == was && len(m.mesh.Helpers()) > 0
+			restored = m.copied >= uint64(l.Found.UnixNano()) || m.copied > 0 && m.copied == was && len(m.mesh.LivePeers()) > 0
 		case kindArchive:
 			restored = m.refillSegment(ctx, l.File)
 		case kindBackups:

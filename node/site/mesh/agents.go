@@ -36,22 +36,22 @@ func (m *Mesh) withFormerAgents(cfg link.Config) link.Config {
 	verify, admit := cfg.Verify, cfg.Admit
 	cfg.Verify = func(chain []*identity.Certificate) (identity.Peer, error) {
 		p, err := verify(chain)
-		if err == nil && p.Role == identity.RoleEnrolling && p.Node == "agent" && a.begin(p.Key.Fingerprint()) {
+		if err == nil && p.Role == identity.RoleEnrolling && p.Node == "agent" && a.beginHandshake(p.Key.Fingerprint()) {
 			p.Show = a.chain
 		}
 		return p, err
 	}
 	cfg.Admit = func(p identity.Peer, k link.Kind) error {
 		if k == link.KindLink && p.Role == identity.RoleEnrolling {
-			a.finish(p.Key.Fingerprint())
+			a.finishHandshake(p.Key.Fingerprint())
 		}
 		return admit(p, k)
 	}
 	return cfg
 }
 
-// begin tells whether this handshake shows the former chain.
-func (a *formerAgents) begin(key gmcrypto.Fingerprint) bool {
+// beginHandshake tells whether this handshake shows the former chain.
+func (a *formerAgents) beginHandshake(key gmcrypto.Fingerprint) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.unfinished[key] {
@@ -65,7 +65,7 @@ func (a *formerAgents) begin(key gmcrypto.Fingerprint) bool {
 	return false
 }
 
-func (a *formerAgents) finish(key gmcrypto.Fingerprint) {
+func (a *formerAgents) finishHandshake(key gmcrypto.Fingerprint) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.unfinished, key)

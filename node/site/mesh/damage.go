@@ -42,9 +42,9 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	switch {
 	case errors.Is(err, cluster.ErrLogDamaged):
 		m.Log.Error("the ledger's log is damaged and is put aside", "error", err)
-		aside, fault := cluster.DropLog(m.raftDir())
-		if fault != nil {
-			return nil, errors.Join(err, fault)
+		aside, repairErr := cluster.DropLog(m.raftDir())
+		if repairErr != nil {
+			return nil, errors.Join(err, repairErr)
 		}
 		m.Inventory.Report(datadir.Loss{File: format.RaftDir + "/log", Kind: KindLedger, Problem: datadir.Unreadable, Aside: aside})
 		err = cluster.ErrLogLost
@@ -56,22 +56,22 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	if others, known := m.otherNodes(); !known || len(others) > 0 {
 		return nil, err
 	}
-	if fault := cluster.Reseed(m.raftFiles(), nil); fault != nil {
-		return nil, fmt.Errorf("%w; %w", err, fault)
+	if repairErr := cluster.Reseed(m.raftFiles(), nil); repairErr != nil {
+		return nil, fmt.Errorf("%w; %w", err, repairErr)
 	}
 	return m.openCluster()
 }
 
 // otherNodes lists the site's other nodes by this node's state. Each is enrolled there before it gets a vote. known is false if the state cannot tell.
 func (m *Mesh) otherNodes() (others []string, known bool) {
-	roll, err := register.NodeKeys(m.Table(schema.TableRegister))
-	for node := range roll {
+	nodeKeys, err := register.NodeKeys(m.Table(schema.TableRegister))
+	for node := range nodeKeys {
 		if node != m.Cred.Member.Node {
 			others = append(others, node)
 		}
 	}
 	applied, _ := m.State.Applied()
-	return others, err == nil && applied > 0 && (len(others) < len(roll) || m.Cred.Member.First)
+	return others, err == nil && applied > 0 && (len(others) < len(nodeKeys) || m.Cred.Member.First)
 }
 
 // refill takes the state of another node. After a lost log only the leader's will do.
@@ -102,9 +102,9 @@ func (m *Mesh) refill(ctx context.Context) error {
 	return fmt.Errorf("%w, and no leader answers: start the other nodes; if they are lost too, run fengsui node recover on the best one, or fengsui node restore", cluster.ErrLogLost)
 }
 
-// mendStarts raises a count of starts that was lost, or came back from an older copy, to what this disk's state knows. Too low a count would end the
+// repairStartCount raises a count of starts that was lost, or came back from an older copy, to what this disk's state knows. Too low a count would end the
 // node as an old copy of itself.
-func (m *Mesh) mendStarts() error {
+func (m *Mesh) repairStartCount() error {
 	if !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool { return l.File == StartsFile && !l.Found.Before(m.Started) }) {
 		return nil
 	}

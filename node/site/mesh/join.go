@@ -15,23 +15,23 @@ import (
 
 // Times of finding the other nodes of the site.
 const (
-	JoinRetryFirst = 200 * time.Millisecond
-	JoinRetryMost  = 5 * time.Second
-	JoinTimeout    = 25 * time.Second
-	gossipAgain    = 5 * time.Second
-	leaveBudget    = time.Second
+	MinJoinRetryDelay   = 200 * time.Millisecond
+	MaxJoinRetryDelay   = 5 * time.Second
+	JoinTimeout         = 25 * time.Second
+	maxGossipRetryDelay = 5 * time.Second
+	leaveTimeout        = time.Second
 )
 
 // runCluster runs Raft, and besides keeps asking to be taken in, until this node is a member under its present address.
 func (m *Mesh) runCluster(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	beside := task.Group{Stop: cancel}
-	beside.Go(func() { m.learnRoll(ctx) })
-	beside.Go(func() { m.joinCluster(ctx) })
-	beside.Go(func() { m.keepReady(ctx) })
+	background := task.Group{Stop: cancel}
+	background.Go(func() { m.learnNodeKeys(ctx) })
+	background.Go(func() { m.joinCluster(ctx) })
+	background.Go(func() { m.keepReady(ctx) })
 	err := m.Cluster.Run(ctx)
 	cancel()
-	beside.Wait()
+	background.Wait()
 	return err
 }
 
@@ -53,7 +53,7 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 	}
 	own := m.starts
 	needed, answered := (len(others)+1)/2, map[string]bool{}
-	retry := task.Backoff{First: JoinRetryFirst, Max: time.Second}
+	retry := task.Backoff{First: MinJoinRetryDelay, Max: time.Second}
 	for {
 		for _, s := range others {
 			if answered[s.Node] {
@@ -94,9 +94,9 @@ func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, er
 	return site, err
 }
 
-// learnRoll asks the nodes this one was told of when it enrolled, until one has answered. One that knows its cluster has asked in confirmDisk.
-func (m *Mesh) learnRoll(ctx context.Context) {
-	retry := task.Backoff{First: JoinRetryFirst, Max: JoinRetryMost}
+// learnNodeKeys asks the nodes this one was told of when it enrolled, until one has answered. One that knows its cluster has asked in confirmDisk.
+func (m *Mesh) learnNodeKeys(ctx context.Context) {
+	retry := task.Backoff{First: MinJoinRetryDelay, Max: MaxJoinRetryDelay}
 	for ctx.Err() == nil && len(m.Cred.Member.Peers) > 0 {
 		for _, addr := range m.peers() {
 			_, err := m.askSite(ctx, link.Target{Addr: addr})
@@ -111,7 +111,7 @@ func (m *Mesh) learnRoll(ctx context.Context) {
 
 // joinCluster asks the site's nodes, one after the other, to take this node in. A first node is in by itself, but its address may have changed.
 func (m *Mesh) joinCluster(ctx context.Context) {
-	retry := task.Backoff{First: JoinRetryFirst, Max: JoinRetryMost}
+	retry := task.Backoff{First: MinJoinRetryDelay, Max: MaxJoinRetryDelay}
 	for ctx.Err() == nil && !m.IsMember() {
 		for _, addr := range m.peers() {
 			err := m.join(ctx, addr)
@@ -150,9 +150,9 @@ func (m *Mesh) join(ctx context.Context, addr string) error {
 
 // runGossip makes contact with the site's nodes, again and again while some of them are missing.
 func (m *Mesh) runGossip(ctx context.Context) error {
-	retry := task.Backoff{First: JoinRetryFirst, Max: gossipAgain}
+	retry := task.Backoff{First: MinJoinRetryDelay, Max: maxGossipRetryDelay}
 	for {
-		for _, addr := range m.unheard() {
+		for _, addr := range m.missingFromGossip() {
 			if ctx.Err() != nil {
 				break
 			}
@@ -166,8 +166,8 @@ func (m *Mesh) runGossip(ctx context.Context) error {
 	}
 }
 
-// unheard lists addresses of nodes that should be alive and are not in gossip.
-func (m *Mesh) unheard() []string {
+// missingFromGossip lists addresses of nodes that should be alive and are not in gossip.
+func (m *Mesh) missingFromGossip() []string {
 	heard := map[string]bool{}
 	for _, g := range m.Gossip.Members() {
 		if g.Alive {

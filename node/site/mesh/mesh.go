@@ -28,8 +28,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// knownFile has the addresses where nodes came from lately.
-const knownFile = "known-addresses"
+// knownAddressesFile has the addresses where nodes came from lately.
+const knownAddressesFile = "known-addresses"
 
 // connect takes the port and opens the files. Nothing is accepted before the services run.
 func (m *Mesh) connect() error {
@@ -45,21 +45,21 @@ func (m *Mesh) connect() error {
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
 	m.Ledger = ledger.New(m.State, clockCheckingProposer{
-		next:  idempotency.Proposer{Site: m.Cluster, Preparing: preparing()},
+		next:  idempotency.Proposer{Site: m.Cluster, Preparing: preparatoryKinds()},
 		clock: m.Clock,
 	})
 	m.backlog = backlog.NewLimiter(m.Ledger.Table(schema.TableJournal))
-	if err := m.mendStarts(); err != nil {
+	if err := m.repairStartCount(); err != nil {
 		return err
 	}
 	if err := register.ActivateTopology(m.Ledger.Table(schema.TableRegister), &m.Lineage); err != nil {
 		return err
 	}
 	m.Auth = peerauth.New(m.Site, m.Ledger.Table(schema.TableRegister), &m.Lineage, m.Cred.Member.NodeKeys)
-	m.recallRoll()
+	m.restoreNodeKeys()
 	if m.Link, err = link.Open(m.withFormerAgents(link.Config{
 		Listen: m.Config.Listen, Advertise: m.Config.Advertise, Key: m.Cred.NodeKey, Chain: m.Cred.Chain, Verify: Verifier(m.Cred.Trust), Admit: m.Auth.Admit,
-		KnownFile: filepath.Join(m.Config.Data, knownFile), PacketConn: m.opt.Socket, Logger: m.Log.With("part", "link"),
+		KnownFile: filepath.Join(m.Config.Data, knownAddressesFile), PacketConn: m.opt.Socket, Logger: m.Log.With("part", "link"),
 	})); err != nil {
 		return err
 	}
@@ -219,17 +219,17 @@ func (m *Mesh) Protected(more []string) []netip.Addr {
 	return list
 }
 
-// watchDoor ends what the register no longer lets stand.
-func (m *Mesh) watchDoor(ctx context.Context) error { return m.Auth.Run(ctx, m.Link.Readmit) }
+// runAuthorizer ends what the register no longer lets stand.
+func (m *Mesh) runAuthorizer(ctx context.Context) error { return m.Auth.Run(ctx, m.Link.Readmit) }
 
-// Roll is the keys of this site's nodes, this one included.
-func (m *Mesh) Roll() (enrol.NodeKeys, error) {
-	roll, err := m.Auth.Roll()
+// NodeKeys is the keys of this site's nodes, this one included.
+func (m *Mesh) NodeKeys() (enrol.NodeKeys, error) {
+	nodeKeys, err := m.Auth.Roll()
 	if err != nil {
 		return nil, err
 	}
-	roll[m.Cred.Member.Node] = m.Cred.NodeKey.Public().Fingerprint()
-	return roll, nil
+	nodeKeys[m.Cred.Member.Node] = m.Cred.NodeKey.Public().Fingerprint()
+	return nodeKeys, nil
 }
 
 // leaveGossip tells the others that this node goes. They may be going too, so that nobody takes the word: that is no fault.
@@ -239,7 +239,7 @@ func (m *Mesh) leaveGossip() error {
 		if m.Gossip == nil {
 			return
 		}
-		if e := m.Gossip.Leave(leaveBudget); e != nil {
+		if e := m.Gossip.Leave(leaveTimeout); e != nil {
 			m.Log.Debug("nobody heard this node leave", "error", e)
 		}
 		err = m.Gossip.Close()
@@ -249,16 +249,16 @@ func (m *Mesh) leaveGossip() error {
 
 // closeCluster closes the cluster and then the state it drives.
 func (m *Mesh) closeCluster() error {
-	var faults []error
+	var errs []error
 	m.stopped.Do(func() {
 		if m.Cluster != nil {
-			faults = append(faults, m.Cluster.Close())
+			errs = append(errs, m.Cluster.Close())
 		}
 		if m.State != nil {
-			faults = append(faults, m.State.Close())
+			errs = append(errs, m.State.Close())
 		}
 	})
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 func (m *Mesh) closeLink() error {

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// leaderAway is how long a node may be without a leader before what it knows of others counts as old.
-const leaderAway = 30 * time.Second
+// leaderlessTimeout is how long a node may be without a leader before what it knows of others counts as old.
+const leaderlessTimeout = 30 * time.Second
 
 // keepReady opens the door to children once this node has caught up with its leader, and shuts it while there has been none for long: a child that
 // was revoked meanwhile would be let in, and others find a better node.
@@ -15,12 +15,12 @@ func (m *Mesh) keepReady(ctx context.Context) {
 		if err := m.Cluster.Catchup(ctx); err != nil {
 			select {
 			case <-ctx.Done():
-			case <-time.After(JoinRetryFirst):
+			case <-time.After(MinJoinRetryDelay):
 			}
 			continue
 		}
 		m.Auth.Ready(true)
-		m.awaitAway(ctx)
+		m.waitForLeaderLoss(ctx)
 		if ctx.Err() == nil {
 			m.Auth.Ready(false)
 			m.Link.Readmit()
@@ -28,8 +28,8 @@ func (m *Mesh) keepReady(ctx context.Context) {
 	}
 }
 
-// awaitAway returns when there has been no leader for leaderAway, or ctx ends.
-func (m *Mesh) awaitAway(ctx context.Context) {
+// waitForLeaderLoss returns when there has been no leader for leaderlessTimeout, or ctx ends.
+func (m *Mesh) waitForLeaderLoss(ctx context.Context) {
 	var since time.Time
 	for {
 		changed := m.Cluster.LeaderWatch()
@@ -40,7 +40,7 @@ func (m *Mesh) awaitAway(ctx context.Context) {
 			if since.IsZero() {
 				since = time.Now()
 			}
-			late = time.After(leaderAway - time.Since(since))
+			late = time.After(leaderlessTimeout - time.Since(since))
 		}
 		select {
 		case <-ctx.Done():

@@ -18,34 +18,34 @@ import (
 // get the state back.
 const NodesFile = "nodes.json"
 
-func (m *Mesh) keptRoll() (roll enrol.NodeKeys) {
-	if b, err := os.ReadFile(filepath.Join(m.Config.Data, NodesFile)); err != nil || json.Unmarshal(b, &roll) != nil {
+func (m *Mesh) loadNodeKeys() (nodeKeys enrol.NodeKeys) {
+	if b, err := os.ReadFile(filepath.Join(m.Config.Data, NodesFile)); err != nil || json.Unmarshal(b, &nodeKeys) != nil {
 		return nil
 	}
-	return roll
+	return nodeKeys
 }
 
-// recallRoll lets the nodes in that were known before the state was lost. What the state says of a node goes first, as soon as it is back.
-func (m *Mesh) recallRoll() {
+// restoreNodeKeys lets the nodes in that were known before the state was lost. What the state says of a node goes first, as soon as it is back.
+func (m *Mesh) restoreNodeKeys() {
 	if applied, _ := m.State.Applied(); applied == 0 {
-		m.Auth.Learn(m.keptRoll())
+		m.Auth.Learn(m.loadNodeKeys())
 	}
 }
 
-// KeepRoll writes NodesFile if the site's nodes have changed. A failure is tried again at the next call.
-func (m *Mesh) KeepRoll(ctx context.Context) {
+// SaveNodeKeys writes NodesFile if the site's nodes have changed. A failure is tried again at the next call.
+func (m *Mesh) SaveNodeKeys(ctx context.Context) {
 	changed := func() (enrol.NodeKeys, bool) {
-		roll, err := register.NodeKeys(m.Table(schema.TableRegister))
-		kept := m.keptRoll()
-		return roll, err == nil && (len(roll) > 1 || kept != nil) && !maps.Equal(roll, kept)
+		nodeKeys, err := register.NodeKeys(m.Table(schema.TableRegister))
+		saved := m.loadNodeKeys()
+		return nodeKeys, err == nil && (len(nodeKeys) > 1 || saved != nil) && !maps.Equal(nodeKeys, saved)
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	if _, due := changed(); !due || m.Cluster.Catchup(ctx) != nil { // a state that is being rebuilt knows too few
 		return
 	}
-	if roll, due := changed(); due {
-		b, err := json.Marshal(roll)
+	if nodeKeys, due := changed(); due {
+		b, err := json.Marshal(nodeKeys)
 		if err == nil {
 			err = durable.WriteFile(filepath.Join(m.Config.Data, NodesFile), b, 0o600)
 		}

@@ -47,8 +47,8 @@ func (m *Mesh) Voters() (list []string) {
 	return list
 }
 
-// Helpers lists the other nodes that live; the leader, which has the most to do, comes last.
-func (m *Mesh) Helpers() (list []string) {
+// LivePeers lists the other nodes that live; the leader, which has the most to do, comes last.
+func (m *Mesh) LivePeers() (list []string) {
 	servers := slices.DeleteFunc(m.Cluster.Servers(), func(s cluster.Server) bool { return s.Node == m.Cred.Member.Node || !m.Alive(s.Node) })
 	for _, leader := range []bool{false, true} {
 		for _, s := range servers {
@@ -60,7 +60,7 @@ func (m *Mesh) Helpers() (list []string) {
 	return list
 }
 
-func (m *Mesh) checkLanes(context.Context) (telemetry.State, string) {
+func (m *Mesh) checkStreams(context.Context) (telemetry.State, string) {
 	if list := m.Halted(); len(list) > 0 {
 		return telemetry.Degraded, strings.Join(list, ", ") + " halted: its records were changed on the way here (fengsui help ledger resume)"
 	}
@@ -86,7 +86,7 @@ func (m *Mesh) checkState(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-func (m *Mesh) countMesh() {
+func (m *Mesh) registerMetrics() {
 	m.Counter("fengsui_ledger_commands_total", "Commands applied to the state.", func() uint64 { return m.State.Stats().Commands })
 	m.Counter("fengsui_ledger_entries_total", "Log entries applied to the state.", func() uint64 { return m.State.Stats().Entries })
 	m.Counter("fengsui_ledger_panics_total", "Commands refused because a table failed on them.", func() uint64 { return m.State.Stats().Panics })

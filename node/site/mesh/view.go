@@ -38,8 +38,8 @@ func (m *Mesh) Runs() (runs []*journal.Run, err error) {
 // Halted lists lanes of which nothing more is taken.
 func (m *Mesh) Halted() (list []string) {
 	_ = m.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		lanes, err := journal.Streams(b, 0)
-		for _, l := range lanes {
+		streams, err := journal.Streams(b, 0)
+		for _, l := range streams {
 			if l.Halted() {
 				list = append(list, l.Lane.String())
 			}

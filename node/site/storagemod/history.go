@@ -32,7 +32,7 @@ func (m *Module) openHistory() (err error) {
 	if m.Codec, err = journal.NewCodec(); err != nil {
 		return err
 	}
-	asked := fetch.NewClient(fetch.Config{BytesPerSecond: fetchPace, Nodes: m.mesh.Helpers, Open: func(ctx context.Context, node string) (net.Conn, error) {
+	asked := fetch.NewClient(fetch.Config{BytesPerSecond: fetchPace, Nodes: m.mesh.LivePeers, Open: func(ctx context.Context, node string) (net.Conn, error) {
 		return m.mesh.OpenNode(ctx, node, link.KindSegment)
 	}})
 	if m.Archive, err = archive.Open(archive.Config{Dir: filepath.Join(m.Config.Data, format.ArchiveDir), Sealer: m.Cred.Sealer, Source: asked, Rest: m.sealRest}); err != nil {

@@ -29,7 +29,7 @@ import (
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
 	sealer := t.Cred.Sealer
-	authority := enrol.Authority{Credentials: t.Cred, NodeKeys: t.mesh.Roll, Clock: t.Clock}
+	authority := enrol.Authority{Credentials: t.Cred, NodeKeys: t.mesh.NodeKeys, Clock: t.Clock}
 	var err error
 	if t.Register, err = register.NewServer(register.ServerConfig{
 		Site: t.Site, Node: t.Config.Node, Ledger: t.Table(schema.TableRegister), Issuer: authority, Secrets: authority,
@@ -66,7 +66,7 @@ func (t *Tree) openServers() error {
 		return err
 	}
 	t.Keys = keyrotation.New(keyrotation.Config{
-		Credentials: t.Cred, Register: t.Register, NodeKeys: t.mesh.Roll, IsLeader: t.Cluster.IsLeader, LeaderChanged: t.Cluster.LeaderWatch,
+		Credentials: t.Cred, Register: t.Register, NodeKeys: t.mesh.NodeKeys, IsLeader: t.Cluster.IsLeader, LeaderChanged: t.Cluster.LeaderWatch,
 		Open: t.Up.openRenew, Renewed: t.mesh.Link.Renewed, Parent: t.parentChain, Tree: &t.Lineage, Roots: roots{t}, Resign: t.signAnew, Logger: log,
 	})
 	t.openSteering()
@@ -181,7 +181,7 @@ func (t *Tree) watchTwin(ctx context.Context, count uint64) error {
 
 // tellSite tells another node of this site what it may have missed.
 func (t *Tree) tellSite(node identity.Peer) (membership.Site, error) {
-	roll, err := t.mesh.Roll()
+	roll, err := t.mesh.NodeKeys()
 	if err != nil {
 		return membership.Site{}, err
 	}
@@ -208,7 +208,7 @@ func (t *Tree) announce(ctx context.Context) error {
 	if start.Instance, err = module.NewID(); err != nil {
 		return err
 	}
-	retry := task.Backoff{First: mesh.JoinRetryFirst, Max: mesh.JoinRetryMost}
+	retry := task.Backoff{First: mesh.MinJoinRetryDelay, Max: mesh.MaxJoinRetryDelay}
 	for ctx.Err() == nil {
 		err := t.Register.Started(ctx, start)
 		switch wire.CodeOf(err) {
