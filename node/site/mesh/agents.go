@@ -9,11 +9,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// agentsMax bounds how many agents with a failed handshake are remembered; beyond it all are forgotten, and try once more.
+// agentsMax bounds how many agents with a failed handshake are remembered. Beyond it all are forgotten, and each needs
+// one more attempt.
 const agentsMax = 16384
 
-// formerAgents keeps agents connected that pin the root which the site had before it joined a parent. A handshake does not say which root the
-// client pins, so an agent that broke off the last one is shown the node's chain under the former root.
+// formerAgents keeps agents connected that pin the root which the site had before it joined a parent. A handshake does
+// not reveal which root the client pins, so an agent that aborted its last handshake is presented with the node's chain
+// under the former root.
 type formerAgents struct {
 	chain []*identity.Certificate
 
@@ -21,7 +23,7 @@ type formerAgents struct {
 	unfinished map[gmcrypto.Fingerprint]bool
 }
 
-// withFormerAgents adds that to a link's checks, where the site has a former root.
+// withFormerAgents adds formerAgents to a link's checks, if the site has a former root.
 func (m *Mesh) withFormerAgents(cfg link.Config) link.Config {
 	joined := m.Cred.Member.Joined
 	if joined == nil || joined.Chain == "" {
@@ -50,7 +52,7 @@ func (m *Mesh) withFormerAgents(cfg link.Config) link.Config {
 	return cfg
 }
 
-// beginHandshake tells whether this handshake shows the former chain.
+// beginHandshake records the start of an agent's handshake, and reports whether to present the former chain.
 func (a *formerAgents) beginHandshake(key gmcrypto.Fingerprint) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -19,13 +19,13 @@ import (
 
 // Names that the inventory of the data directory shares with the mesh.
 const (
-	KindLedger = "ledger" // the kind of loss of log, snapshots and state
+	KindLedger = "ledger" // the kind of loss for the Raft log, snapshots and state
 	StartsFile = "starts"
 )
 
 func (m *Mesh) raftDir() string { return filepath.Join(m.Config.Data, format.RaftDir) }
 
-// raftFiles configures work on the files of a closed cluster.
+// raftFiles returns the configuration for working on the files of a closed cluster.
 func (m *Mesh) raftFiles() cluster.Config {
 	cfg := cluster.Config{
 		Node: m.Cred.Member.Node, Dir: m.raftDir(), Advertise: m.Link.Advertise(), FSM: m.State, FreeBytesMin: uint64(m.Config.Limits.FreeBytes), Logger: m.Log.With("part", "raft"),
@@ -36,7 +36,8 @@ func (m *Mesh) raftFiles() cluster.Config {
 	return cfg
 }
 
-// openRepaired opens the cluster. A damaged log is put aside: the only node of a site goes on from its state at once, any other waits for refill.
+// openRepaired opens the cluster. A damaged log is moved aside. The only node of a site then continues from its state
+// at once, and any other node waits for refill.
 func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	c, err := m.openCluster()
 	switch {
@@ -62,7 +63,8 @@ func (m *Mesh) openRepaired() (*cluster.Cluster, error) {
 	return m.openCluster()
 }
 
-// otherNodes lists the site's other nodes by this node's state. Each is enrolled there before it gets a vote. known is false if the state cannot tell.
+// otherNodes lists the site's other nodes according to this node's state, in which each is enrolled before it gets a
+// vote. known is false if the state is insufficient.
 func (m *Mesh) otherNodes() (others []string, known bool) {
 	nodeKeys, err := register.NodeKeys(m.Table(schema.TableRegister))
 	for node := range nodeKeys {
@@ -74,7 +76,7 @@ func (m *Mesh) otherNodes() (others []string, known bool) {
 	return others, err == nil && applied > 0 && (len(others) < len(nodeKeys) || m.Cred.Member.First)
 }
 
-// refill takes the state of another node. After a lost log only the leader's will do.
+// refill fetches the state from another node. After a lost log, it must be the leader's state.
 func (m *Mesh) refill(ctx context.Context) error {
 	if !cluster.LogLost(m.raftDir()) {
 		return m.fetchState(ctx, m.raftDir())
@@ -91,7 +93,7 @@ func (m *Mesh) refill(ctx context.Context) error {
 		if err == nil {
 			err = cluster.Rejoin(ctx, m.raftFiles(), conn)
 		}
-		if errors.Is(err, cluster.ErrNoLeader) && known && slices.Equal(others, []string{g.Name}) { // one of two never leads alone
+		if errors.Is(err, cluster.ErrNoLeader) && known && slices.Equal(others, []string{g.Name}) { // one node of two cannot become leader alone
 			err = cluster.Reseed(m.raftFiles(), &cluster.Server{Node: g.Name, Address: g.Addr})
 		}
 		if err == nil {
@@ -102,8 +104,8 @@ func (m *Mesh) refill(ctx context.Context) error {
 	return fmt.Errorf("%w, and no leader answers: start the other nodes; if they are lost too, run fengsui node recover on the best one, or fengsui node restore", cluster.ErrLogLost)
 }
 
-// repairStartCount raises a count of starts that was lost, or came back from an older copy, to what this disk's state knows. Too low a count would end the
-// node as an old copy of itself.
+// repairStartCount raises a start count that was lost, or restored from an older copy, to the value in this disk's
+// state. With too low a count, the node would stop as an old copy of itself.
 func (m *Mesh) repairStartCount() error {
 	if !slices.ContainsFunc(m.Inventory.Losses(), func(l datadir.Loss) bool { return l.File == StartsFile && !l.Found.Before(m.Started) }) {
 		return nil

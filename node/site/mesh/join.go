@@ -13,7 +13,7 @@ import (
 	"fengsui/node/site/membership"
 )
 
-// Times of finding the other nodes of the site.
+// Delays and timeouts for finding the other nodes of the site.
 const (
 	MinJoinRetryDelay   = 200 * time.Millisecond
 	MaxJoinRetryDelay   = 5 * time.Second
@@ -22,7 +22,7 @@ const (
 	leaveTimeout        = time.Second
 )
 
-// runCluster runs Raft, and besides keeps asking to be taken in, until this node is a member under its present address.
+// runCluster runs Raft. Meanwhile it keeps asking to join until this node is a member at its current address.
 func (m *Mesh) runCluster(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	background := task.Group{Stop: cancel}
@@ -35,20 +35,20 @@ func (m *Mesh) runCluster(ctx context.Context) error {
 	return err
 }
 
-// IsMember says whether the cluster knows this node as a voter at its present address.
+// IsMember reports whether the cluster knows this node as a voter at its current address.
 func (m *Mesh) IsMember() bool {
 	return slices.ContainsFunc(m.Cluster.Servers(), func(s cluster.Server) bool {
 		return s.Node == m.Cred.Member.Node && s.Address == m.Link.Advertise() && s.Voter
 	})
 }
 
-// ErrOldCopy ends a node whose disk is behind what its site has seen of it.
+// ErrOldCopy stops a node whose disk is older than the state that its site has seen from it.
 var ErrOldCopy = errors.New("this data directory is an old copy of the node's disk")
 
-// confirmDisk asks the site's other voters how often they have seen this node start, until with this node a majority has answered: an old copy of a
-// disk has forgotten whom it voted for and what it acknowledged, and must not vote again.
+// confirmDisk asks the site's other voters how often they have seen this node start, until they form a majority
+// together with this node. An old copy of a disk has forgotten its votes and acknowledgements, and must not vote again.
 func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
-	if m.confirmed { // the log has failed since and is taken up again: nobody else can have used this disk
+	if m.confirmed { // the log is being reopened after a failure, so no other process can have used this disk
 		return nil
 	}
 	own := m.starts
@@ -81,8 +81,8 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 	}
 }
 
-// askSite asks a node what it knows of the site, and learns the roll from it: this node may have been away while others came, and would not let
-// them in.
+// askSite requests a node's information about the site, and learns the node keys from it. Other nodes may have joined
+// while this one was away, and it would otherwise refuse them.
 func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, error) {
 	at.Site = m.Cred.Member.Site
 	conn, err := m.Link.OpenStream(ctx, at, link.KindMember)
@@ -94,7 +94,8 @@ func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, er
 	return site, err
 }
 
-// learnNodeKeys asks the nodes this one was told of when it enrolled, until one has answered. One that knows its cluster has asked in confirmDisk.
+// learnNodeKeys asks the peers from this node's enrolment for the node keys, until one answers. A node that already
+// knows its cluster has asked in confirmDisk.
 func (m *Mesh) learnNodeKeys(ctx context.Context) {
 	retry := task.Backoff{First: MinJoinRetryDelay, Max: MaxJoinRetryDelay}
 	for ctx.Err() == nil && len(m.Cred.Member.Peers) > 0 {
@@ -109,7 +110,8 @@ func (m *Mesh) learnNodeKeys(ctx context.Context) {
 	}
 }
 
-// joinCluster asks the site's nodes, one after the other, to take this node in. A first node is in by itself, but its address may have changed.
+// joinCluster asks the site's nodes, one after the other, to admit this node. A site's first node is already a member,
+// but its address may have changed.
 func (m *Mesh) joinCluster(ctx context.Context) {
 	retry := task.Backoff{First: MinJoinRetryDelay, Max: MaxJoinRetryDelay}
 	for ctx.Err() == nil && !m.IsMember() {
@@ -127,7 +129,7 @@ func (m *Mesh) joinCluster(ctx context.Context) {
 				m.Log.Info("asking to be taken in", "asked", addr, "error", err)
 			}
 		}
-		if len(m.peers()) == 0 && m.Cluster.IsLeader() { // alone: nobody else keeps the address
+		if len(m.peers()) == 0 && m.Cluster.IsLeader() { // the only node must update its own address
 			actx, cancel := context.WithTimeout(ctx, JoinTimeout)
 			if err := m.Cluster.AddVoter(actx, m.Cred.Member.Node, m.Link.Advertise()); err != nil {
 				m.Log.Debug("update own address", "error", err)
@@ -148,7 +150,7 @@ func (m *Mesh) join(ctx context.Context, addr string) error {
 	return membership.Join(ctx, conn, m.Cred.Member.Node, m.Link.Advertise())
 }
 
-// runGossip makes contact with the site's nodes, again and again while some of them are missing.
+// runGossip keeps trying to contact the site's nodes that are missing from gossip.
 func (m *Mesh) runGossip(ctx context.Context) error {
 	retry := task.Backoff{First: MinJoinRetryDelay, Max: maxGossipRetryDelay}
 	for {
@@ -156,7 +158,7 @@ func (m *Mesh) runGossip(ctx context.Context) error {
 			if ctx.Err() != nil {
 				break
 			}
-			if _, err := m.Gossip.Join([]string{addr}); err != nil { // one at a time: each may block for two seconds, and nothing ends it
+			if _, err := m.Gossip.Join([]string{addr}); err != nil { // one at a time, because each may block for two seconds and cannot be cancelled
 				m.Log.Debug("gossip found nobody", "at", addr, "error", err)
 			}
 		}
@@ -166,7 +168,7 @@ func (m *Mesh) runGossip(ctx context.Context) error {
 	}
 }
 
-// missingFromGossip lists addresses of nodes that should be alive and are not in gossip.
+// missingFromGossip lists the addresses of nodes that should be alive but are not in gossip.
 func (m *Mesh) missingFromGossip() []string {
 	heard := map[string]bool{}
 	for _, g := range m.Gossip.Members() {

@@ -28,10 +28,10 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// knownAddressesFile has the addresses where nodes came from lately.
+// knownAddressesFile holds the addresses from which nodes connected recently.
 const knownAddressesFile = "known-addresses"
 
-// connect takes the port and opens the files. Nothing is accepted before the services run.
+// connect binds the port and opens the files. No connection is accepted until the services run.
 func (m *Mesh) connect() error {
 	var err error
 	if m.State, err = fsm.Open(filepath.Join(m.Config.Data, format.StateDir), m.Tables(m.Site)); err != nil {
@@ -75,7 +75,7 @@ func (m *Mesh) connect() error {
 	return err
 }
 
-// openCluster opens this node's part in the site's agreement; the first node of a site begins it.
+// openCluster opens this node's Raft instance. The first node of a site bootstraps the cluster.
 func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 	layer := m.Link.RaftLayer()
 	cfg := cluster.Config{
@@ -90,7 +90,7 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 	}
 	c, err := cluster.Open(cfg)
 	if err != nil {
-		return nil, errors.Join(err, layer.Close()) // the next try registers its own
+		return nil, errors.Join(err, layer.Close()) // the next attempt registers its own layer
 	}
 	if m.Cred.Member.First {
 		if err = c.Bootstrap(); err != nil {
@@ -100,14 +100,15 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 	return c, nil
 }
 
-// Verifier believes chains under the trust's roots. Guests are let in too: a newcomer must be able to enrol. The door looks at the role.
+// Verifier returns a function that verifies chains against the trusted roots. It also accepts guest certificates,
+// because a new peer must be able to enrol. The authorizer checks the role.
 func Verifier(trust *identity.Trust) func([]*identity.Certificate) (identity.Peer, error) {
 	trust = trust.WithEnrollingPeers()
 	return func(chain []*identity.Certificate) (identity.Peer, error) {
 		now := time.Now()
 		p, err := trust.Verify(chain, now)
 		if errors.Is(err, identity.ErrExpired) {
-			p.Lapsed = true // the door lets it ask for renewal
+			p.Lapsed = true // the authorizer lets it ask for renewal
 			return p, nil
 		}
 		if hint := enrol.ClockHint(err, now); hint != "" {
@@ -117,12 +118,12 @@ func Verifier(trust *identity.Trust) func([]*identity.Certificate) (identity.Pee
 	}
 }
 
-// forward opens the stream on which the cluster hands proposals to another node.
+// forward opens the stream on which the cluster forwards proposals to another node.
 func (m *Mesh) forward(ctx context.Context, node string) (net.Conn, error) {
 	return m.OpenNode(ctx, node, link.KindForward)
 }
 
-// fetchState takes the ledger's state from any other node of the site, into the Raft directory.
+// fetchState fetches the ledger's state from any other node of the site into the Raft directory.
 func (m *Mesh) fetchState(ctx context.Context, dir string) error {
 	err := errors.New("this node's ledger is incomplete and no other node of the site can be asked: if it has none, begin it anew from a backup (fengsui node restore)")
 	for _, g := range m.Gossip.Members() {
@@ -149,7 +150,8 @@ func (m *Mesh) OpenNode(ctx context.Context, node string, kind link.Kind) (net.C
 	return m.Link.OpenStream(ctx, link.Target{Addr: addr, Site: m.Cred.Member.Site, Node: node}, kind)
 }
 
-// AddrOf finds where a node of this site is reached: gossip knows the present address, the Raft configuration the agreed one.
+// AddrOf returns the address of a node of this site. It prefers the current address from gossip to the one in the Raft
+// configuration.
 func (m *Mesh) AddrOf(node string) (string, error) {
 	for _, g := range m.Gossip.Members() {
 		if g.Name == node && g.Alive && g.Addr != "" {
@@ -164,12 +166,12 @@ func (m *Mesh) AddrOf(node string) (string, error) {
 	return "", fmt.Errorf("node %s of %s is not known here", node, m.Cred.Member.Site)
 }
 
-// Alive says whether gossip believes a node of this site to live.
+// Alive reports whether gossip considers a node of this site alive.
 func (m *Mesh) Alive(node string) bool {
 	return slices.ContainsFunc(m.Gossip.Members(), func(g gossip.Member) bool { return g.Name == node && g.Alive })
 }
 
-// peers lists the addresses of the site's other nodes, as the cluster, gossip and the enrolment know them.
+// peers lists the addresses of the site's other nodes from the cluster, gossip and the enrolment.
 func (m *Mesh) peers() []string {
 	var list []string
 	add := func(addr string) {
@@ -193,7 +195,7 @@ func (m *Mesh) peers() []string {
 	return list
 }
 
-// Addrs lists where this site's nodes are reached, this one first: what a child is told to try.
+// Addrs lists the addresses of this site's nodes, this one first, for a child to try.
 func (m *Mesh) Addrs() []*wire.NodeAddress {
 	list := []*wire.NodeAddress{{Node: m.Cred.Member.Node, Address: m.Link.Advertise()}}
 	for _, s := range m.Cluster.Servers() {
@@ -208,7 +210,7 @@ func (m *Mesh) Addrs() []*wire.NodeAddress {
 	return list
 }
 
-// Protected lists the addresses no block list may name: this site's nodes, and those given (the parent's).
+// Protected lists the addresses that no block list may contain: those of this site's nodes, and more (the parent's).
 func (m *Mesh) Protected(more []string) []netip.Addr {
 	var list []netip.Addr
 	for _, a := range append(m.peers(), append(more, m.Link.Advertise())...) {
@@ -219,10 +221,10 @@ func (m *Mesh) Protected(more []string) []netip.Addr {
 	return list
 }
 
-// runAuthorizer ends what the register no longer lets stand.
+// runAuthorizer closes the connections and streams that the register no longer allows.
 func (m *Mesh) runAuthorizer(ctx context.Context) error { return m.Auth.Run(ctx, m.Link.Readmit) }
 
-// NodeKeys is the keys of this site's nodes, this one included.
+// NodeKeys returns the key fingerprints of this site's nodes, including this one.
 func (m *Mesh) NodeKeys() (enrol.NodeKeys, error) {
 	nodeKeys, err := m.Auth.Roll()
 	if err != nil {
@@ -232,7 +234,8 @@ func (m *Mesh) NodeKeys() (enrol.NodeKeys, error) {
 	return nodeKeys, nil
 }
 
-// leaveGossip tells the others that this node goes. They may be going too, so that nobody takes the word: that is no fault.
+// leaveGossip announces that this node is leaving. It is not an error if no node hears it, because the others may be
+// leaving too.
 func (m *Mesh) leaveGossip() error {
 	var err error
 	m.left.Do(func() {
@@ -273,15 +276,16 @@ func (m *Mesh) closeLink() error {
 
 // Options are for tests and simulations; the zero value is a real node.
 type Options struct {
-	Raft   func(*cluster.Config) // changes how the site agrees
-	Retry  time.Duration         // first pause before a failed ledger is taken up again
+	Raft   func(*cluster.Config) // adjusts the Raft configuration
+	Retry  time.Duration         // first delay before a failed ledger is reopened
 	Socket net.PacketConn        // instead of a UDP socket
 }
 
-// AppendOwn offers batches of this site to its ledger, in order. They are of one class, and may wait for its backlog of closed runs.
+// AppendOwn proposes batches of this site to its ledger, in order. They must be of one class, and may wait for that
+// class's backlog of closed runs.
 func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answer, error) {
 	if len(batches) > 0 {
-		if first, err := journal.DecodeFormed(batches[0]); err == nil { // else the ledger refuses it
+		if first, err := journal.DecodeFormed(batches[0]); err == nil { // on error the ledger refuses the batch
 			m.backlog.Wait(ctx, first.Class)
 		}
 	}
@@ -305,7 +309,7 @@ func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answe
 		answers = append(answers, a)
 	}
 	if len(answers) > 0 {
-		return answers, nil // the rest is offered again, and gets its own answer
+		return answers, nil // the caller proposes the remaining batches again
 	}
 	return nil, err
 }

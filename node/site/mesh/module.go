@@ -23,11 +23,11 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Mesh is this node's place among the nodes of its site.
+// Mesh connects this node to the other nodes of its site.
 type Mesh struct {
 	*module.Host
 
-	Tables func(identity.Site) []fsm.Spec // of all modules, made anew at each call
+	Tables func(identity.Site) []fsm.Spec // returns new tables of all modules at each call
 	Link   *link.Transport
 	State  *fsm.FSM
 	Gossip *gossip.Gossip
@@ -35,8 +35,8 @@ type Mesh struct {
 	opt       Options
 	backlog   *backlog.Limiter
 	Auth      *peerauth.Authorizer
-	starts    uint64 // of this node, as its disk had counted them before this one
-	confirmed bool   // that the disk is no old copy; owned by the service that runs the cluster
+	starts    uint64 // this node's start count on disk, before this start
+	confirmed bool   // the disk is known not to be an old copy; owned by the service that runs the cluster
 
 	left, stopped, unlinked sync.Once
 }
@@ -77,5 +77,6 @@ func (m *Mesh) open(h *module.Host) error {
 	return nil
 }
 
-// preparatoryKinds lists the commands that come before a change that a person has asked for, and are none themselves: see idempotency.Proposer.
+// preparatoryKinds lists the commands that precede a user's change but are not changes themselves. See
+// idempotency.Proposer.
 func preparatoryKinds() []uint16 { return append(audit.Kinds(), issue.KindStage, approval.KindStep) }

@@ -5,11 +5,13 @@ import (
 	"time"
 )
 
-// leaderlessTimeout is how long a node may be without a leader before what it knows of others counts as old.
+// leaderlessTimeout is how long a node may be without a leader before its information about other nodes counts as
+// stale.
 const leaderlessTimeout = 30 * time.Second
 
-// keepReady opens the door to children once this node has caught up with its leader, and shuts it while there has been none for long: a child that
-// was revoked meanwhile would be let in, and others find a better node.
+// keepReady admits children once this node has caught up with its leader, and refuses them while there has been no
+// leader for long. A child that was revoked in the meantime would otherwise be admitted, and the other children can
+// find a better node.
 func (m *Mesh) keepReady(ctx context.Context) {
 	for ctx.Err() == nil {
 		if err := m.Cluster.Catchup(ctx); err != nil {
@@ -28,7 +30,7 @@ func (m *Mesh) keepReady(ctx context.Context) {
 	}
 }
 
-// waitForLeaderLoss returns when there has been no leader for leaderlessTimeout, or ctx ends.
+// waitForLeaderLoss returns when there has been no leader for leaderlessTimeout, or when ctx ends.
 func (m *Mesh) waitForLeaderLoss(ctx context.Context) {
 	var since time.Time
 	for {

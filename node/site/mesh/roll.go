@@ -14,8 +14,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// NodesFile has the names and key fingerprints of the site's nodes. A node that has lost its state would else let none of them in, and could not
-// get the state back.
+// NodesFile holds the names and key fingerprints of the site's nodes. Without it, a node that has lost its state would
+// refuse all of them, and could not fetch the state again.
 const NodesFile = "nodes.json"
 
 func (m *Mesh) loadNodeKeys() (nodeKeys enrol.NodeKeys) {
@@ -25,14 +25,15 @@ func (m *Mesh) loadNodeKeys() (nodeKeys enrol.NodeKeys) {
 	return nodeKeys
 }
 
-// restoreNodeKeys lets the nodes in that were known before the state was lost. What the state says of a node goes first, as soon as it is back.
+// restoreNodeKeys admits the nodes that were known before the state was lost. The state takes precedence as soon as it
+// is back.
 func (m *Mesh) restoreNodeKeys() {
 	if applied, _ := m.State.Applied(); applied == 0 {
 		m.Auth.Learn(m.loadNodeKeys())
 	}
 }
 
-// SaveNodeKeys writes NodesFile if the site's nodes have changed. A failure is tried again at the next call.
+// SaveNodeKeys writes NodesFile if the site's nodes have changed. A failure is retried at the next call.
 func (m *Mesh) SaveNodeKeys(ctx context.Context) {
 	changed := func() (enrol.NodeKeys, bool) {
 		nodeKeys, err := register.NodeKeys(m.Table(schema.TableRegister))
@@ -41,7 +42,7 @@ func (m *Mesh) SaveNodeKeys(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	if _, due := changed(); !due || m.Cluster.Catchup(ctx) != nil { // a state that is being rebuilt knows too few
+	if _, due := changed(); !due || m.Cluster.Catchup(ctx) != nil { // a state that is being rebuilt lacks some nodes
 		return
 	}
 	if nodeKeys, due := changed(); due {

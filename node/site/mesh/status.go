@@ -16,7 +16,7 @@ import (
 	"fengsui/node/module"
 )
 
-// MetaOf is what a node of the site says about itself.
+// MetaOf returns the gossip metadata of a node of the site.
 func (m *Mesh) MetaOf(node string) gossip.Meta {
 	for _, member := range m.Gossip.Members() {
 		if member.Name == node {
@@ -47,7 +47,7 @@ func (m *Mesh) Voters() (list []string) {
 	return list
 }
 
-// LivePeers lists the other nodes that live; the leader, which has the most to do, comes last.
+// LivePeers lists the other nodes that are alive. The leader, which is the busiest, comes last.
 func (m *Mesh) LivePeers() (list []string) {
 	servers := slices.DeleteFunc(m.Cluster.Servers(), func(s cluster.Server) bool { return s.Node == m.Cred.Member.Node || !m.Alive(s.Node) })
 	for _, leader := range []bool{false, true} {

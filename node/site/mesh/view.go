@@ -9,7 +9,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// ChildOf is the child below which an origin lies; the site itself for its own records, and the origin where no child is known any more.
+// ChildOf returns the direct child that an origin is below. It returns the site itself for its own records, and the
+// origin if no such child is known any more.
 func (m *Mesh) ChildOf(origin identity.Site) identity.Site {
 	child := origin
 	_ = m.Table(schema.TableRegister).View(func(b *bbolt.Bucket) (err error) {
@@ -19,7 +20,7 @@ func (m *Mesh) ChildOf(origin identity.Site) identity.Site {
 	return child
 }
 
-// Runs reads what the state knows of every run.
+// Runs returns all runs of all journals in the state.
 func (m *Mesh) Runs() (runs []*journal.Run, err error) {
 	err = m.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		classes, err := journal.Classes(b)
@@ -35,7 +36,7 @@ func (m *Mesh) Runs() (runs []*journal.Run, err error) {
 	return runs, err
 }
 
-// Halted lists lanes of which nothing more is taken.
+// Halted lists the streams that accept no more records.
 func (m *Mesh) Halted() (list []string) {
 	_ = m.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
 		streams, err := journal.Streams(b, 0)
