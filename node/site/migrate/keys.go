@@ -21,7 +21,7 @@ type oldKeys struct {
 	siteKey []byte
 }
 
-func (k *oldKeys) format1() bool { return bytes.HasPrefix(k.siteKey, []byte("-----BEGIN ")) }
+func (k *oldKeys) isFormat1() bool { return bytes.HasPrefix(k.siteKey, []byte("-----BEGIN ")) }
 
 func readKeys(dir string, site identity.Site, passphrase []byte) (*oldKeys, error) {
 	files := map[string][]byte{}

@@ -33,15 +33,15 @@ import (
 // Names inside the data directory.
 const (
 	workDir     = "migrating"
-	keptDir     = "format1"
+	oldFilesDir = "format1"
 	checkedFile = "checked" // in workDir: the new files are complete
 	copiesDir   = "old"     // in workDir
 
-	stateDir   = "state"
-	stateFile  = "state.db"
-	raftDir    = "raft"
-	spoolDir   = "spool"
-	waitingDir = "spool-format1"
+	stateDir    = "state"
+	stateFile   = "state.db"
+	raftDir     = "raft"
+	spoolDir    = "spool"
+	oldSpoolDir = "spool-format1"
 
 	nodeKeyFile = "node.key"
 	nodeCrtFile = "node.crt"
@@ -63,8 +63,8 @@ type Config struct {
 
 type migration struct {
 	Config
-	work string
-	done func(step string) // tests look at the directory after each step
+	work      string
+	afterStep func(step string) // tests look at the directory after each step
 }
 
 // Run brings a data directory to the current format, and refuses a newer one unchanged. The caller holds the directory's lock.
@@ -74,7 +74,7 @@ func run(cfg Config, done func(string)) error {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	m := &migration{Config: cfg, work: filepath.Join(cfg.Dir, workDir), done: done}
+	m := &migration{Config: cfg, work: filepath.Join(cfg.Dir, workDir), afterStep: done}
 	declared, err := format.Of(cfg.Dir)
 	if err != nil {
 		return err
@@ -93,7 +93,7 @@ func run(cfg Config, done func(string)) error {
 	switch {
 	case err != nil:
 		return err
-	case !keys.format1():
+	case !keys.isFormat1():
 		return format.Mark(cfg.Dir)
 	case !enrolled: // it has only its keys, with which it may be waiting for approval
 		return keys.writeSiteKey(filepath.Join(cfg.Dir, siteKeyFile))
@@ -107,7 +107,7 @@ func run(cfg Config, done func(string)) error {
 	if err := m.install(); err != nil {
 		return fmt.Errorf("migrate %s from format 1 to %d (start again to go on): %w", cfg.Dir, format.Current, err)
 	}
-	m.Logger.Info("the data directory is migrated; the old files can be deleted", "old", filepath.Join(cfg.Dir, keptDir), "took", time.Since(began).Round(time.Millisecond))
+	m.Logger.Info("the data directory is migrated; the old files can be deleted", "old", filepath.Join(cfg.Dir, oldFilesDir), "took", time.Since(began).Round(time.Millisecond))
 	return nil
 }
 
@@ -117,12 +117,12 @@ func Needed(dir string, site identity.Site, passphrase []byte) bool {
 		return false
 	}
 	keys, err := readKeys(dir, site, passphrase)
-	return err == nil && keys.format1() || exists(filepath.Join(dir, workDir, checkedFile))
+	return err == nil && keys.isFormat1() || exists(filepath.Join(dir, workDir, checkedFile))
 }
 
 // build writes and checks the new files.
 func (m *migration) build(keys *oldKeys) error {
-	if kept := filepath.Join(m.Dir, keptDir); exists(kept) {
+	if kept := filepath.Join(m.Dir, oldFilesDir); exists(kept) {
 		if err := os.Remove(kept); err != nil {
 			return fmt.Errorf("%s is in the way, move it elsewhere: %w", kept, err)
 		}
@@ -139,29 +139,29 @@ func (m *migration) build(keys *oldKeys) error {
 	if err != nil {
 		return err
 	}
-	m.done("keys")
-	history, err := m.ledger(cred)
+	m.afterStep("keys")
+	history, err := m.convertLedger(cred)
 	if err != nil {
 		return err
 	}
-	if err := m.member(cred.Member, history); err != nil {
+	if err := m.writeMemberFile(cred.Member, history); err != nil {
 		return err
 	}
-	m.done("membership")
-	if err := keepSpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.work, waitingDir), history.Term); err != nil {
+	m.afterStep("membership")
+	if err := copySpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.work, oldSpoolDir), history.Term); err != nil {
 		return err
 	}
-	m.done("spool")
+	m.afterStep("spool")
 	if err := durable.WriteFile(filepath.Join(m.work, checkedFile), nil, 0o600); err != nil {
 		return err
 	}
-	m.done("checked")
+	m.afterStep("checked")
 	return nil
 }
 
-// member writes the membership file. Format 1 did not record the key of a site's first node; until that node has registered itself, the others
+// writeMemberFile writes the membership file. Format 1 did not record the key of a site's first node; until that node has registered itself, the others
 // know it by its name and its certificate.
-func (m *migration) member(member enrol.Member, h cluster.History) error {
+func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) error {
 	member.NodeKeys = enrol.NodeKeys{}
 	for _, s := range h.Servers {
 		member.NodeKeys[s.Node] = gmcrypto.Fingerprint{}
@@ -181,7 +181,7 @@ func (m *migration) member(member enrol.Member, h cluster.History) error {
 
 // install puts the checked files in place. The site's key leaves first and arrives last, so that no earlier release starts on a mixture.
 func (m *migration) install() error {
-	kept := filepath.Join(m.Dir, keptDir)
+	kept := filepath.Join(m.Dir, oldFilesDir)
 	if err := durable.EnsureDir(kept, 0o700); err != nil {
 		return err
 	}
@@ -198,7 +198,7 @@ func (m *migration) install() error {
 			return err
 		}
 	}
-	for _, name := range []string{waitingDir, raftDir, stateDir, startsFile, memberFile, siteKeyFile} {
+	for _, name := range []string{oldSpoolDir, raftDir, stateDir, startsFile, memberFile, siteKeyFile} {
 		if err := m.move(m.work, m.Dir, name); err != nil {
 			return err
 		}
@@ -206,11 +206,11 @@ func (m *migration) install() error {
 	if err := format.Mark(m.Dir); err != nil {
 		return err
 	}
-	m.done("format")
+	m.afterStep("format")
 	if err := durable.Remove(filepath.Join(m.work, checkedFile)); err != nil {
 		return err
 	}
-	m.done("installed")
+	m.afterStep("installed")
 	return os.RemoveAll(m.work)
 }
 
@@ -223,9 +223,9 @@ func (m *migration) move(from, to, name string) error {
 		return err
 	}
 	if to == m.Dir {
-		m.done("new " + name)
+		m.afterStep("new " + name)
 	} else {
-		m.done("old " + name)
+		m.afterStep("old " + name)
 	}
 	return nil
 }

@@ -110,7 +110,7 @@ func TestKilledAtEveryStep(t *testing.T) {
 	if len(left) < 20 {
 		t.Fatalf("only these steps: %v", slices.Sorted(maps.Keys(left)))
 	}
-	spool, want := files(t, filepath.Join(cfg.Dir, waitingDir)), openMigrated(t, cfg)
+	spool, want := files(t, filepath.Join(cfg.Dir, oldSpoolDir)), openMigrated(t, cfg)
 	wantIndex, _ := want.state.Applied()
 	for step, dir := range left {
 		t.Run(step, func(t *testing.T) {
@@ -122,10 +122,10 @@ func TestKilledAtEveryStep(t *testing.T) {
 			if n, err := format.Of(dir); n != format.Current || err != nil || exists(filepath.Join(dir, workDir)) || len(snapshots) != 1 {
 				t.Errorf("not finished: format %d, %v, snapshots %v", n, err, snapshots)
 			}
-			if !maps.Equal(files(t, filepath.Join(dir, waitingDir)), spool) || exists(filepath.Join(dir, spoolDir)) {
+			if !maps.Equal(files(t, filepath.Join(dir, oldSpoolDir)), spool) || exists(filepath.Join(dir, spoolDir)) {
 				t.Error("the spool is not where it waits for the ledger")
 			}
-			kept := files(t, filepath.Join(dir, keptDir))
+			kept := files(t, filepath.Join(dir, oldFilesDir))
 			for name, sum := range old {
 				if moved := strings.Contains(name, "/") || name == siteKeyFile || name == memberFile; moved && kept[name] != sum {
 					t.Errorf("the old %s is not kept", name)
@@ -225,7 +225,7 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 	agreed = true
 	// Half of the spool is in the ledger that the site has agreed on.
 	var spooled []journal.ID
-	_, err = spool.each(filepath.Join(cfg.Dir, waitingDir), func(sealed []byte) error {
+	_, err = spool.forEachRecord(filepath.Join(cfg.Dir, oldSpoolDir), func(sealed []byte) error {
 		r, _, err := (&delivery{Spool: spool}).open(sealed)
 		spooled = append(spooled, r.ID)
 		return err
@@ -234,7 +234,7 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 	db, err := bbolt.Open(filepath.Join(cfg.Dir, stateDir, stateFile), 0o600, nil)
 	check(t, err)
 	check(t, errors.Join(db.Update(func(tx *bbolt.Tx) (err error) {
-		ids := tx.Bucket([]byte(schema.TableJournal)).Bucket(ownIDs)
+		ids := tx.Bucket([]byte(schema.TableJournal)).Bucket(ownIDsBucket)
 		for i, id := range spooled {
 			if err = errors.Join(err, ids.Delete(id[:])); i%2 == 0 {
 				err = errors.Join(err, ids.Put(id[:], []byte{1}))
@@ -256,7 +256,7 @@ func TestSpoolIsDeliveredOnce(t *testing.T) {
 		taken = state.Next - 1
 		return err
 	})
-	if taken -= o.lanes()[0].Produced(); taken != burst/2 || spool.Waiting() != 0 || exists(filepath.Join(cfg.Dir, waitingDir)) {
+	if taken -= o.lanes()[0].Produced(); taken != burst/2 || spool.Waiting() != 0 || exists(filepath.Join(cfg.Dir, oldSpoolDir)) {
 		t.Errorf("%d records were added, want %d; %d wait", taken, burst/2, spool.Waiting())
 	}
 }
@@ -291,7 +291,7 @@ func TestKeysOfAnUnfinishedEnrolment(t *testing.T) {
 	check(t, errors.Join(err, Run(cfg)))
 	now, err := readKeys(cfg.Dir, cfg.Site, nil)
 	check(t, err)
-	if !old.format1() || now.format1() || !bytes.Contains(now.siteKey, bytes.Split(old.siteKey, []byte("\n"))[1]) {
+	if !old.isFormat1() || now.isFormat1() || !bytes.Contains(now.siteKey, bytes.Split(old.siteKey, []byte("\n"))[1]) {
 		t.Error("the site's key is not the same one in the new form")
 	}
 }

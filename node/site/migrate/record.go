@@ -20,7 +20,7 @@ type reader struct {
 	err error
 }
 
-func (r *reader) take(n int) []byte {
+func (r *reader) bytes(n int) []byte {
 	if r.err == nil && (n < 0 || len(r.b)-r.off < n) {
 		r.err = fmt.Errorf("%d bytes wanted at byte %d of %d", n, r.off, len(r.b))
 	}
@@ -32,15 +32,15 @@ func (r *reader) take(n int) []byte {
 }
 
 func (r *reader) number(bytes int) (n uint64) {
-	for _, b := range r.take(bytes) {
+	for _, b := range r.bytes(bytes) {
 		n = n<<8 | uint64(b)
 	}
 	return n
 }
 
-func (r *reader) text() string { return string(r.take(int(r.number(1)))) }
+func (r *reader) text() string { return string(r.bytes(int(r.number(1)))) }
 
-func (r *reader) lane() journal.Lane {
+func (r *reader) stream() journal.Lane {
 	return journal.Lane{Origin: identity.Site(r.text()), Epoch: uint32(r.number(4)), Class: wire.Class(r.number(1))}
 }
 
@@ -73,16 +73,16 @@ func parseStored(b []byte) (o oldRecord, err error) {
 	if v := r.number(1); r.err == nil && v != 1 {
 		return o, fmt.Errorf("a stored record of version %d", v)
 	}
-	copy(o.id[:], r.take(len(o.id)))
+	copy(o.id[:], r.bytes(len(o.id)))
 	o.at, o.ingest, o.received = int64(r.number(8)), int64(r.number(8)), int64(r.number(8))
-	r.take(4)
+	r.bytes(4)
 	o.kind = r.text()
-	o.payload = r.take(len(b) - r.off)
+	o.payload = r.bytes(len(b) - r.off)
 	return o, r.err
 }
 
-// open replaces the sealed payload by its content.
-func (o *oldRecord) open(s *gmcrypto.Sealer, l journal.Lane) (err error) {
+// decrypt replaces the sealed payload by its content.
+func (o *oldRecord) decrypt(s *gmcrypto.Sealer, l journal.Lane) (err error) {
 	context := append(append(appendText(nil, string(l.Origin)), byte(l.Class)), o.id[:]...)
 	o.payload, err = s.Open(nil, o.payload, context)
 	return err
@@ -116,30 +116,30 @@ func (o *oldRecord) convert() journal.Record {
 	if o.kind != "alert" {
 		return r
 	}
-	var what, who []byte
+	var detection, parties []byte
 	var level uint8
 	err := eachField(o.payload, func(f field) {
 		switch f.number {
 		case 4, 7, 8, 9, 10, 35: // flow, addresses, ports, indicator
-			who = append(who, f.whole...)
+			parties = append(parties, f.raw...)
 			return
 		case 36: // 1 is the worst here, and the least in a record
 			if f.value >= 1 && f.value <= 4 {
 				level = uint8(5 - f.value)
 			}
 		}
-		what = append(what, f.whole...)
+		detection = append(detection, f.raw...)
 	})
 	if err != nil { // format 1 relayed payloads unread
 		return r
 	}
 	salt := gmcrypto.SM3([]byte("fengsui format 1 salt"), o.payload)
-	r.Level, r.Parts = level, []journal.Part{{Tag: journal.What, Data: what}, journal.SaltedPart(journal.Who, who, salt)}
+	r.Level, r.Parts = level, []journal.Part{{Tag: journal.What, Data: detection}, journal.SaltedPart(journal.Who, parties, salt)}
 	return r
 }
 
-// lifeOf names the life of an epoch of format 1, which had no names for them.
-func lifeOf(l journal.Lane) journal.Hash {
+// epochID names the life of an epoch of format 1, which had no names for them.
+func epochID(l journal.Lane) journal.Hash {
 	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"), string(l.Origin)), l.Epoch))
 }
 
@@ -148,7 +148,7 @@ type field struct {
 	number  uint64
 	value   uint64 // of a varint
 	content []byte // of any other
-	whole   []byte // with its tag
+	raw     []byte // with its tag
 }
 
 var errMessage = errors.New("not a protobuf message")
@@ -183,7 +183,7 @@ func eachField(b []byte, visit func(field)) error {
 			return errMessage
 		}
 		end := n + int(size)
-		f.content, f.whole, b = b[n:end], b[:end], b[end:]
+		f.content, f.raw, b = b[n:end], b[:end], b[end:]
 		visit(f)
 	}
 	return nil

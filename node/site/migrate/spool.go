@@ -25,7 +25,7 @@ import (
 )
 
 const (
-	termFile     = "term" // in waitingDir: the last Raft term of format 1
+	termFile     = "term" // in oldSpoolDir: the last Raft term of format 1
 	spoolContext = "fengsui intake spool v1"
 	retryAfter   = 500 * time.Millisecond
 
@@ -47,8 +47,8 @@ func segments(dir string) (names []string, err error) {
 	return names, err
 }
 
-// keepSpool copies the old spool to where Spool finds it.
-func keepSpool(from, to string, term uint64) error {
+// copySpool copies the old spool to where Spool finds it.
+func copySpool(from, to string, term uint64) error {
 	names, err := segments(from)
 	if err != nil || len(names) == 0 {
 		return err
@@ -130,7 +130,7 @@ func (s *Spool) Run(ctx context.Context) error {
 }
 
 func (s *Spool) deliver(ctx context.Context) error {
-	dir := filepath.Join(s.Dir, waitingDir)
+	dir := filepath.Join(s.Dir, oldSpoolDir)
 	text, err := os.ReadFile(filepath.Join(dir, termFile))
 	if errors.Is(err, fs.ErrNotExist) { // nothing was spooled, or all is delivered
 		return os.RemoveAll(dir)
@@ -143,31 +143,31 @@ func (s *Spool) deliver(ctx context.Context) error {
 		return fmt.Errorf("read %s: %w", filepath.Join(dir, termFile), err)
 	}
 	var count uint64
-	damaged, err := s.each(dir, func([]byte) error { count++; return nil })
+	damaged, err := s.forEachRecord(dir, func([]byte) error { count++; return nil })
 	if err != nil {
 		return err
 	}
 	s.waiting.Store(count)
-	if err := s.agreed(ctx, term); err != nil {
+	if err := s.waitForNewTerm(ctx, term); err != nil {
 		return err
 	}
 	d := &delivery{Spool: s, seen: map[journal.ID]bool{}, numbers: map[wire.Class]uint64{}}
-	if _, err := s.each(dir, func(sealed []byte) error { return d.add(ctx, sealed) }); err != nil {
+	if _, err := s.forEachRecord(dir, func(sealed []byte) error { return d.add(ctx, sealed) }); err != nil {
 		return err
 	}
 	if err := d.flush(ctx); err != nil {
 		return err
 	}
 	for _, where := range damaged {
-		s.Logger.Error("a spool segment of the earlier release is damaged: the records before the damage are in the ledger", "where", where, "kept", filepath.Join(s.Dir, keptDir, spoolDir))
+		s.Logger.Error("a spool segment of the earlier release is damaged: the records before the damage are in the ledger", "where", where, "kept", filepath.Join(s.Dir, oldFilesDir, spoolDir))
 	}
 	s.Logger.Info("the spool of the earlier release is in the ledger", "records", count)
 	s.waiting.Store(0)
 	return errors.Join(durable.Remove(filepath.Join(dir, termFile)), os.RemoveAll(dir))
 }
 
-// agreed waits until this node has applied an entry of a later term. From then on its state is the site's, and no longer the one it migrated itself.
-func (s *Spool) agreed(ctx context.Context, term uint64) error {
+// waitForNewTerm waits until this node has applied an entry of a later term. From then on its state is the site's, and no longer the one it migrated itself.
+func (s *Spool) waitForNewTerm(ctx context.Context, term uint64) error {
 	tick := time.NewTicker(retryAfter / 5)
 	defer tick.Stop()
 	for {
@@ -182,7 +182,7 @@ func (s *Spool) agreed(ctx context.Context, term uint64) error {
 	}
 }
 
-func (s *Spool) each(dir string, f func(sealed []byte) error) (damaged []string, err error) {
+func (s *Spool) forEachRecord(dir string, f func(sealed []byte) error) (damaged []string, err error) {
 	names, err := segments(dir)
 	if err != nil {
 		return nil, err
@@ -221,10 +221,10 @@ func (d *delivery) add(ctx context.Context, sealed []byte) error {
 	}
 	r, class, err := d.open(sealed)
 	if err != nil {
-		d.Logger.Error("a record spooled by the earlier release cannot be read", "error", err, "kept", filepath.Join(d.Dir, keptDir, spoolDir))
+		d.Logger.Error("a record spooled by the earlier release cannot be read", "error", err, "kept", filepath.Join(d.Dir, oldFilesDir, spoolDir))
 		return nil
 	}
-	if known, err := migrated(d.Journal, r.ID); err != nil || known || d.seen[r.ID] {
+	if known, err := wasMigrated(d.Journal, r.ID); err != nil || known || d.seen[r.ID] {
 		return err
 	}
 	d.seen[r.ID] = true

@@ -33,13 +33,13 @@ const (
 	kindEpoch  = 203 // a new epoch of the own lanes
 )
 
-// oldLane is how far a lane has come.
-type oldLane struct {
+// oldStream is how far a lane has come.
+type oldStream struct {
 	journal.Lane
 	high, delivered uint64
 }
 
-func laneKey(l journal.Lane) []byte {
+func streamKey(l journal.Lane) []byte {
 	return binary.BigEndian.AppendUint32(appendText([]byte{'l', byte(l.Class)}, string(l.Origin)), l.Epoch)
 }
 
@@ -48,17 +48,17 @@ func recordKey(l journal.Lane, seq uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(b, byte(l.Class)), seq)
 }
 
-func getLane(b *bbolt.Bucket, l journal.Lane) oldLane {
-	r := reader{b: b.Get(laneKey(l))}
-	return oldLane{l, r.number(8), r.number(8)}
+func getStream(b *bbolt.Bucket, l journal.Lane) oldStream {
+	r := reader{b: b.Get(streamKey(l))}
+	return oldStream{l, r.number(8), r.number(8)}
 }
 
-func putLane(b *bbolt.Bucket, l oldLane) error {
+func putStream(b *bbolt.Bucket, l oldStream) error {
 	v := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, l.high), l.delivered)
-	return b.Put(laneKey(l.Lane), append(v, make([]byte, 24)...))
+	return b.Put(streamKey(l.Lane), append(v, make([]byte, 24)...))
 }
 
-func oldLanes(b *bbolt.Bucket) (list []oldLane, err error) {
+func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 	c := b.Cursor()
 	for k, _ := c.Seek([]byte{'l'}); len(k) > 0 && k[0] == 'l'; k, _ = c.Next() {
 		r := reader{b: k, off: 1}
@@ -66,7 +66,7 @@ func oldLanes(b *bbolt.Bucket) (list []oldLane, err error) {
 		if err := r.end(); err != nil {
 			return nil, fmt.Errorf("the key of a lane: %w", err)
 		}
-		list = append(list, getLane(b, l))
+		list = append(list, getStream(b, l))
 	}
 	return list, nil
 }
@@ -85,8 +85,8 @@ func translateEntry(b []byte) ([]byte, error) {
 		if at := int64(r.number(8)); at != math.MinInt64 { // that is the zero time
 			c.At = time.Unix(0, at)
 		}
-		copy(c.ID[:], r.take(len(c.ID)))
-		c.Body = r.take(int(r.number(4)))
+		copy(c.ID[:], r.bytes(len(c.ID)))
+		c.Body = r.bytes(int(r.number(4)))
 		list = append(list, c)
 	}
 	if err := r.end(); err != nil {
@@ -111,9 +111,9 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		err = applyAccept(b, r, at)
 	case kindAcked:
 		for n := r.number(2); n > 0 && r.err == nil && err == nil; n-- {
-			l, seq := getLane(b, r.lane()), r.number(8)
+			l, seq := getStream(b, r.stream()), r.number(8)
 			if l.delivered = max(l.delivered, min(seq, l.high)); l.high > 0 {
-				err = putLane(b, l)
+				err = putStream(b, l)
 			}
 		}
 	case kindEpoch:
@@ -128,7 +128,7 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 
 // readStored takes a stored record off a command, with the time at which this site received it.
 func readStored(r *reader, at uint64) ([]byte, error) {
-	stored := bytes.Clone(r.take(int(r.number(4))))
+	stored := bytes.Clone(r.bytes(int(r.number(4))))
 	if _, err := parseStored(stored); err != nil {
 		return nil, err
 	}
@@ -139,7 +139,7 @@ func readStored(r *reader, at uint64) ([]byte, error) {
 func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 	origin := identity.Site(r.text())
 	for n := r.number(2); n > 0; n-- {
-		l := getLane(b, journal.Lane{Origin: origin, Epoch: epoch, Class: wire.Class(r.number(1))})
+		l := getStream(b, journal.Lane{Origin: origin, Epoch: epoch, Class: wire.Class(r.number(1))})
 		stored, err := readStored(r, at)
 		if err != nil {
 			return err
@@ -163,7 +163,7 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 	r.text() // the child that brought them
 	for batches := r.number(2); batches > 0 && r.err == nil; batches-- {
-		l, seq := getLane(b, r.lane()), r.number(8)
+		l, seq := getStream(b, r.stream()), r.number(8)
 		for n := r.number(2); n > 0; n, seq = n-1, seq+1 {
 			stored, err := readStored(r, at)
 			if err == nil && seq == l.high+1 { // others are repeats, or lie behind a hole
@@ -177,10 +177,10 @@ func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
 	return nil
 }
 
-func addRecord(b *bbolt.Bucket, l *oldLane, stored []byte) error {
+func addRecord(b *bbolt.Bucket, l *oldStream, stored []byte) error {
 	l.high++
 	if err := b.Put(recordKey(l.Lane, l.high), stored); err != nil {
 		return err
 	}
-	return putLane(b, *l)
+	return putStream(b, *l)
 }

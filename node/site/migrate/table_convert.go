@@ -24,21 +24,21 @@ import (
 // recordsPerTx bounds the memory of a conversion.
 const recordsPerTx = 4096
 
-// ownIDs is a bucket inside the journal's with the ids of the own records of format 1. A node's spool is compared with it, however late that node returns.
-var ownIDs = []byte("format1")
+// ownIDsBucket is a bucket inside the journal's with the ids of the own records of format 1. A node's spool is compared with it, however late that node returns.
+var ownIDsBucket = []byte("format1")
 
-// copied lists the tables whose rows are the same in both formats; see row.
-var copied = []string{schema.TableRegister, schema.TableIssue}
+// copiedTables lists the tables whose rows are the same in both formats; see row.
+var copiedTables = []string{schema.TableRegister, schema.TableIssue}
 
-// ledger converts the state and the Raft log.
-func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err error) {
+// convertLedger converts the state and the Raft log.
+func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, err error) {
 	copies := filepath.Join(m.work, copiesDir)
 	for _, name := range []string{stateDir, raftDir} {
 		if err := copyTree(filepath.Join(m.Dir, name), filepath.Join(copies, name)); err != nil {
 			return h, err
 		}
 	}
-	m.done("copies")
+	m.afterStep("copies")
 	old, err := fsm.Open(filepath.Join(copies, stateDir), []fsm.Spec{
 		{Name: schema.TableRegister, Kinds: register.Kinds(), Table: register.NewTable()},
 		{Name: schema.TableIssue, Kinds: issue.Kinds(), Table: issue.NewTable()},
@@ -51,7 +51,7 @@ func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err erro
 	if h, err = cluster.Replay(m.raft(cred, copies, old), translateEntry); err != nil {
 		return h, err
 	}
-	m.done("log")
+	m.afterStep("log")
 	codec, err := journal.NewCodec()
 	if err != nil {
 		return h, err
@@ -61,7 +61,7 @@ func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err erro
 		if err := c.write(filepath.Join(m.work, stateDir)); err != nil {
 			return err
 		}
-		m.done("state")
+		m.afterStep("state")
 		next, err := fsm.Open(filepath.Join(m.work, stateDir), m.Tables(cred.Member.Site))
 		if err != nil {
 			return err
@@ -74,7 +74,7 @@ func (m *migration) ledger(cred *enrol.Credentials) (h cluster.History, err erro
 	if err := errors.Join(err, old.Close()); err != nil {
 		return h, err
 	}
-	m.done("snapshot")
+	m.afterStep("snapshot")
 	return h, os.RemoveAll(copies)
 }
 
@@ -92,9 +92,9 @@ type converter struct {
 	servers []cluster.Server
 }
 
-// row is a row of a copied table. Format 1 did not count the starts of nodes, and a voter that has never started is taken for an empty machine and
+// convertRow is a row of a copied table. Format 1 did not count the starts of nodes, and a voter that has never started is taken for an empty machine and
 // loses its vote. So the register, like the file of starts, counts one for each.
-func (c *converter) row(table string, key, value []byte) []byte {
+func (c *converter) convertRow(table string, key, value []byte) []byte {
 	const oneStart = "\x80\x01\x01" // field 16 of wire.Member
 	node, isNode := strings.CutPrefix(string(key), "m\x02"+c.cred.Member.Site.String()+"\x00")
 	if table == schema.TableRegister && isNode && slices.ContainsFunc(c.servers, func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
@@ -114,15 +114,15 @@ func (c *converter) write(dir string) (err error) {
 		return fmt.Errorf("create the new state: %w", err)
 	}
 	defer func() { err = errors.Join(err, db.Sync(), db.Close()) }()
-	lanes, err := oldLanes(c.records())
+	streams, err := oldStreams(c.records())
 	if err != nil {
 		return err
 	}
-	if err := db.Update(func(tx *bbolt.Tx) error { return c.begin(tx, lanes) }); err != nil {
+	if err := db.Update(func(tx *bbolt.Tx) error { return c.writeMetadata(tx, streams) }); err != nil {
 		return err
 	}
-	merged := merge{from: c.records()}
-	for _, l := range lanes {
+	merged := streamMerger{from: c.records()}
+	for _, l := range streams {
 		if err := merged.push(l, 1); err != nil {
 			return err
 		}
@@ -135,15 +135,15 @@ func (c *converter) write(dir string) (err error) {
 	return nil
 }
 
-// begin writes everything but the records.
-func (c *converter) begin(tx *bbolt.Tx, lanes []oldLane) error {
-	for _, name := range copied {
+// writeMetadata writes everything but the records.
+func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
+	for _, name := range copiedTables {
 		from := c.from.Bucket([]byte(name))
 		to, err := tx.CreateBucket([]byte(name))
 		if err != nil {
 			return err
 		}
-		err = from.ForEach(func(k, v []byte) error { return to.Put(k, c.row(name, k, v)) })
+		err = from.ForEach(func(k, v []byte) error { return to.Put(k, c.convertRow(name, k, v)) })
 		if err := errors.Join(err, to.SetSequence(from.Sequence())); err != nil {
 			return fmt.Errorf("copy the table %s: %w", name, err)
 		}
@@ -152,7 +152,7 @@ func (c *converter) begin(tx *bbolt.Tx, lanes []oldLane) error {
 	if err != nil {
 		return err
 	}
-	ids, err := b.CreateBucket(ownIDs)
+	ids, err := b.CreateBucket(ownIDsBucket)
 	if err != nil {
 		return err
 	}
@@ -162,47 +162,47 @@ func (c *converter) begin(tx *bbolt.Tx, lanes []oldLane) error {
 			return err
 		}
 	}
-	for _, l := range lanes {
-		if err := c.addLife(journal.NewImporter(b), l.Lane); err != nil {
+	for _, l := range streams {
+		if err := c.addEpoch(journal.NewImporter(b), l.Lane); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// addLife puts the life of a lane on record. That of another site gets this site's grant: the parent takes no relayed records without one.
-func (c *converter) addLife(to journal.Importer, l journal.Lane) (err error) {
-	life := journal.EpochInfo{Origin: l.Origin, Epoch: l.Epoch, Life: lifeOf(l)}
+// addEpoch puts the life of a lane on record. That of another site gets this site's grant: the parent takes no relayed records without one.
+func (c *converter) addEpoch(to journal.Importer, l journal.Lane) (err error) {
+	epoch := journal.EpochInfo{Origin: l.Origin, Epoch: l.Epoch, Life: epochID(l)}
 	// A grant is verified at its own time, and at this one the site's certificates were all valid.
 	at := int64(0)
 	for _, crt := range c.cred.SiteChain() {
 		at = max(at, crt.NotBefore().UnixNano())
 	}
 	if site := c.cred.Member.Site; l.Origin != site {
-		grant := journal.Statement{Kind: journal.Granted, By: site, Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch}, Head: life.Life, At: at}
-		if life.Grant, err = grant.Sign(signer{c.cred}); err != nil {
+		grant := journal.Statement{Kind: journal.Granted, By: site, Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch}, Head: epoch.Life, At: at}
+		if epoch.Grant, err = grant.Sign(signer{c.cred}); err != nil {
 			return err
 		}
 	}
-	return to.AddEpoch(life, at)
+	return to.AddEpoch(epoch, at)
 }
 
-func (c *converter) addRecords(tx *bbolt.Tx, merged *merge) error {
+func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 	to := journal.NewImporter(tx.Bucket([]byte(schema.TableJournal)))
 	for n := 0; n < recordsPerTx && len(merged.heads) > 0; n++ {
 		h, err := merged.pop()
 		if err != nil {
 			return err
 		}
-		if err := h.open(c.cred.Sealer, h.lane.Lane); err != nil {
-			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.lane.Lane, err)
+		if err := h.decrypt(c.cred.Sealer, h.stream.Lane); err != nil {
+			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.stream.Lane, err)
 		}
 		batch, err := c.codec.Form([]journal.Record{h.convert()})
 		if err != nil {
-			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.lane.Lane, err)
+			return fmt.Errorf("record %d of lane %s: %w", h.seq, h.stream.Lane, err)
 		}
 		err = to.Add(journal.Imported{
-			Lane: h.lane.Lane, Life: lifeOf(h.lane.Lane), First: h.seq, Ingest: h.ingest, Received: h.received, Batch: batch, Delivered: h.seq <= h.lane.delivered,
+			Lane: h.stream.Lane, Life: epochID(h.stream.Lane), First: h.seq, Ingest: h.ingest, Received: h.received, Batch: batch, Delivered: h.seq <= h.stream.delivered,
 		}, c.cred.Sealer)
 		if err != nil {
 			return err
@@ -213,10 +213,10 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *merge) error {
 
 // check reads the new state as a node would, and compares it with the old one.
 func (c *converter) check(tx *bbolt.Tx) error {
-	for _, name := range copied {
+	for _, name := range copiedTables {
 		to := tx.Bucket([]byte(name))
 		err := c.from.Bucket([]byte(name)).ForEach(func(k, v []byte) error {
-			if !bytes.Equal(to.Get(k), c.row(name, k, v)) {
+			if !bytes.Equal(to.Get(k), c.convertRow(name, k, v)) {
 				return fmt.Errorf("row %q of the table %s differs after the conversion", k, name)
 			}
 			return nil
@@ -230,11 +230,11 @@ func (c *converter) check(tx *bbolt.Tx) error {
 	if err != nil {
 		return err
 	}
-	lanes, err := oldLanes(c.records())
+	streams, err := oldStreams(c.records())
 	if err != nil {
 		return err
 	}
-	for _, l := range lanes {
+	for _, l := range streams {
 		now, err := journal.StreamOf(b, l.Lane)
 		if err != nil {
 			return err
@@ -273,7 +273,7 @@ func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Lane]uint64, erro
 func (c *converter) checkRecord(e *journal.Entry) error {
 	old, err := parseStored(c.records().Get(recordKey(e.Lane, e.First)))
 	if err == nil {
-		err = old.open(c.cred.Sealer, e.Lane)
+		err = old.decrypt(c.cred.Sealer, e.Lane)
 	}
 	if err != nil {
 		return err

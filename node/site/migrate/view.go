@@ -11,28 +11,28 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// migrated tells whether an own record was in the ledger when the site migrated.
-func migrated(l *ledger.Handle, id journal.ID) (yes bool, err error) {
+// wasMigrated tells whether an own record was in the ledger when the site migrated.
+func wasMigrated(l *ledger.Handle, id journal.ID) (yes bool, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
-		yes = b != nil && b.Bucket(ownIDs) != nil && b.Bucket(ownIDs).Get(id[:]) != nil
+		yes = b != nil && b.Bucket(ownIDsBucket) != nil && b.Bucket(ownIDsBucket).Get(id[:]) != nil
 		return nil
 	})
 	return yes, err
 }
 
-// merge reads the records of all lanes in the order in which the site received them, each lane in its own order.
-type merge struct {
+// streamMerger reads the records of all lanes in the order in which the site received them, each lane in its own order.
+type streamMerger struct {
 	from  *bbolt.Bucket
 	heads []head // the next record of each lane, the earliest first
 }
 
 type head struct {
 	oldRecord
-	lane oldLane
-	seq  uint64
+	stream oldStream
+	seq    uint64
 }
 
-func (m *merge) push(l oldLane, seq uint64) error {
+func (m *streamMerger) push(l oldStream, seq uint64) error {
 	if seq > l.high {
 		return nil
 	}
@@ -45,8 +45,8 @@ func (m *merge) push(l oldLane, seq uint64) error {
 	return nil
 }
 
-func (m *merge) pop() (head, error) {
+func (m *streamMerger) pop() (head, error) {
 	h := m.heads[0]
 	m.heads = slices.Delete(m.heads, 0, 1)
-	return h, m.push(h.lane, h.seq+1)
+	return h, m.push(h.stream, h.seq+1)
 }
