@@ -14,7 +14,8 @@ import (
 	"fengsui/node/auth/enrol"
 )
 
-// oldKeys is the opened file of the site's key. It tells the formats apart: format 1 holds one PEM block, format 2 a JSON list of them.
+// oldKeys is the decrypted file of the site's key. Its content identifies the format: format 1 holds one PEM block, and
+// format 2 a JSON list of them.
 type oldKeys struct {
 	sealer  *gmcrypto.Sealer
 	context []byte

@@ -1,11 +1,13 @@
 // Package migrate converts a data directory of format 1 to the current format. No other package knows format 1.
 //
-// The new files are built in migrating/ from copies of the old ones, and checked. Only then do they take the place of the old files, which move
-// to format1/. A migration that is killed before the check begins again; one that is killed after it goes on moving files.
+// The new files are built in migrating/ from copies of the old ones, and checked. Only then do they replace the old
+// files, which move to format1/. A migration that is killed before the check starts again, and one that is killed after
+// it continues moving files.
 //
-// Each node migrates by itself; federation/cluster explains how the replicas of a site become equal. Each old record becomes a batch of its own
-// whose hash depends on the record alone, so a parent and a child compute the same chain for whatever part of a lane they hold. The old spool is
-// handed to the ledger later, when the site has a quorum: see [Spool].
+// Each node migrates independently; federation/cluster explains how the replicas of a site become equal. Each old
+// record becomes its own batch, whose hash depends only on the record, so a parent and a child compute the same chain
+// for any part of a stream that they hold. The old spool is delivered to the ledger later, when the site has a quorum;
+// see [Spool].
 package migrate
 
 import (
@@ -34,7 +36,7 @@ import (
 const (
 	workDir     = "migrating"
 	oldFilesDir = "format1"
-	checkedFile = "checked" // in workDir: the new files are complete
+	checkedFile = "checked" // in workDir; marks the new files as complete
 	copiesDir   = "old"     // in workDir
 
 	stateDir    = "state"
@@ -64,10 +66,11 @@ type Config struct {
 type migration struct {
 	Config
 	work      string
-	afterStep func(step string) // tests look at the directory after each step
+	afterStep func(step string) // lets tests inspect the directory after each step
 }
 
-// Run brings a data directory to the current format, and refuses a newer one unchanged. The caller holds the directory's lock.
+// Run brings a data directory to the current format. It refuses a newer format without changing anything. The caller
+// must hold the directory's lock.
 func Run(cfg Config) error { return run(cfg, func(string) {}) }
 
 func run(cfg Config, done func(string)) error {
@@ -111,7 +114,8 @@ func run(cfg Config, done func(string)) error {
 	return nil
 }
 
-// Needed tells whether the next start will migrate a data directory, as far as that can be read. It writes nothing.
+// Needed reports whether the next start will migrate a data directory, as far as the directory can be read. It writes
+// nothing.
 func Needed(dir string, site identity.Site, passphrase []byte) bool {
 	if declared, err := format.Of(dir); err != nil || declared == format.Current {
 		return false
@@ -159,8 +163,8 @@ func (m *migration) build(keys *oldKeys) error {
 	return nil
 }
 
-// writeMemberFile writes the membership file. Format 1 did not record the key of a site's first node; until that node has registered itself, the others
-// know it by its name and its certificate.
+// writeMemberFile writes the membership file. Format 1 did not record the key of a site's first node, so until that
+// node has registered itself, the others identify it by its name and certificate.
 func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) error {
 	member.NodeKeys = enrol.NodeKeys{}
 	for _, s := range h.Servers {
@@ -179,7 +183,8 @@ func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) erro
 	return durable.WriteFile(filepath.Join(m.work, memberFile), append(b, '\n'), 0o600)
 }
 
-// install puts the checked files in place. The site's key leaves first and arrives last, so that no earlier release starts on a mixture.
+// install moves the checked files into place. The site's key is removed first and installed last, so that no earlier
+// release can start on a mixture of files.
 func (m *migration) install() error {
 	kept := filepath.Join(m.Dir, oldFilesDir)
 	if err := durable.EnsureDir(kept, 0o700); err != nil {
@@ -214,7 +219,7 @@ func (m *migration) install() error {
 	return os.RemoveAll(m.work)
 }
 
-// move moves a file or directory, if it is there.
+// move moves a file or directory, if it exists.
 func (m *migration) move(from, to, name string) error {
 	if !exists(filepath.Join(from, name)) {
 		return nil
@@ -235,7 +240,7 @@ func exists(path string) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// copyTree copies a file, or a directory with its files; what does not exist is no error.
+// copyTree copies a file, or a directory with its files. A missing source is not an error.
 func copyTree(from, to string) error {
 	info, err := os.Stat(from)
 	switch {
@@ -253,7 +258,7 @@ func copyTree(from, to string) error {
 		return err
 	}
 	for _, e := range entries {
-		if e.Name() == "reserve" { // space that is set aside, without content
+		if e.Name() == "reserve" { // reserved disk space, without content
 			continue
 		}
 		if err := copyTree(filepath.Join(from, e.Name()), filepath.Join(to, e.Name())); err != nil {
@@ -271,7 +276,7 @@ func copyFile(from, to string) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = in.Close() }() // only read
+	defer func() { _ = in.Close() }() // opened read-only
 	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
@@ -282,7 +287,7 @@ func copyFile(from, to string) (err error) {
 	return out.Close()
 }
 
-// copySparse leaves holes for zeros: log and state are allocated ahead of their content.
+// copySparse copies a file, leaving holes for zeros, because the log and the state are preallocated.
 func copySparse(out *os.File, in io.Reader) error {
 	block, zeros := make([]byte, 64<<10), make([]byte, 64<<10)
 	for at := int64(0); ; {
@@ -301,7 +306,7 @@ func copySparse(out *os.File, in io.Reader) error {
 	}
 }
 
-// Due tells whether the next start will migrate the data directory. It changes nothing.
+// Due reports whether the next start will migrate the data directory. It changes nothing.
 func Due(cfg *config.Config) bool {
 	pass, err := cfg.Passphrase()
 	return err == nil && Needed(cfg.Data, identity.Site(cfg.Site), pass)

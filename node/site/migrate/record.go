@@ -11,9 +11,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// What this file computes must never change: sites that migrate with different releases have to arrive at the same hashes.
+// The results of this file must never change, because sites that migrate with different releases must compute the same
+// hashes.
 
-// reader takes big-endian fields off a byte slice. After the first that does not fit, all read as zero.
+// reader reads big-endian fields from a byte slice. After the first read past the end, all fields read as zero.
 type reader struct {
 	b   []byte
 	off int
@@ -65,7 +66,7 @@ type oldRecord struct {
 	id                   journal.ID
 	at, ingest, received int64
 	kind                 string
-	payload              []byte // sealed in a stored record
+	payload              []byte // encrypted in a stored record
 }
 
 func parseStored(b []byte) (o oldRecord, err error) {
@@ -81,7 +82,7 @@ func parseStored(b []byte) (o oldRecord, err error) {
 	return o, r.err
 }
 
-// decrypt replaces the sealed payload by its content.
+// decrypt replaces the encrypted payload with its plaintext.
 func (o *oldRecord) decrypt(s *gmcrypto.Sealer, l journal.Lane) (err error) {
 	context := append(append(appendText(nil, string(l.Origin)), byte(l.Class)), o.id[:]...)
 	o.payload, err = s.Open(nil, o.payload, context)
@@ -110,7 +111,8 @@ func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 	return o, class, err
 }
 
-// convert gives the record its present form. An alert is split into what happened and to whom, so that an export can leave the addresses out.
+// convert returns the record in the current format. An alert is split into the detection and the parties involved, so
+// that an export can omit the addresses.
 func (o *oldRecord) convert() journal.Record {
 	r := journal.Record{ID: o.id, At: o.at, Type: o.kind, Parts: []journal.Part{{Tag: journal.What, Data: o.payload}}}
 	if o.kind != "alert" {
@@ -123,14 +125,14 @@ func (o *oldRecord) convert() journal.Record {
 		case 4, 7, 8, 9, 10, 35: // flow, addresses, ports, indicator
 			parties = append(parties, f.raw...)
 			return
-		case 36: // 1 is the worst here, and the least in a record
+		case 36: // level: 1 is the worst here, but the lowest in a record
 			if f.value >= 1 && f.value <= 4 {
 				level = uint8(5 - f.value)
 			}
 		}
 		detection = append(detection, f.raw...)
 	})
-	if err != nil { // format 1 relayed payloads unread
+	if err != nil { // format 1 relayed payloads without validating them
 		return r
 	}
 	salt := gmcrypto.SM3([]byte("fengsui format 1 salt"), o.payload)
@@ -138,7 +140,7 @@ func (o *oldRecord) convert() journal.Record {
 	return r
 }
 
-// epochID names the life of an epoch of format 1, which had no names for them.
+// epochID derives an ID for an epoch of format 1, which had only numbers.
 func epochID(l journal.Lane) journal.Hash {
 	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"), string(l.Origin)), l.Epoch))
 }
@@ -147,13 +149,14 @@ func epochID(l journal.Lane) journal.Hash {
 type field struct {
 	number  uint64
 	value   uint64 // of a varint
-	content []byte // of any other
-	raw     []byte // with its tag
+	content []byte // of any other wire type
+	raw     []byte // the whole field, including its tag
 }
 
 var errMessage = errors.New("not a protobuf message")
 
-// eachField walks a protobuf message. Decoding and encoding it again would make the hashes depend on the version of the library.
+// eachField iterates over the fields of a protobuf message. Decoding and re-encoding it would make the hashes depend on
+// the library's version.
 func eachField(b []byte, visit func(field)) error {
 	for len(b) > 0 {
 		tag, n := binary.Uvarint(b)

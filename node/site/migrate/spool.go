@@ -25,11 +25,11 @@ import (
 )
 
 const (
-	termFile     = "term" // in oldSpoolDir: the last Raft term of format 1
+	termFile     = "term" // in oldSpoolDir; holds the last Raft term of format 1
 	spoolContext = "fengsui intake spool v1"
 	retryAfter   = 500 * time.Millisecond
 
-	// A batch's number must mean the same records at every attempt, so this never changes.
+	// A batch number must refer to the same records at every attempt, so this must never change.
 	spoolBatchRecords = 256
 )
 
@@ -68,8 +68,8 @@ func copySpool(from, to string, term uint64) error {
 	return durable.WriteFile(filepath.Join(to, termFile), strconv.AppendUint(nil, term, 10), 0o600)
 }
 
-// eachFrame calls f for the frames of a segment: u32 length, u32 CRC-32C, sealed record. It returns where the file is damaged, or -1.
-// A last frame that is cut short is a write that was never confirmed.
+// eachFrame calls f for each frame of a segment: u32 length, u32 CRC-32C, encrypted record. It returns the offset of
+// any damage, or -1. A truncated last frame is a write that was never acknowledged.
 func eachFrame(b []byte, f func(sealed []byte) error) (damage int, err error) {
 	table := crc32.MakeTable(crc32.Castagnoli)
 	for at := 0; len(b)-at >= 8; {
@@ -92,10 +92,10 @@ func eachFrame(b []byte, f func(sealed []byte) error) (damage int, err error) {
 	return -1, nil
 }
 
-// Spool hands the spool of a migrated data directory to the ledger.
+// Spool delivers the spool of a migrated data directory to the ledger.
 //
-// Format 1 spooled records whose commit was in doubt, and the ledger recognised them by their ids. Whether they were committed is known only when
-// the site has agreed on one node's migrated state, so the spool waits for that.
+// Format 1 spooled records whose commit was uncertain, and the ledger deduplicated them by id. Whether they were
+// committed is known only after the site has agreed on one node's migrated state, so the spool waits for that.
 type Spool struct {
 	Dir     string // the data directory
 	Site    identity.Site
@@ -109,10 +109,10 @@ type Spool struct {
 	waiting atomic.Uint64
 }
 
-// Waiting is how many records wait, including those that the ledger may have already.
+// Waiting returns the number of waiting records, including those that the ledger may already have.
 func (s *Spool) Waiting() uint64 { return s.waiting.Load() }
 
-// Run delivers what there is, and returns nil when ctx ends.
+// Run delivers the spooled records, and returns nil when ctx ends.
 func (s *Spool) Run(ctx context.Context) error {
 	retry := task.Backoff{First: retryAfter, Max: 10 * retryAfter}
 	for ctx.Err() == nil {
@@ -166,7 +166,8 @@ func (s *Spool) deliver(ctx context.Context) error {
 	return errors.Join(durable.Remove(filepath.Join(dir, termFile)), os.RemoveAll(dir))
 }
 
-// waitForNewTerm waits until this node has applied an entry of a later term. From then on its state is the site's, and no longer the one it migrated itself.
+// waitForNewTerm waits until this node has applied an entry of a later term. From then on its state is the site's, not
+// the one that it migrated itself.
 func (s *Spool) waitForNewTerm(ctx context.Context, term uint64) error {
 	tick := time.NewTicker(retryAfter / 5)
 	defer tick.Stop()
@@ -203,7 +204,8 @@ func (s *Spool) forEachRecord(dir string, f func(sealed []byte) error) (damaged 
 	return damaged, nil
 }
 
-// delivery is one attempt. Every attempt forms the same batches under the same numbers, so the ledger takes each once.
+// delivery is one attempt to deliver the spool. Every attempt forms the same batches with the same numbers, so the
+// ledger accepts each only once.
 type delivery struct {
 	*Spool
 	process journal.Process
@@ -216,7 +218,7 @@ type delivery struct {
 
 func (d *delivery) add(ctx context.Context, sealed []byte) error {
 	if d.process == (journal.Process{}) {
-		sum := gmcrypto.SM3(sealed) // a sealed record begins with random bytes: no other spool has this name
+		sum := gmcrypto.SM3(sealed) // an encrypted record begins with random bytes, so this id is unique to the spool
 		copy(d.process[:], sum[:])
 	}
 	r, class, err := d.open(sealed)

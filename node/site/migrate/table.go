@@ -18,9 +18,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The table of records in format 1. Its keys, big endian:
+// The table of records in format 1 has these keys, all big endian:
 //
-//	'l' class(1) n(1) origin(n) epoch(4)          lane: high(8) delivered(8) shed(8) bytes(8) at(8)
+//	'l' class(1) n(1) origin(n) epoch(4)          stream: high(8) delivered(8) shed(8) bytes(8) at(8)
 //	'r' n(1) origin(n) epoch(4) class(1) seq(8)   stored record
 //	'i' id(16)                                    own record: epoch(4) class(1) seq(8)
 //	'o'                                           own site: epoch(4) n(1) origin(n)
@@ -29,11 +29,11 @@ const (
 
 	kindAppend = 200 // own records
 	kindAccept = 201 // records from a child
-	kindAcked  = 202 // what the parent holds
-	kindEpoch  = 203 // a new epoch of the own lanes
+	kindAcked  = 202 // the parent's acknowledgements
+	kindEpoch  = 203 // a new epoch of this site's streams
 )
 
-// oldStream is how far a lane has come.
+// oldStream is the progress of a stream in format 1.
 type oldStream struct {
 	journal.Lane
 	high, delivered uint64
@@ -71,8 +71,8 @@ func oldStreams(b *bbolt.Bucket) (list []oldStream, err error) {
 	return list, nil
 }
 
-// translateEntry encodes a log entry of format 1 anew. That is: 1, 0, commands(2), then for each kind(2) version(1) flags(1) at(8) id(16) n(4) body(n),
-// and a CRC-32C.
+// translateEntry re-encodes a log entry of format 1. Its layout is 1, 0, commands(2), then for each command kind(2)
+// version(1) flags(1) at(8) id(16) n(4) body(n), and a CRC-32C.
 func translateEntry(b []byte) ([]byte, error) {
 	end := len(b) - 4
 	if end < 4 || b[0] != 1 || crc32.Checksum(b[:end], crc32.MakeTable(crc32.Castagnoli)) != binary.BigEndian.Uint32(b[end:]) {
@@ -82,7 +82,7 @@ func translateEntry(b []byte) ([]byte, error) {
 	var list []ledger.Command
 	for n := r.number(2); n > 0 && r.err == nil; n-- {
 		c := ledger.Command{Kind: uint16(r.number(2)), Version: uint8(r.number(1)), Flags: uint8(r.number(1))}
-		if at := int64(r.number(8)); at != math.MinInt64 { // that is the zero time
+		if at := int64(r.number(8)); at != math.MinInt64 { // MinInt64 encodes the zero time
 			c.At = time.Unix(0, at)
 		}
 		copy(c.ID[:], r.bytes(len(c.ID)))
@@ -98,7 +98,7 @@ func translateEntry(b []byte) ([]byte, error) {
 // oldTable applies the entries of a format 1 log that the node had not applied when it stopped.
 type oldTable struct{}
 
-// Apply implements fsm.Table. The state machine undoes what a refused command has written.
+// Apply implements fsm.Table. The state machine rolls back the writes of a refused command.
 func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	b, r, at := tx.Bucket(), &reader{b: c.Body}, uint64(c.At.UnixNano())
 	own := reader{b: b.Get([]byte{'o'})}
@@ -126,7 +126,7 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, r.end()
 }
 
-// readStored takes a stored record off a command, with the time at which this site received it.
+// readStored reads a stored record from a command, and sets the time at which this site received it.
 func readStored(r *reader, at uint64) ([]byte, error) {
 	stored := bytes.Clone(r.bytes(int(r.number(4))))
 	if _, err := parseStored(stored); err != nil {
@@ -161,12 +161,12 @@ func applyAppend(b *bbolt.Bucket, r *reader, epoch uint32, at uint64) error {
 }
 
 func applyAccept(b *bbolt.Bucket, r *reader, at uint64) error {
-	r.text() // the child that brought them
+	r.text() // skip the child that sent them
 	for batches := r.number(2); batches > 0 && r.err == nil; batches-- {
 		l, seq := getStream(b, r.stream()), r.number(8)
 		for n := r.number(2); n > 0; n, seq = n-1, seq+1 {
 			stored, err := readStored(r, at)
-			if err == nil && seq == l.high+1 { // others are repeats, or lie behind a hole
+			if err == nil && seq == l.high+1 { // other records are duplicates, or follow a gap
 				err = addRecord(b, &l, stored)
 			}
 			if err != nil {

@@ -24,10 +24,11 @@ import (
 // recordsPerTx bounds the memory of a conversion.
 const recordsPerTx = 4096
 
-// ownIDsBucket is a bucket inside the journal's with the ids of the own records of format 1. A node's spool is compared with it, however late that node returns.
+// ownIDsBucket is a bucket inside the journal's that holds the ids of this site's format 1 records. A node's spool is
+// compared with it, however late that node returns.
 var ownIDsBucket = []byte("format1")
 
-// copiedTables lists the tables whose rows are the same in both formats; see row.
+// copiedTables lists the tables whose rows are the same in both formats, except for convertRow.
 var copiedTables = []string{schema.TableRegister, schema.TableIssue}
 
 // convertLedger converts the state and the Raft log.
@@ -47,7 +48,7 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 	if err != nil {
 		return h, err
 	}
-	defer func() { _ = old.Close() }() // a second Close; the first one's error counts
+	defer func() { _ = old.Close() }() // a second Close; the error of the first is checked
 	if h, err = cluster.Replay(m.raft(cred, copies, old), translateEntry); err != nil {
 		return h, err
 	}
@@ -79,11 +80,11 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 }
 
 func (m *migration) raft(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
-	// The address is required, and not used; the reserve on the disk is made when the node runs.
+	// The address is required but unused. The disk reserve is created when the node runs.
 	return cluster.Config{Node: cred.Member.Node, Dir: filepath.Join(dir, raftDir), Advertise: "127.0.0.1:1", FSM: f, FreeBytesMin: 4096, Logger: m.Logger}
 }
 
-// converter makes the new state of the old one.
+// converter builds the new state from the old one.
 type converter struct {
 	from  *bbolt.Tx
 	cred  *enrol.Credentials
@@ -92,8 +93,9 @@ type converter struct {
 	servers []cluster.Server
 }
 
-// convertRow is a row of a copied table. Format 1 did not count the starts of nodes, and a voter that has never started is taken for an empty machine and
-// loses its vote. So the register, like the file of starts, counts one for each.
+// convertRow returns the new value of a row of a copied table. Format 1 did not count the starts of nodes, and a voter
+// that has never started is treated as an empty machine and loses its vote. The register, like the starts file,
+// therefore gets one start for each voter.
 func (c *converter) convertRow(table string, key, value []byte) []byte {
 	const oneStart = "\x80\x01\x01" // field 16 of wire.Member
 	node, isNode := strings.CutPrefix(string(key), "m\x02"+c.cred.Member.Site.String()+"\x00")
@@ -135,7 +137,7 @@ func (c *converter) write(dir string) (err error) {
 	return nil
 }
 
-// writeMetadata writes everything but the records.
+// writeMetadata writes everything except the records.
 func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	for _, name := range copiedTables {
 		from := c.from.Bucket([]byte(name))
@@ -170,10 +172,11 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	return nil
 }
 
-// addEpoch puts the life of a lane on record. That of another site gets this site's grant: the parent takes no relayed records without one.
+// addEpoch records the epoch of a stream. An epoch of another site gets this site's grant, because the parent accepts
+// no relayed records without one.
 func (c *converter) addEpoch(to journal.Importer, l journal.Lane) (err error) {
 	epoch := journal.EpochInfo{Origin: l.Origin, Epoch: l.Epoch, Life: epochID(l)}
-	// A grant is verified at its own time, and at this one the site's certificates were all valid.
+	// A grant is verified as of its own time, so use a time at which all of the site's certificates were valid.
 	at := int64(0)
 	for _, crt := range c.cred.SiteChain() {
 		at = max(at, crt.NotBefore().UnixNano())
@@ -247,7 +250,7 @@ func (c *converter) check(tx *bbolt.Tx) error {
 	return nil
 }
 
-// checkRecords compares every new record with its old one, and counts them by lane.
+// checkRecords compares every new record with its old one, and counts them by stream.
 func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Lane]uint64, error) {
 	found := map[journal.Lane]uint64{}
 	classes, err := journal.Classes(b)

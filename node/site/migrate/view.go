@@ -11,7 +11,7 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// wasMigrated tells whether an own record was in the ledger when the site migrated.
+// wasMigrated reports whether one of this site's records was in the ledger when the site migrated.
 func wasMigrated(l *ledger.Handle, id journal.ID) (yes bool, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		yes = b != nil && b.Bucket(ownIDsBucket) != nil && b.Bucket(ownIDsBucket).Get(id[:]) != nil
@@ -20,10 +20,11 @@ func wasMigrated(l *ledger.Handle, id journal.ID) (yes bool, err error) {
 	return yes, err
 }
 
-// streamMerger reads the records of all lanes in the order in which the site received them, each lane in its own order.
+// streamMerger reads the records of all streams in the order in which the site received them, preserving the order
+// within each stream.
 type streamMerger struct {
 	from  *bbolt.Bucket
-	heads []head // the next record of each lane, the earliest first
+	heads []head // the next record of each stream, the earliest first
 }
 
 type head struct {
