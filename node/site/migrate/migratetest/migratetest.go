@@ -1,21 +1,21 @@
-// Package migratetest unpacks what earlier releases wrote, for tests.
+// Package migratetest unpacks data directories that earlier releases wrote, for tests.
 //
-// `make compat-fixtures` made the archives, by running those releases (deploy/compat). Their keys and passphrase protect nothing. The
-// certificates of their nodes last 90 days and are renewed at a start; those of their sites last until 2036, after which the sites still open and no longer
-// connect. Their policies do not expire.
+// `make compat-fixtures` made the archives by running those releases (deploy/compat). Their keys and passphrase protect
+// nothing. The certificates of their nodes last 90 days and are renewed at startup. Those of their sites last until
+// 2036, after which the sites still open but no longer connect. Their policies do not expire.
 //
-// 0.1.0.tar.zst, by 7c67176, has stopped nodes of a tree with six bursts of [Burst] alerts:
+// 0.1.0.tar.zst, from commit 7c67176, has the stopped nodes of a tree with six bursts of [Burst] alerts:
 //
 //	province          440000: one burst
 //	city1, city3      two of the three nodes of 440100, both killed: four bursts and three; a revoked and a pending child
 //	county1, county2  440106: four bursts in the ledger, three of them delivered, and one in the spool of county1, whose key has a passphrase
 //	waiting           440113, which has keys and waits for approval
 //
-// 0.2.0.tar.zst, by e345e9c0, has site (440100, one burst), backup with recovery.txt, and ledger.export.
+// 0.2.0.tar.zst, from commit e345e9c0, has site (440100, one burst), backup with recovery.txt, and ledger.export.
 //
-// 0.3.0.tar.zst, by 251b8763, has the same. Its node was killed.
+// 0.3.0.tar.zst, from commit 251b8763, has the same. Its node was killed.
 //
-// NAME.alerts.json is what `alert list --json` printed at a node before it was stopped.
+// NAME.alerts.json is the output of `alert list --json` at a node before it was stopped.
 package migratetest
 
 import (
@@ -42,7 +42,7 @@ var archives embed.FS
 // Unpack writes the named files and directories of a release's archive into a new directory, and returns that.
 func Unpack(t testing.TB, release string, names ...string) string {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "fs-old") // short: the path of a socket is limited
+	dir, err := os.MkdirTemp("", "fs-old") // a short name, because socket paths have a length limit
 	if err == nil {
 		t.Cleanup(func() { _ = os.RemoveAll(dir) }) // a temporary directory
 		err = unpack(dir, release, names)
@@ -79,7 +79,7 @@ func unpack(dir string, release string, names []string) error {
 			return err
 		}
 		zeros := make([]byte, 4096)
-		for bytes.HasSuffix(b, zeros) { // space that was allocated ahead
+		for bytes.HasSuffix(b, zeros) { // preallocated space
 			b = b[:len(b)-len(zeros)]
 		}
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, b, 0o600), os.Truncate(path, h.Size)); err != nil {
