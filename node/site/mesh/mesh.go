@@ -226,7 +226,7 @@ func (m *Mesh) runAuthorizer(ctx context.Context) error { return m.Auth.Run(ctx,
 
 // NodeKeys returns the key fingerprints of this site's nodes, including this one.
 func (m *Mesh) NodeKeys() (enrol.NodeKeys, error) {
-	nodeKeys, err := m.Auth.Roll()
+	nodeKeys, err := m.Auth.NodeKeys()
 	if err != nil {
 		return nil, err
 	}

@@ -21,10 +21,10 @@ func (m *Mesh) keepReady(ctx context.Context) {
 			}
 			continue
 		}
-		m.Auth.Ready(true)
+		m.Auth.SetReady(true)
 		m.waitForLeaderLoss(ctx)
 		if ctx.Err() == nil {
-			m.Auth.Ready(false)
+			m.Auth.SetReady(false)
 			m.Link.Readmit()
 		}
 	}

@@ -42,8 +42,8 @@ func TestAdmit(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	d := New("440100", l.Handle, nil, Roll{"n3": told.Key.Public().Fingerprint(), "n2": told.Key.Public().Fingerprint()})
-	d.Ready(true)
+	d := New("440100", l.Handle, nil, NodeKeys{"n3": told.Key.Public().Fingerprint(), "n2": told.Key.Public().Fingerprint()})
+	d.SetReady(true)
 	inside := []link.Kind{link.KindLink, link.KindRaft, link.KindGossip, link.KindForward, link.KindMember, link.KindSegment, link.KindLogCopy, link.KindQuery, link.KindBlob, link.KindObservations, link.KindEnrol}
 	kinds := append([]link.Kind{link.KindRenew, link.KindHeartbeat, link.KindUpload, link.KindIssue, link.KindActs, link.KindCases, 99}, inside...)
 	for name, c := range map[string]struct {
@@ -73,7 +73,7 @@ func TestAdmit(t *testing.T) {
 			}
 		}
 	}
-	roll, err := d.Roll()
+	roll, err := d.NodeKeys()
 	if err != nil || len(roll) != 3 || roll["n2"] != n2.Key.Public().Fingerprint() {
 		t.Errorf("roll %v, %v", roll, err)
 	}

@@ -21,9 +21,9 @@ func TestUnrecordedKeyCountsUntilTheNodeHasRegistered(t *testing.T) {
 	n1, twin, stranger := site.Node(t, "n1"), site.Node(t, "n1"), site.Node(t, "n9")
 	for _, name := range []string{"n1", enrol.AnyNode} {
 		l := fsmtest.OpenTable(t, fsm.Spec{Name: "register", Kinds: register.Kinds(), Table: register.NewTable()})
-		d := New("440000", l.Handle, nil, Roll{name: {}})
+		d := New("440000", l.Handle, nil, NodeKeys{name: {}})
 		admits := func(n *linktest.Node) bool { return d.Admit(peerOf(n, identity.RoleNode), link.KindRaft) == nil }
-		if roll, err := d.Roll(); err != nil || len(roll) != 0 || !admits(n1) || admits(stranger) != (name == enrol.AnyNode) {
+		if roll, err := d.NodeKeys(); err != nil || len(roll) != 0 || !admits(n1) || admits(stranger) != (name == enrol.AnyNode) {
 			t.Errorf("%s, before: n1 %v, n9 %v; others are told %v, %v", name, admits(n1), admits(stranger), roll, err)
 		}
 		key := n1.Key.Public().Fingerprint()

@@ -137,7 +137,7 @@ func (t *Tree) addHealth(sum *wire.Summary) {
 
 // keyRefused tells whether an offline child goes on trying with a replaced key. In an ordinary change of keys the old one is refused only for a moment.
 func (t *Tree) keyRefused(child string, online bool, since time.Time) bool {
-	at := t.mesh.Auth.OldKey(identity.Site(child))
+	at := t.mesh.Auth.LastKeyRefusal(identity.Site(child))
 	return !online && time.Since(at) < time.Minute && at.Sub(since) > wire.HeartbeatLost
 }
 
