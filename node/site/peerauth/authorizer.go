@@ -19,10 +19,10 @@ import (
 	"fengsui/node/auth/enrol"
 )
 
-// NodeKeys is the keys of a site's nodes by name.
+// NodeKeys maps the names of a site's nodes to their key fingerprints.
 type NodeKeys = map[string]gmcrypto.Fingerprint
 
-// Authorizer admits peers of one node.
+// Authorizer authorizes the peers of one node.
 type Authorizer struct {
 	site     identity.Site
 	register *ledger.Handle
@@ -31,24 +31,26 @@ type Authorizer struct {
 	mu      sync.Mutex
 	learned NodeKeys
 	ready   bool
-	oldKeys map[identity.Site]time.Time // when an approved child last came with another key than its present one
+	oldKeys map[identity.Site]time.Time // when an approved child last connected with a key other than its current one
 }
 
-// New returns the door of a node of a site, which is not ready yet. roll is what the node was told when it enrolled.
+// New returns the Authorizer of a node of a site, initially not ready. nodeKeys is the list that the node received when
+// it enrolled.
 func New(site identity.Site, l *ledger.Handle, tree *topology.Lineage, nodeKeys NodeKeys) *Authorizer {
 	d := &Authorizer{site: site, register: l, tree: tree, learned: NodeKeys{}, oldKeys: map[identity.Site]time.Time{}}
 	d.Learn(nodeKeys)
 	return d
 }
 
-// Learn takes in the roll that a listed node of this site has told.
+// Learn adds the node keys received from a listed node of this site.
 func (a *Authorizer) Learn(nodeKeys NodeKeys) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	maps.Copy(a.learned, nodeKeys)
 }
 
-// SetReady says whether the register here holds what the site had decided when this node last found its leader.
+// SetReady sets whether the local register holds all decisions that the site had made when this node last found its
+// leader.
 func (a *Authorizer) SetReady(yes bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -61,7 +63,7 @@ func (a *Authorizer) isReady() bool {
 	return a.ready
 }
 
-// Admit is nil when the peer may have what the kind stands for.
+// Admit returns nil if the peer may open a connection or stream of the given kind.
 func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	node := p.Role == identity.RoleNode
 	own, below := node && p.Site == a.site, node && p.Site != a.site && a.tree.Carried(a.site, p.Site)
@@ -86,7 +88,7 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		}
 	case link.KindEnrol, link.KindAgent:
 		return nil
-	case link.KindHost: // node/feature/hosts knows the keys
+	case link.KindHost: // node/feature/hosts checks the keys
 		if p.Role == identity.RoleEnrolling {
 			return nil
 		}
@@ -129,7 +131,8 @@ func needsReadyNode(k link.Kind, own, below bool) bool {
 	return below
 }
 
-// recordKeyRefusal passes a refusal on, and remembers it if the key was its reason. The register bounds how many are remembered.
+// recordKeyRefusal returns refusal unchanged, and records the time if the peer's key was the reason. The register
+// bounds the number of entries.
 func (a *Authorizer) recordKeyRefusal(p identity.Peer, refusal error) error {
 	if errors.Is(refusal, register.ErrOtherKey) {
 		a.mu.Lock()
@@ -139,14 +142,15 @@ func (a *Authorizer) recordKeyRefusal(p identity.Peer, refusal error) error {
 	return refusal
 }
 
-// LastKeyRefusal tells when a child was last refused for its key; zero if never.
+// LastKeyRefusal returns when a child was last refused because of its key, or zero if never.
 func (a *Authorizer) LastKeyRefusal(site identity.Site) time.Time {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.oldKeys[site]
 }
 
-// admitNode admits a node of this site by the register, or, where that does not know the name yet, by the roll learned.
+// admitNode admits a node of this site by the register or, if the register does not know its name yet, by the learned
+// node keys.
 func (a *Authorizer) admitNode(p identity.Peer) error {
 	err := register.CheckNode(a.register, p)
 	if wire.CodeOf(err) != wire.CodeNotFound || p.Key == nil {
@@ -154,7 +158,8 @@ func (a *Authorizer) admitNode(p identity.Peer) error {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	// A zero fingerprint is a node whose key was not recorded when the site was made: its certificate vouches for it until it has registered.
+	// A zero fingerprint marks a node whose key was not recorded when the site was created. Its certificate suffices
+	// until it has registered.
 	if key, ok := a.learned[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
 		return nil
 	}
@@ -166,7 +171,7 @@ func (a *Authorizer) admitNode(p identity.Peer) error {
 	return err
 }
 
-// NodeKeys is what this node knows of its site's nodes: for others to learn.
+// NodeKeys returns the keys of the site's nodes that this node knows, for other nodes to learn.
 func (a *Authorizer) NodeKeys() (NodeKeys, error) {
 	listed, err := register.NodeKeys(a.register)
 	if err != nil {
@@ -177,21 +182,22 @@ func (a *Authorizer) NodeKeys() (NodeKeys, error) {
 	nodeKeys := maps.Clone(a.learned)
 	for name, key := range nodeKeys {
 		if m, err := register.NodeKnown(a.register, a.site, name); err != nil || m || key == (gmcrypto.Fingerprint{}) {
-			delete(nodeKeys, name) // the register's word goes first, also when it is that a node was revoked
+			delete(nodeKeys, name) // the register takes precedence, including for revoked nodes
 		}
 	}
 	maps.Copy(nodeKeys, listed)
 	return nodeKeys, nil
 }
 
-// The pause between two rounds through everything that stands grows with the last round: while many children enrol, one would follow the other.
+// The pause between two rounds of re-authorization grows with the duration of the last round. Otherwise rounds would
+// run back to back while many children enrol.
 const (
 	readmitPause       = 100 * time.Millisecond
 	readmitPauseMax    = 2 * time.Second
-	readmitPauseFactor = 10 // times as long as the round took
+	readmitPauseFactor = 10 // multiple of the last round's duration
 )
 
-// Run puts the chart into force and calls readmit after each change of the register, until ctx ends, and then returns nil.
+// Run applies the topology and calls readmit after each change of the register. It returns nil when ctx ends.
 func (a *Authorizer) Run(ctx context.Context, readmit func()) error {
 	for {
 		changed := a.register.WatchTopic(register.TopicTrust)

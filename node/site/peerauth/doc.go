@@ -1,33 +1,37 @@
-// Package peerauth decides who may open what: one function, Admit, which the link asks for every connection, stream and
-// datagram of a peer.
+// Package peerauth authorizes peers. The link calls [Authorizer.Admit] for every connection, stream and datagram of a
+// peer.
 //
-//	kind                                  who                            what else must hold
-//	link                                  guests                         –
+//	kind                                  allowed peers                  further conditions
+//	link                                  guests (not yet enrolled)      –
 //	                                      sites above                    not with a key that the parent has replaced
-//	                                      nodes of this site, children   at least one of the kinds below is theirs
-//	enrol                                 anybody                        the invitation, proved inside the stream
-//	agent                                 anybody                        the token, shown inside the stream
-//	renew, chart                          nodes of a child, also moved   its site key on record, or the one before; also lapsed
+//	                                      nodes of this site, children   at least one of the kinds below is allowed
+//	enrol                                 any                            the invitation, proved inside the stream
+//	agent                                 any                            the token, presented inside the stream
+//	renew, chart (topology)               nodes of a child, also moved   its recorded site key, or the previous one; may be expired
 //	raft, gossip, forward, segment,       nodes of this site             listed under this name with this key
 //	member
-//	heartbeat, upload, issue              nodes of an approved child     with the site key enrolled
+//	heartbeat, upload, issue              nodes of an approved child     with the enrolled site key
 //	query                                 both
 //
-// A certificate whose time is over opens nothing but renew from outside. Inside the site the list counts and not the time: a site that was switched
-// off for years must find a leader before that one can ask for renewal.
+// From outside the site, an expired certificate is allowed only to renew. Inside the site the list of nodes decides,
+// not the expiry, because a site that was switched off for years must elect a leader before it can ask for renewal.
 //
-// A node that has just started, or was without its leader for long, may not have heard yet who was revoked. Until it has caught up (Ready) it lets in
-// no child, and gives other nodes of its site neither history nor answers; what they need to agree, and this node to catch up, goes on.
+// A node that has just started, or was without its leader for long, may have missed revocations. Until it has caught up
+// (SetReady), it admits no child, and serves neither history nor queries to the other nodes of its site. The traffic
+// needed for consensus and for catching up continues.
 //
-// What is on record is read from this node's replica of the register, now. Run asks again about everything that stands
-// whenever the register changes, so that a revocation ends what is open.
+// Decisions use the current state of this node's replica of the register. Run re-authorizes all open connections
+// whenever the register changes, so a revocation closes them.
 //
-// A certificate alone opens nothing inside the site: one minted with a stolen site key is on no list. The list of a node
-// that has just enrolled, or was away, may be behind that of its site, and it must hear its leader to learn more; so it
-// also believes the roll that a listed node gives it (Learn), except about those its own register names.
+// A certificate alone opens nothing inside the site, because one minted with a stolen site key is not on the list. The
+// list of a node that has just enrolled, or was away, may be stale, and the node must hear from its leader to update
+// it. It therefore also trusts the node keys that a listed node gives it (Learn), except for nodes that its own
+// register names.
 //
-// What it does not do: it verifies no certificates (gmcrypto/identity), counts nothing (federation/link holds the
-// budgets), and decides about no enrolment (cascade/register).
+// The package does not verify certificates (gmcrypto/identity), enforce budgets (federation/link) or decide on
+// enrolments (cascade/register).
 //
-// Concurrency: all methods may be called from any goroutine.
+// # Concurrency
+//
+// All methods are safe for concurrent use.
 package peerauth
