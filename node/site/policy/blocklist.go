@@ -19,9 +19,9 @@ import (
 
 // Widest prefixes a block list may name, and how many of them.
 const (
-	bitsMin4    = 8
-	bitsMin6    = 16
-	PrefixesMax = 1 << 20
+	minPrefixBitsV4 = 8
+	minPrefixBitsV6 = 16
+	PrefixesMax     = 1 << 20
 )
 
 // Block is one entry of a block list.
@@ -63,7 +63,7 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 			continue
 		}
 		for _, block := range list {
-			if !d.timed() {
+			if !d.hasExpiringLines() {
 				block.Until = time.Time{} // in a list that a person wrote, a comment is only a comment
 			}
 			block.Until = EarlierEnd(block.Until, d.Until)
@@ -121,7 +121,7 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 			problems = append(problems, fmt.Sprintf("line %d: %s", number, problem))
 			continue
 		}
-		list = append(list, Block{Prefix: p, Until: lineEnd(line)})
+		list = append(list, Block{Prefix: p, Until: lineExpiry(line)})
 		if len(list) > PrefixesMax {
 			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", number, PrefixesMax)}
 		}
@@ -184,13 +184,13 @@ func parsePrefix(text string, protected []netip.Addr) (netip.Prefix, string) {
 	if p.Masked() != p {
 		return p, fmt.Sprintf("%s has host bits set, write %s", p, p.Masked())
 	}
-	least := bitsMin4
+	minBits := minPrefixBitsV4
 	if p.Addr().Is6() {
-		least = bitsMin6
+		minBits = minPrefixBitsV6
 	}
 	switch a := p.Addr(); {
-	case p.Bits() < least:
-		return p, fmt.Sprintf("%s is wider than /%d: it would cut off whole networks", p, least)
+	case p.Bits() < minBits:
+		return p, fmt.Sprintf("%s is wider than /%d: it would cut off whole networks", p, minBits)
 	case a.IsLoopback(), a.IsUnspecified(), a.IsMulticast(), a.IsLinkLocalUnicast():
 		return p, fmt.Sprintf("%s is not an address a peer can have", p)
 	}

@@ -15,8 +15,8 @@ const untilMark = " until="
 // Until is what to append to the comment of a line of a triage block list, so that nodes lift the block by themselves.
 func Until(end time.Time) string { return untilMark + end.UTC().Format(time.RFC3339) }
 
-// lineEnd returns the end that [Until] wrote into a line, or zero.
-func lineEnd(line []byte) time.Time {
+// lineExpiry returns the end that [Until] wrote into a line, or zero.
+func lineExpiry(line []byte) time.Time {
 	_, comment, _ := bytes.Cut(line, []byte("#"))
 	_, stamp, found := bytes.Cut(comment, []byte(untilMark))
 	if !found {
@@ -48,7 +48,7 @@ func EarlierEnd(a, b time.Time) time.Time {
 // window is the time in which the same lines have run out. A zero bound is open.
 type window struct{ from, until time.Time }
 
-func (w window) holds(now time.Time) bool {
+func (w window) contains(now time.Time) bool {
 	return !now.Before(w.from) && (w.until.IsZero() || now.Before(w.until))
 }
 
@@ -56,7 +56,7 @@ func (w window) holds(now time.Time) bool {
 func (w *window) dropExpired(body []byte, now time.Time) []byte {
 	kept := make([]byte, 0, len(body))
 	for line := range bytes.Lines(body) {
-		end := lineEnd(line)
+		end := lineExpiry(line)
 		switch {
 		case end.IsZero(): // no end: it stands until it is withdrawn
 		case !now.Before(end):
@@ -71,12 +71,14 @@ func (w *window) dropExpired(body []byte, now time.Time) []byte {
 	return kept
 }
 
-// timed tells whether lines of a document may run out.
-func (k Key) timed() bool { return k.Kind == KindBlocklist && strings.HasPrefix(k.Name, TriagePrefix) }
+// hasExpiringLines tells whether lines of a document may run out.
+func (k Key) hasExpiringLines() bool {
+	return k.Kind == KindBlocklist && strings.HasPrefix(k.Name, TriagePrefix)
+}
 
 // Unexpired is the text of a document as it is in force at a moment.
 func Unexpired(key Key, text []byte, now time.Time) []byte {
-	if !key.timed() {
+	if !key.hasExpiringLines() {
 		return text
 	}
 	return new(window).dropExpired(text, now)

@@ -152,37 +152,37 @@ func (a *Applier) Summary() Summary {
 // Apply puts the documents into force, one kind after the other, and returns a verdict on each of a known kind.
 func (a *Applier) Apply(ctx context.Context, heads []Head) ([]Verdict, error) {
 	var all []Verdict
-	var faults []error
+	var errs []error
 	for _, kind := range Kinds() {
 		list, err := a.ApplyKind(ctx, kind, heads)
 		if err != nil {
-			faults = append(faults, err)
+			errs = append(errs, err)
 		}
 		all = append(all, list...)
 	}
-	return all, errors.Join(faults...)
+	return all, errors.Join(errs...)
 }
 
 // ApplyKind puts the documents of one kind into force, wherever they stand in heads. Kinds may be applied at the same time: a block list must not wait
 // until rules are compiled. A kind whose documents have not changed since the last call is left alone. The error is of loading a body; what could be
 // applied was.
 func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]Verdict, error) {
-	var mine []Head
+	var ofKind []Head
 	for _, h := range heads {
 		if h.Kind == kind && len(h.Versions) > 0 {
-			mine = append(mine, h)
+			ofKind = append(ofKind, h)
 		}
 	}
-	slices.SortFunc(mine, func(x, y Head) int { return strings.Compare(x.Key.String(), y.Key.String()) })
-	print := fingerprint(mine)
+	slices.SortFunc(ofKind, func(x, y Head) int { return strings.Compare(x.Key.String(), y.Key.String()) })
+	print := fingerprint(ofKind)
 	a.mu.Lock()
 	res, known := a.last[kind]
 	forgets := a.forgets
 	a.mu.Unlock()
-	if known && res.fingerprint == print && !res.failed && res.window.holds(a.Now()) {
+	if known && res.fingerprint == print && !res.failed && res.window.contains(a.Now()) {
 		return res.verdicts, nil
 	}
-	fresh, err := a.applyKind(ctx, kind, mine)
+	fresh, err := a.applyKind(ctx, kind, ofKind)
 	if err != nil {
 		return res.verdicts, fmt.Errorf("apply %s documents: %w", kind, err)
 	}
@@ -218,8 +218,8 @@ func fingerprint(heads []Head) string {
 
 // applyKind tries the newest version of each document, then older ones of those that are refused, until a set stands.
 func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (result, error) {
-	reasons := map[Key]string{} // why the newest version is not in force
-	at := map[Key]int{}         // index of the version being tried
+	reasons := map[Key]string{}   // why the newest version is not in force
+	versionIndex := map[Key]int{} // index of the version being tried
 	builder := a.builders[kind]
 	if builder == nil {
 		for _, h := range heads {
@@ -230,10 +230,10 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 	for {
 		var docs []Document
 		for _, h := range heads {
-			if at[h.Key] >= len(h.Versions) {
+			if versionIndex[h.Key] >= len(h.Versions) {
 				continue
 			}
-			version := h.Versions[at[h.Key]]
+			version := h.Versions[versionIndex[h.Key]]
 			body, err := h.Load(ctx, version)
 			if err != nil {
 				return result{}, fmt.Errorf("open %s version %d: %w", h.Key, version, err)
@@ -244,9 +244,9 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 		var timed window
 		for i := range docs {
 			var err error
-			if docs[i].Body, err = plain(docs[i].Body); err != nil {
+			if docs[i].Body, err = decodeBody(docs[i].Body); err != nil {
 				refused[docs[i].Key] = err.Error()
-			} else if docs[i].timed() {
+			} else if docs[i].hasExpiringLines() {
 				docs[i].Body = timed.dropExpired(docs[i].Body, a.Now())
 			}
 		}
@@ -264,7 +264,7 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 				}
 				if res.failed {
 					res.verdicts[i].InForce = VerdictOn(before, v.Key).InForce
-				} else if tried := at[v.Key]; tried < len(heads[i].Versions) {
+				} else if tried := versionIndex[v.Key]; tried < len(heads[i].Versions) {
 					res.verdicts[i].InForce = heads[i].Versions[tried]
 				}
 			}
@@ -272,9 +272,9 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 		}
 		for key, reason := range refused {
 			if _, newest := reasons[key]; !newest {
-				reasons[key] = clip(reason)
+				reasons[key] = truncateReason(reason)
 			}
-			at[key]++
+			versionIndex[key]++
 		}
 		if err := ctx.Err(); err != nil {
 			return result{}, err
@@ -290,7 +290,7 @@ func (a *Applier) install(ctx context.Context, heads []Head, reasons map[Key]str
 	if err != nil {
 		for _, h := range heads {
 			if _, refused := reasons[h.Key]; !refused {
-				reasons[h.Key] = clip(err.Error())
+				reasons[h.Key] = truncateReason(err.Error())
 			}
 		}
 		a.log.Warn("documents could not be put into force: the reason is in their status", "documents", len(heads))
@@ -308,8 +308,8 @@ func verdicts(heads []Head, reasons map[Key]string) []Verdict {
 	return list
 }
 
-// plain opens gzip and checks that the body is text.
-func plain(body []byte) ([]byte, error) {
+// decodeBody opens gzip and checks that the body is text.
+func decodeBody(body []byte) ([]byte, error) {
 	if len(body) >= 2 && body[0] == 0x1f && body[1] == 0x8b {
 		z, err := gzip.NewReader(bytes.NewReader(body))
 		if err != nil {
@@ -330,27 +330,27 @@ func plain(body []byte) ([]byte, error) {
 
 // Text is the body of a document as nodes read it.
 func Text(body []byte) (string, error) {
-	text, err := plain(body)
+	text, err := decodeBody(body)
 	return string(text), err
 }
 
 // Empty tells whether a document has no entry at all: nothing but empty lines and comments. In force it would put out of force what it replaces. A
 // body that cannot be read is not empty; the nodes say what is wrong with it.
 func Empty(body []byte) bool {
-	text, err := plain(body)
+	text, err := decodeBody(body)
 	if err != nil {
 		return false
 	}
 	for line := range bytes.Lines(text) {
-		if entry(line) {
+		if isEntry(line) {
 			return false
 		}
 	}
 	return true
 }
 
-// entry tells whether a line is more than space and a comment.
-func entry(line []byte) bool {
+// isEntry tells whether a line is more than space and a comment.
+func isEntry(line []byte) bool {
 	line = bytes.TrimSpace(bytes.TrimPrefix(line, []byte("\ufeff")))
 	return len(line) > 0 && line[0] != '#'
 }
@@ -361,10 +361,10 @@ func Reasons(list []string) string {
 	if more := len(list) - reasonsShown; more > 0 {
 		text += fmt.Sprintf("; and %d more", more)
 	}
-	return clip(text)
+	return truncateReason(text)
 }
 
-func clip(s string) string {
+func truncateReason(s string) string {
 	if len(s) <= reasonBytesMax {
 		return s
 	}
@@ -382,7 +382,7 @@ func TooMany(docs []Document) map[Key]string {
 	counts, all := map[Key]int{}, 0
 	for _, d := range docs {
 		for line := range bytes.Lines(d.Body) {
-			if entry(line) {
+			if isEntry(line) {
 				counts[d.Key]++
 			}
 		}

@@ -285,7 +285,7 @@ func TestADocumentThatUnpacksWithoutEndIsRefused(t *testing.T) {
 		t.Fatal("no gzip")
 	}
 	bomb := append(bytes.Repeat(z.Bytes(), 80), "whoever reads this far finds it damaged"...)
-	if _, err := plain(bomb); err == nil || !strings.Contains(err.Error(), "is over") {
+	if _, err := decodeBody(bomb); err == nil || !strings.Contains(err.Error(), "is over") {
 		t.Error(err)
 	}
 }

@@ -97,14 +97,14 @@ func cutValue(text string) (value, rest string, err error) {
 	return value, text[len(quoted):], err
 }
 
-// silence is a suppression as it is looked up.
-type silence struct {
+// suppressionKey is a suppression as it is looked up.
+type suppressionKey struct {
 	detector, rule, indicator, entity string
 	source, target                    netip.Addr
 }
 
-func (s Suppression) silence() (k silence, err error) {
-	k = silence{detector: s.Detector, rule: s.Rule, indicator: s.Indicator, entity: s.Entity}
+func (s Suppression) key() (k suppressionKey, err error) {
+	k = suppressionKey{detector: s.Detector, rule: s.Rule, indicator: s.Indicator, entity: s.Entity}
 	if s.Source != "" {
 		k.source, err = netip.ParseAddr(s.Source)
 	}
@@ -118,42 +118,42 @@ func (s Suppression) silence() (k silence, err error) {
 type Suppressions struct {
 	Site string
 
-	inForce atomic.Pointer[map[silence]time.Time] // until when
-	held    atomic.Uint64
+	inForce    atomic.Pointer[map[suppressionKey]time.Time] // until when
+	suppressed atomic.Uint64
 }
 
 // Build implements Builder.
-func (b *Suppressions) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
-	all, refused := map[silence]time.Time{}, map[Key]string{}
+func (su *Suppressions) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
+	all, refused := map[suppressionKey]time.Time{}, map[Key]string{}
 	for _, d := range docs {
-		if err := b.read(string(d.Body), all); err != nil {
+		if err := su.read(string(d.Body), all); err != nil {
 			refused[d.Key] = err.Error()
 		}
 	}
 	return func(context.Context) (int, error) {
-		b.inForce.Store(&all)
+		su.inForce.Store(&all)
 		return len(all), nil
 	}, refused
 }
 
-func (b *Suppressions) read(body string, into map[silence]time.Time) error {
+func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) error {
 	never, number := time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC), 0
 	for line := range strings.Lines(body) {
 		if number++; number > suppressionsMax {
 			return fmt.Errorf("more than %d lines", suppressionsMax)
 		}
-		if !entry([]byte(line)) {
+		if !isEntry([]byte(line)) {
 			continue
 		}
 		s, err := parseSuppression(line)
-		var k silence
+		var k suppressionKey
 		if err == nil {
-			k, err = s.silence()
+			k, err = s.key()
 		}
 		if err != nil {
 			return fmt.Errorf("line %d: %w", number, err)
 		}
-		if until := cmp.Or(s.Until, never); (s.Site == "" || s.Site == b.Site) && until.After(into[k]) {
+		if until := cmp.Or(s.Until, never); (s.Site == "" || s.Site == su.Site) && until.After(into[k]) {
 			into[k] = until
 		}
 	}
@@ -161,10 +161,10 @@ func (b *Suppressions) read(body string, into map[silence]time.Time) error {
 }
 
 // Gate returns emit without the alerts that are suppressed.
-func (b *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
+func (su *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
-		if b.silences(a) {
-			b.held.Add(1)
+		if su.isSuppressed(a) {
+			su.suppressed.Add(1)
 			return
 		}
 		emit(a)
@@ -172,14 +172,14 @@ func (b *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
 }
 
 // Held counts the alerts that were suppressed since the start.
-func (b *Suppressions) Held() uint64 { return b.held.Load() }
+func (su *Suppressions) Held() uint64 { return su.suppressed.Load() }
 
-func (b *Suppressions) silences(a *alert.Alert) bool {
-	all := b.inForce.Load()
+func (su *Suppressions) isSuppressed(a *alert.Alert) bool {
+	all := su.inForce.Load()
 	if all == nil || len(*all) == 0 {
 		return false
 	}
-	k := silence{detector: a.Detector, rule: a.Rule, indicator: a.Indicator}
+	k := suppressionKey{detector: a.Detector, rule: a.Rule, indicator: a.Indicator}
 	if a.SID != 0 {
 		k.rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
