@@ -17,7 +17,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Widest prefixes a block list may name, and how many of them.
+// Limits of a block list: the shortest prefix lengths, and the number of entries.
 const (
 	minPrefixBitsV4 = 8
 	minPrefixBitsV6 = 16
@@ -27,28 +27,28 @@ const (
 // Block is one entry of a block list.
 type Block struct {
 	Prefix netip.Prefix
-	Until  time.Time // zero: until it is withdrawn
+	Until  time.Time // zero = until it is withdrawn
 }
 
-// Enforcer drops traffic of prefixes. Apply replaces everything it enforced before.
+// Enforcer drops the traffic of prefixes. Apply replaces all earlier blocks.
 type Enforcer interface {
 	Apply(ctx context.Context, blocks []Block) error
 }
 
-// Blocklists builds block lists.
+// Blocklists is the Builder for block lists.
 type Blocklists struct {
-	Site      string // whose firewall it is
+	Site      string // the site whose firewall this is
 	Enforcer  Enforcer
-	Protected func() []netip.Addr // never to be blocked
+	Protected func() []netip.Addr // addresses that must never be blocked
 	Logger    *slog.Logger
 
 	wanted atomic.Int64
 }
 
-// Wanted is how many entries were last handed to the enforcer, whether it took them or not.
+// Wanted returns the number of entries last passed to the enforcer, whether or not it accepted them.
 func (b *Blocklists) Wanted() int { return int(b.wanted.Load()) }
 
-// Build joins all lists.
+// Build merges all block lists.
 func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
 	refused := map[Key]string{}
 	var all []Block
@@ -64,7 +64,7 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 		}
 		for _, block := range list {
 			if !d.hasExpiringLines() {
-				block.Until = time.Time{} // in a list that a person wrote, a comment is only a comment
+				block.Until = time.Time{} // in a list that a user wrote, a comment never sets an expiry
 			}
 			block.Until = EarlierEnd(block.Until, d.Until)
 			all = append(all, block)
@@ -74,7 +74,7 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	return func(ctx context.Context) (int, error) {
 		b.wanted.Store(int64(len(all)))
 		if len(docs) == 0 && len(all) == 0 {
-			// No list was ever issued, or all were withdrawn: nothing to enforce is never refused for lack of rights.
+			// No list was ever issued, or all were withdrawn. An empty set must not be refused for lack of privileges.
 			if err := b.Enforcer.Apply(ctx, nil); err != nil {
 				return 0, nil //nolint:nilerr // an enforcer that cannot enforce enforces nothing
 			}
@@ -87,13 +87,14 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	}, refused
 }
 
-// keepLongest sorts blocks by prefix, and keeps of each prefix the block that ends last.
+// keepLongest sorts blocks by prefix, and for each prefix keeps the block that ends last.
 func keepLongest(blocks []Block) []Block {
 	slices.SortFunc(blocks, func(a, b Block) int { return cmp.Or(a.Prefix.Compare(b.Prefix), compareEnds(b.Until, a.Until)) })
 	return slices.CompactFunc(blocks, func(a, b Block) bool { return a.Prefix == b.Prefix })
 }
 
-// parseBlocklist reads one address or prefix a line and says what is wrong with which line.
+// parseBlocklist parses one address or prefix per line. It also returns the protected addresses that it skipped, and a
+// problem for each invalid line.
 func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Block, spared, problems []string) {
 	number := 0
 	for line := range bytes.Lines(body) {
@@ -110,7 +111,8 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 			if text = words[0]; words[2] != site {
 				continue
 			}
-			// Such lines are the decisions of many people, none of whom could know: one must not void the others.
+			// Such lines come from the decisions of many users, who could not know that an address is protected. One of
+			// them must not invalidate the others.
 			if a, err := netip.ParseAddr(text); err == nil && slices.Contains(protected, a) {
 				spared = append(spared, text)
 				continue
@@ -129,7 +131,8 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 	return list, spared, problems
 }
 
-// BlocklistLine tells whether a line has an entry, and whether it is canonical: a site could refuse it only for an address that it needs itself.
+// BlocklistLine reports whether a line has an entry, and whether it is canonical. A site refuses a canonical line only
+// if it covers one of its protected addresses.
 func BlocklistLine(line string) (entry, canonical bool) {
 	text, _, _ := strings.Cut(line, "#")
 	if text = strings.TrimSpace(text); text == "" {
@@ -149,7 +152,8 @@ func BlocklistLine(line string) (entry, canonical bool) {
 	return true, problem == ""
 }
 
-// BlocklistEntry reads the prefix of a line, and the only site for which it is. The prefix is not valid where the line has none.
+// BlocklistEntry returns the prefix of a line, and the site that the line is restricted to, if any. The prefix is
+// invalid if the line has none.
 func BlocklistEntry(line string) (p netip.Prefix, site string) {
 	text, _, _ := strings.Cut(line, "#")
 	words := strings.Fields(text)
@@ -162,7 +166,7 @@ func BlocklistEntry(line string) (p netip.Prefix, site string) {
 	return p.Masked(), site
 }
 
-// Blockable says why a block list would be refused for naming an address.
+// Blockable returns an error if a block list would be refused for naming the address.
 func Blockable(address string, protected []netip.Addr) error {
 	if _, problem := parsePrefix(address, protected); problem != "" {
 		return errors.New(problem)

@@ -15,7 +15,7 @@ import (
 	"unicode/utf8"
 )
 
-// Kinds of documents a node applies.
+// Kinds of documents that a node applies.
 const (
 	KindRuleset    = "ruleset"
 	KindOverrides  = "overrides"
@@ -44,21 +44,22 @@ const (
 	reasonBytesMax = 900
 )
 
-// Kinds lists the kinds in the order they are applied at a start: block lists before anything is compiled.
+// Kinds lists the kinds in the order in which they are applied at startup. Block lists come before anything that must
+// be compiled.
 func Kinds() []string {
 	return []string{KindBlocklist, KindBuiltin, KindOverrides, KindRuleset, KindSigma, KindModel, KindScenario, KindTraits, KindBusiness, KindWebsites, KindPacks, KindIndicators, KindMasking, KindClasses, KindSuppress, KindPlan, KindCalendar, KindCatalog}
 }
 
-// Known says whether a kind is applied here.
+// Known reports whether nodes apply documents of the given kind.
 func Known(kind string) bool { return slices.Contains(Kinds(), kind) }
 
-// Key names a document over all its versions.
+// Key identifies a document across all its versions.
 type Key struct{ Issuer, Kind, Name string }
 
-// String is how a document is named in logs and alerts.
+// String returns the name of the document in logs and alerts.
 func (k Key) String() string { return k.Issuer + "/" + k.Kind + "/" + k.Name }
 
-// Document is one version, opened.
+// Document is one decrypted version of a document.
 type Document struct {
 	Key
 	Version uint64
@@ -66,7 +67,7 @@ type Document struct {
 	Until   time.Time // when it expires; zero: never
 }
 
-// Head is a document with the versions that are there, newest first.
+// Head lists the available versions of a document, newest first.
 type Head struct {
 	Key
 	Versions []uint64
@@ -74,16 +75,16 @@ type Head struct {
 	Load     func(ctx context.Context, version uint64) ([]byte, error)
 }
 
-// Verdict is what this node did with the newest version of a document.
+// Verdict is the result of applying the newest version of a document on this node.
 type Verdict struct {
 	Key
 	Version uint64
 	Applied bool
-	Reason  string // why not
-	InForce uint64 // the version that runs; 0: none
+	Reason  string // why it was not applied
+	InForce uint64 // the active version; 0 if none
 }
 
-// VerdictOn finds the verdict on a document; it is zero when there is none.
+// VerdictOn returns the verdict on a document, or the zero Verdict if there is none.
 func VerdictOn(list []Verdict, key Key) Verdict {
 	if i := slices.IndexFunc(list, func(v Verdict) bool { return v.Key == key }); i >= 0 {
 		return list[i]
@@ -91,19 +92,19 @@ func VerdictOn(list []Verdict, key Key) Verdict {
 	return Verdict{}
 }
 
-// ErrNoneInForce marks an error of install after which the set that was installed before is not in force either.
+// ErrNoneInForce marks an error from install after which the previously installed set is not in force either.
 var ErrNoneInForce = errors.New("no version is in force")
 
-// Builder makes what one kind of documents stands for together.
+// Builder compiles all documents of one kind into one set.
 type Builder interface {
-	// Build makes one set of all documents without putting it into force. refused names every document that cannot be part of it, with the
-	// reason; only when it is empty is install called. install puts the set into force, wholly or not at all.
+	// Build compiles the documents without activating the result. refused lists every document that cannot be part of
+	// the set, with the reason. install is called only if refused is empty, and activates the set atomically.
 	Build(docs []Document) (install func(context.Context) (size int, err error), refused map[Key]string)
 }
 
 // Applier decides which versions are in force.
 type Applier struct {
-	// Now is the clock by which documents and timed lines run out. It may be replaced before the first use.
+	// Now is the clock by which documents and their lines expire. It may be replaced before the first use.
 	Now func() time.Time
 
 	builders map[string]Builder
@@ -111,7 +112,7 @@ type Applier struct {
 
 	mu      sync.Mutex
 	last    map[string]result // by kind
-	forgets int               // calls of Forget
+	forgets int               // number of calls of Forget
 }
 
 type result struct {
@@ -123,13 +124,14 @@ type result struct {
 	window      window
 }
 
-// Summary tells what is in force.
+// Summary describes the documents in force.
 type Summary struct {
-	Sizes    map[string]int // rules, indicators, prefixes by kind
+	Sizes    map[string]int // number of rules, indicators or prefixes, by kind
 	Verdicts []Verdict
 }
 
-// New returns an Applier. builders are by kind; a kind without one is refused with that reason.
+// New returns an Applier with the given builders by kind. Documents of a kind without a builder are refused for that
+// reason.
 func New(builders map[string]Builder, log *slog.Logger) *Applier {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
@@ -137,7 +139,7 @@ func New(builders map[string]Builder, log *slog.Logger) *Applier {
 	return &Applier{Now: time.Now, builders: builders, log: log, last: map[string]result{}}
 }
 
-// Summary returns what is in force.
+// Summary returns the sizes and verdicts of the documents in force.
 func (a *Applier) Summary() Summary {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -149,7 +151,7 @@ func (a *Applier) Summary() Summary {
 	return s
 }
 
-// Apply puts the documents into force, one kind after the other, and returns a verdict on each of a known kind.
+// Apply applies the documents, one kind after the other, and returns a verdict on each document of a known kind.
 func (a *Applier) Apply(ctx context.Context, heads []Head) ([]Verdict, error) {
 	var all []Verdict
 	var errs []error
@@ -163,9 +165,9 @@ func (a *Applier) Apply(ctx context.Context, heads []Head) ([]Verdict, error) {
 	return all, errors.Join(errs...)
 }
 
-// ApplyKind puts the documents of one kind into force, wherever they stand in heads. Kinds may be applied at the same time: a block list must not wait
-// until rules are compiled. A kind whose documents have not changed since the last call is left alone. The error is of loading a body; what could be
-// applied was.
+// ApplyKind applies the documents of one kind, and ignores the other heads. Different kinds may be applied
+// concurrently, so that a block list need not wait until rules are compiled. A kind whose documents have not changed
+// since the last call is skipped. An error means that a body could not be loaded; everything else has been applied.
 func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]Verdict, error) {
 	var ofKind []Head
 	for _, h := range heads {
@@ -194,7 +196,8 @@ func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]V
 	return fresh.verdicts, nil
 }
 
-// Forget makes the next call for these kinds, or for all, put their documents into force anew, though they have not changed.
+// Forget makes the next call apply the documents of these kinds, or of all kinds if none is given, even if they have
+// not changed.
 func (a *Applier) Forget(kinds ...string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -205,7 +208,7 @@ func (a *Applier) Forget(kinds ...string) {
 	}
 }
 
-// Builder returns that of a kind, nil when there is none.
+// Builder returns the builder of a kind, or nil if there is none.
 func (a *Applier) Builder(kind string) Builder { return a.builders[kind] }
 
 func fingerprint(heads []Head) string {
@@ -216,7 +219,8 @@ func fingerprint(heads []Head) string {
 	return b.String()
 }
 
-// applyKind tries the newest version of each document, then older ones of those that are refused, until a set stands.
+// applyKind tries the newest version of each document, and falls back to older versions of the refused ones until a set
+// can be built.
 func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (result, error) {
 	reasons := map[Key]string{}   // why the newest version is not in force
 	versionIndex := map[Key]int{} // index of the version being tried
@@ -308,7 +312,7 @@ func verdicts(heads []Head, reasons map[Key]string) []Verdict {
 	return list
 }
 
-// decodeBody opens gzip and checks that the body is text.
+// decodeBody decompresses a gzipped body, and checks that the result is UTF-8 text within the size limit.
 func decodeBody(body []byte) ([]byte, error) {
 	if len(body) >= 2 && body[0] == 0x1f && body[1] == 0x8b {
 		z, err := gzip.NewReader(bytes.NewReader(body))
@@ -328,14 +332,14 @@ func decodeBody(body []byte) ([]byte, error) {
 	return body, nil
 }
 
-// Text is the body of a document as nodes read it.
+// Text returns the body of a document as nodes read it.
 func Text(body []byte) (string, error) {
 	text, err := decodeBody(body)
 	return string(text), err
 }
 
-// Empty tells whether a document has no entry at all: nothing but empty lines and comments. In force it would put out of force what it replaces. A
-// body that cannot be read is not empty; the nodes say what is wrong with it.
+// Empty reports whether a document has only blank lines and comments, so that applying it would remove all entries of
+// the version that it replaces. An unreadable body is not empty; the nodes report its error.
 func Empty(body []byte) bool {
 	text, err := decodeBody(body)
 	if err != nil {
@@ -349,7 +353,7 @@ func Empty(body []byte) bool {
 	return true
 }
 
-// isEntry tells whether a line is more than space and a comment.
+// isEntry reports whether a line has content other than whitespace and a comment.
 func isEntry(line []byte) bool {
 	line = bytes.TrimSpace(bytes.TrimPrefix(line, []byte("\ufeff")))
 	return len(line) > 0 && line[0] != '#'
@@ -375,8 +379,8 @@ func truncateReason(s string) string {
 	return s[:cut] + "…"
 }
 
-// TooMany refuses the largest rule sets until the rest has no more rules than a node compiles. It counts lines, which costs nothing: compiling is what
-// would take minutes and gigabytes.
+// TooMany refuses the largest rule sets until the rest has no more rules than a node compiles. It only counts lines,
+// because compiling them could take minutes and gigabytes.
 func TooMany(docs []Document) map[Key]string {
 	refused := map[Key]string{}
 	counts, all := map[Key]int{}, 0

@@ -15,9 +15,10 @@ import (
 	"fengsui/analyze/alert"
 )
 
-const suppressionsMax = 100_000 // of one document
+const suppressionsMax = 100_000 // per document
 
-// Suppression silences alerts of one rule or indicator. Site, Entity, Source and Target that are empty stand for any, a zero Until for ever.
+// Suppression silences the alerts of one rule or indicator. An empty Site, Entity, Source or Target matches any value,
+// and a zero Until means for ever.
 type Suppression struct {
 	Site, Detector, Rule, Indicator string
 	Entity, Source, Target          string
@@ -42,7 +43,7 @@ func (s *Suppression) settings(until *string) []setting {
 	}
 }
 
-// String is its line in a document.
+// String returns the suppression as a line of a document.
 func (s Suppression) String() string {
 	var until string
 	if !s.Until.IsZero() {
@@ -97,7 +98,7 @@ func cutValue(text string) (value, rest string, err error) {
 	return value, text[len(quoted):], err
 }
 
-// suppressionKey is a suppression as it is looked up.
+// suppressionKey is the lookup key of a suppression.
 type suppressionKey struct {
 	detector, rule, indicator, entity string
 	source, target                    netip.Addr
@@ -114,11 +115,11 @@ func (s Suppression) key() (k suppressionKey, err error) {
 	return k, err
 }
 
-// Suppressions builds the suppressions of one site, and holds back the alerts they name.
+// Suppressions is the Builder for a site's suppressions, and drops the alerts that they match.
 type Suppressions struct {
 	Site string
 
-	inForce    atomic.Pointer[map[suppressionKey]time.Time] // until when
+	inForce    atomic.Pointer[map[suppressionKey]time.Time] // expiry time of each
 	suppressed atomic.Uint64
 }
 
@@ -160,7 +161,7 @@ func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) err
 	return nil
 }
 
-// Gate returns emit without the alerts that are suppressed.
+// Gate wraps emit so that suppressed alerts are dropped.
 func (su *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
 		if su.isSuppressed(a) {
