@@ -24,37 +24,37 @@ var (
 
 // addressAt reads the address at the start of s; n is 0 if there is none.
 func addressAt(s string) (a netip.Addr, n int) {
-	n = span(s, "0123456789.")
+	n = countLeading(s, "0123456789.")
 	if a, err := netip.ParseAddr(strings.TrimRight(s[:n], ".")); err == nil {
 		return a, len(strings.TrimRight(s[:n], "."))
 	}
-	n = len(strings.TrimRight(s[:span(s, "0123456789abcdefABCDEF:.")], "."))
+	n = len(strings.TrimRight(s[:countLeading(s, "0123456789abcdefABCDEF:.")], "."))
 	if a, err := netip.ParseAddr(s[:n]); err == nil && !a.IsUnspecified() {
 		return a.Unmap(), n
 	}
 	return a, 0
 }
 
-// span counts the leading bytes of s that are in set, as far as an address can reach.
-func span(s, set string) (n int) {
+// countLeading counts the leading bytes of s that are in set, as far as an address can reach.
+func countLeading(s, set string) (n int) {
 	for n < min(len(s), 64) && strings.IndexByte(set, s[n]) >= 0 {
 		n++
 	}
 	return n
 }
 
-// network reads what follows an address and belongs to it: a length, a mask, the end of a range or a port.
-func network(a netip.Addr, s string) (list []netip.Prefix, rest string, port bool, err error) {
+// parseSuffix reads what follows an address and belongs to it: a length, a mask, the end of a range or a port.
+func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port bool, err error) {
 	alone := []netip.Prefix{netip.PrefixFrom(a, a.BitLen())}
 	if s == "" || s[0] == ',' {
 		return alone, s, false, nil
 	}
 	if m := maskAhead.FindStringSubmatch(s); m != nil && a.Is4() {
-		p, err := masked(a, m[1])
+		p, err := applyMask(a, m[1])
 		return []netip.Prefix{p}, s[len(m[0]):], false, err
 	}
 	if m := bitsAhead.FindStringSubmatch(s); m != nil && !strings.HasPrefix(s[len(m[0]):], ".") {
-		p, err := masked(a, m[1])
+		p, err := applyMask(a, m[1])
 		return []netip.Prefix{p}, s[len(m[0]):], false, err
 	}
 	if m := portAhead.FindString(s); m != "" {
@@ -67,7 +67,7 @@ func network(a netip.Addr, s string) (list []netip.Prefix, rest string, port boo
 	rest = s[len(dash):]
 	last, n := addressAt(rest)
 	if n == 0 {
-		if n = span(rest, "0123456789"); n == 0 {
+		if n = countLeading(rest, "0123456789"); n == 0 {
 			return alone, " " + rest, false, nil // a dash before a remark
 		}
 		octet, err := strconv.ParseUint(rest[:n], 10, 8)
@@ -78,14 +78,14 @@ func network(a netip.Addr, s string) (list []netip.Prefix, rest string, port boo
 		b[3] = byte(octet)
 		last = netip.AddrFrom4(b)
 	}
-	list, err = between(a, last)
+	list, err = rangeToPrefixes(a, last)
 	return list, rest[n:], false, err
 }
 
-// masked applies a length, a mask (255.255.255.0) or a wildcard mask (0.0.0.255).
-func masked(a netip.Addr, mask string) (netip.Prefix, error) {
+// applyMask applies a length, a mask (255.255.255.0) or a wildcard mask (0.0.0.255).
+func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 	length, err := strconv.Atoi(strings.TrimPrefix(mask, "/"))
-	if m, wrong := netip.ParseAddr(mask); wrong == nil && m.Is4() && a.Is4() && !m.IsUnspecified() {
+	if m, maskErr := netip.ParseAddr(mask); maskErr == nil && m.Is4() && a.Is4() && !m.IsUnspecified() {
 		b := m.As4()
 		value := uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
 		if b[0] == 0 {
@@ -105,34 +105,34 @@ func masked(a netip.Addr, mask string) (netip.Prefix, error) {
 	return p, nil
 }
 
-// between returns the fewest prefixes that hold the addresses from first to last, and no other.
-func between(first, last netip.Addr) (list []netip.Prefix, err error) {
+// rangeToPrefixes returns the fewest prefixes that hold the addresses from first to last, and no other.
+func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	if first.Is4() != last.Is4() || last.Less(first) {
 		return nil, fmt.Errorf("%s-%s is no range: it ends before it begins", first, last)
 	}
-	for at := first; at.IsValid() && !last.Less(at); at = lastOf(list[len(list)-1]).Next() {
+	for at := first; at.IsValid() && !last.Less(at); at = lastAddress(list[len(list)-1]).Next() {
 		p := netip.PrefixFrom(at, at.BitLen())
 		for p.Bits() > 0 {
 			wider := netip.PrefixFrom(at, p.Bits()-1)
-			if wider.Masked() != wider || last.Less(lastOf(wider)) {
+			if wider.Masked() != wider || last.Less(lastAddress(wider)) {
 				break
 			}
 			p = wider
 		}
 		list = append(list, p)
 	}
-	least := rangeBits4
+	minBits := rangeBits4
 	if first.Is6() {
-		least = rangeBits6
+		minBits = rangeBits6
 	}
-	whole := first.Is4() && first.As4()[2] == 0 && first.As4()[3] <= 1 && last.As4()[2] == 255 && last.As4()[3] >= 254
-	if len(list) > 1 && !whole && !netip.PrefixFrom(first, least).Contains(last) {
+	wholeNetworks := first.Is4() && first.As4()[2] == 0 && first.As4()[3] <= 1 && last.As4()[2] == 255 && last.As4()[3] >= 254
+	if len(list) > 1 && !wholeNetworks && !netip.PrefixFrom(first, minBits).Contains(last) {
 		return nil, fmt.Errorf("%s and %s are too far apart for a range: write prefixes, or separate two addresses with a comma", first, last)
 	}
 	return list, nil
 }
 
-func lastOf(p netip.Prefix) netip.Addr {
+func lastAddress(p netip.Prefix) netip.Addr {
 	b := p.Addr().As16()
 	for i, free := 15, p.Addr().BitLen()-p.Bits(); free > 0; i, free = i-1, free-8 {
 		b[i] |= 0xff >> max(8-free, 0)

@@ -23,18 +23,18 @@ const rowsMax = 200_000
 // Format reads block lists. Rows of a table that have expired at now are left out.
 func Format(now func() time.Time) listfile.Format {
 	return listfile.Format{
-		Fields: fields(), RowsMax: rowsMax, Template: []string{"address", "remark"}, Canonical: canonical,
+		Fields: fields(), RowsMax: rowsMax, Template: []string{"address", "remark"}, Canonical: isCanonical,
 		Convert: func(r *listfile.Reading) []byte {
-			l := &list{Reading: r, now: now(), seen: map[netip.Prefix]bool{}}
+			l := &listBuilder{Reading: r, now: now(), seen: map[netip.Prefix]bool{}}
 			for s := range r.Files {
-				l.file(s)
+				l.convertFile(s)
 			}
 			return l.body.Bytes()
 		},
 	}
 }
 
-func canonical(text []byte) bool {
+func isCanonical(text []byte) bool {
 	entries := 0
 	for line := range bytes.Lines(text) {
 		entry, ok := policy.BlocklistLine(string(line))
@@ -48,8 +48,8 @@ func canonical(text []byte) bool {
 	return true
 }
 
-// list is the block list that is being written.
-type list struct {
+// listBuilder is the block list that is being written.
+type listBuilder struct {
 	*listfile.Reading
 	now  time.Time
 	body bytes.Buffer
@@ -57,29 +57,29 @@ type list struct {
 	full bool
 }
 
-func (l *list) file(s listfile.Source) {
+func (l *listBuilder) convertFile(s listfile.Source) {
 	if !l.withinLimits(s.Text) {
 		return
 	}
 	if s.Text != nil && len(l.Columns) == 0 && beginsWithAddress(s.Text) {
-		l.lines(s.Text, false)
+		l.convertLines(s.Text, false)
 		return
 	}
 	switch t, text := l.Table(s); {
 	case t == nil:
-		l.lines(text, s.Text == nil)
+		l.convertLines(text, s.Text == nil)
 	case s.Text != nil && len(t.Summary.Columns) == 1 && len(l.Columns) == 0:
-		l.lines(s.Text, false) // a list below a title: its commas separate no columns
+		l.convertLines(s.Text, false) // a list below a title: its commas separate no columns
 	default:
-		l.table(t)
+		l.convertTable(t)
 	}
 }
 
 // beginsWithAddress tells that a text has no heading above its first entry.
 func beginsWithAddress(text []byte) bool {
 	for _, line := range listfile.Lines(text) {
-		if line = normal(line); !isComment(line) {
-			e, _ := parse(line)
+		if line = normalizeLine(line); !isComment(line) {
+			e, _ := parseLine(line)
 			return e.count > 0
 		}
 	}
@@ -87,7 +87,7 @@ func beginsWithAddress(text []byte) bool {
 }
 
 // withinLimits counts lines, before any is converted.
-func (l *list) withinLimits(text []byte) bool {
+func (l *listBuilder) withinLimits(text []byte) bool {
 	if bytes.Count(text, []byte("\n")) <= rowsMax {
 		return true
 	}
@@ -110,26 +110,26 @@ func (l *list) withinLimits(text []byte) bool {
 	return true
 }
 
-// lines reads a list without columns. With cells it is a sheet.
-func (l *list) lines(text []byte, cells bool) {
-	pairs, glued := pairs{columns: cells}, gluedNumbers(text)
+// convertLines reads a list without columns. With cells it is a sheet.
+func (l *listBuilder) convertLines(text []byte, isSheet bool) {
+	pairs, glued := pairDetector{columns: isSheet}, gluedNumbers(text)
 	for number, line := range listfile.Lines(text) {
 		if l.Stopped() || l.full {
 			return
 		}
 		if isComment(line) && pairs.lines == 0 { // feeds comment their headings out
-			pairs.columns = pairs.columns || victim.MatchString(line) || target.MatchString(line)
+			pairs.columns = pairs.columns || victimWords.MatchString(line) || targetWords.MatchString(line)
 		}
 		if entry, ok := policy.BlocklistLine(line); ok {
 			if entry {
 				l.Row()
-				l.count()
+				l.countEntry()
 				pairs.others++
 			}
 			l.body.WriteString(line + "\n")
 			continue
 		}
-		place, s := listfile.Line(number), normal(line)
+		place, s := listfile.Line(number), normalizeLine(line)
 		if isComment(s) {
 			l.body.WriteString("# " + listfile.Remark(strings.TrimLeft(s, "#/; ")) + "\n")
 			continue
@@ -138,13 +138,13 @@ func (l *list) lines(text []byte, cells bool) {
 			_, s, _ = strings.Cut(s, ".")
 		}
 		l.Row()
-		e, err := parse(s)
+		e, err := parseLine(s)
 		switch {
 		case err != nil:
 			l.Fault(place, "%v", err)
 		case e.count == 0:
 			pairs.columns = pairs.columns || pairs.lines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
-			l.noAddress(place, s)
+			l.handleTitle(place, s)
 		default:
 			pairs.add(number, line, e)
 			l.add(place, e, "")
@@ -162,7 +162,7 @@ func gluedNumbers(text []byte) map[int]bool {
 		if strings.Count(line, ".")+strings.Count(line, "．") < 4 {
 			continue
 		}
-		if rest, ok := strings.CutPrefix(normal(line), strconv.Itoa(len(lines)+1)+"."); ok {
+		if rest, ok := strings.CutPrefix(normalizeLine(line), strconv.Itoa(len(lines)+1)+"."); ok {
 			if _, n := addressAt(rest); n > 0 {
 				lines[number] = true
 			}
@@ -174,19 +174,19 @@ func gluedNumbers(text []byte) map[int]bool {
 	return lines
 }
 
-// noAddress skips a title, unless it says that what follows is not to be blocked.
-func (l *list) noAddress(place, s string) {
-	switch word := cmp.Or(spared.FindString(s), victim.FindString(s), target.FindString(s)); {
+// handleTitle skips a title, unless it says that what follows is not to be blocked.
+func (l *listBuilder) handleTitle(place, s string) {
+	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), targetWords.FindString(s)); {
 	case word != "":
 		l.Fault(place, "%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address", word)
 	case valueLike.MatchString(s) && strings.Count(s, ".") > 2, len(l.seen) > 0 && len(s) == len([]rune(s)) && strings.ContainsAny(s, "0123456789"):
-		l.Fault(place, "%v", neither(s))
+		l.Fault(place, "%v", notAddressError(s))
 	default:
 		l.Skip(place, "%.40q has no address", s)
 	}
 }
 
-func (l *list) add(place string, e entries, remark string) {
+func (l *listBuilder) add(place string, e parsedLine, remark string) {
 	if e.port {
 		l.Note(place, "the port is left out: the address is blocked on all ports")
 	}
@@ -204,15 +204,15 @@ func (l *list) add(place string, e entries, remark string) {
 			l.Fault(place, "%v", err)
 		case l.seen[p]:
 			l.Skip(place, "%s is listed already", text)
-		case l.count():
+		case l.countEntry():
 			l.seen[p] = true
 			l.body.WriteString(text + remark + "\n")
 		}
 	}
 }
 
-// count tells whether there is room for one more entry.
-func (l *list) count() bool {
+// countEntry tells whether there is room for one more entry.
+func (l *listBuilder) countEntry() bool {
 	if !l.full && l.Entry() > policy.PrefixesMax {
 		l.full = true
 		l.Fault("", "more than %d entries", policy.PrefixesMax)
@@ -220,14 +220,14 @@ func (l *list) count() bool {
 	return !l.full
 }
 
-// pairs watches for a table of attackers and victims that has no known heading.
-type pairs struct {
+// pairDetector watches for a table of attackers and victims that has no known heading.
+type pairDetector struct {
 	first, lines, others int
 	columns              bool // tabs, cells or a heading divide the lines, or the second addresses repeat or are the inner ones
 	last                 netip.Prefix
 }
 
-func (p *pairs) add(number int, line string, e entries) {
+func (p *pairDetector) add(number int, line string, e parsedLine) {
 	if e.count != 2 {
 		p.others++
 		return
@@ -237,4 +237,4 @@ func (p *pairs) add(number int, line string, e entries) {
 	p.first, p.lines, p.last = cmp.Or(p.first, number), p.lines+1, b
 }
 
-func (p *pairs) ambiguous() bool { return p.columns && p.lines > p.others }
+func (p *pairDetector) ambiguous() bool { return p.columns && p.lines > p.others }

@@ -25,7 +25,7 @@ func read(content string, columns table.Mapping) (listfile.Result, error) {
 // blocked lists the entries of a body, which must be canonical.
 func blocked(t testing.TB, body []byte) string {
 	t.Helper()
-	if !canonical(body) {
+	if !isCanonical(body) {
 		t.Fatalf("not canonical: %q", body)
 	}
 	var list []string
@@ -230,13 +230,13 @@ func TestRangesAreCoveredExactly(t *testing.T) {
 	for range 2000 {
 		x, y := random.IntN(1<<16), random.IntN(1<<16)
 		next, last := at(min(x, y)), at(max(x, y))
-		list, err := between(next, last)
+		list, err := rangeToPrefixes(next, last)
 		for i, p := range list {
 			mergeable := i > 0 && list[i-1].Bits() == p.Bits() && netip.PrefixFrom(p.Addr(), p.Bits()-1).Contains(list[i-1].Addr())
 			if p.Addr() != next || p.Masked() != p || mergeable {
 				t.Fatalf("%d to %d: %v", x, y, list)
 			}
-			next = lastOf(p).Next()
+			next = lastAddress(p).Next()
 		}
 		if err != nil || next != last.Next() {
 			t.Fatalf("%d to %d: %v, %v", x, y, list, err)

@@ -23,32 +23,32 @@ var (
 	bracketed6  = regexp.MustCompile(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
 	numbering   = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
 	dateOrTime  = regexp.MustCompile(`^(?:20\d\d[-/.年]\d\d?[-/.月]\d\d?日?T?)?(?:\d\d?:\d\d(?::\d\d)?(?:Z|\+\d\d:?\d\d)?)?$`)
-	// label is what may stand before an address. Other words there may say anything about it.
-	label = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
+	// labelPattern is what may stand before an address. Other words there may say anything about it.
+	labelPattern = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
 		`ip(?:v[46])?|地址|网?段|c2|cidr|deny|drop|block|from|attacker|source|src|address|[-_:=为])*)$`)
 	// valueLike finds what was meant as an address or a name.
 	valueLike = regexp.MustCompile(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
 	nameLike  = regexp.MustCompile(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
-	// spared finds words which say that an address is not to be blocked.
-	spared = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
-	victim = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
-	target = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
-	// wider finds words that ask for more than the address beside them.
-	wider = regexp.MustCompile(`(?i)[abc] ?段|所在网?段|整个|整段|掩码|mask`)
+	// doNotBlockWords finds words which say that an address is not to be blocked.
+	doNotBlockWords = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
+	victimWords     = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
+	targetWords     = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
+	// widerRangeWords finds words that ask for more than the address beside them.
+	widerRangeWords = regexp.MustCompile(`(?i)[abc] ?段|所在网?段|整个|整段|掩码|mask`)
 )
 
-// entries is what a line or cell holds.
-type entries struct {
-	prefixes []netip.Prefix
-	count    int      // addresses, networks and ranges as written
-	words    []string // outside remarks
-	remarks  []string
-	port     bool
-	record   bool // a date or words stand beside the addresses
+// parsedLine is what a line or cell holds.
+type parsedLine struct {
+	prefixes        []netip.Prefix
+	count           int      // addresses, networks and ranges as written
+	words           []string // outside remarks
+	remarks         []string
+	port            bool
+	looksLikeRecord bool // a date or words stand beside the addresses
 }
 
-// normal folds a line and undoes defanging.
-func normal(line string) string {
+// normalizeLine folds a line and undoes defanging.
+func normalizeLine(line string) string {
 	line = strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.No, r) || unicode.Is(unicode.Nl, r) { // ① must not become a digit of the address
 			return ' '
@@ -74,7 +74,7 @@ func isComment(s string) bool {
 	return strings.HasPrefix(s, "#") || strings.HasPrefix(s, "//") || strings.HasPrefix(s, ";")
 }
 
-func closer(r rune) string {
+func closingBracket(r rune) string {
 	return map[rune]string{'(': ")", '[': "]", '【': "】", '〔': "〕", '<': ">"}[r]
 }
 
@@ -86,8 +86,8 @@ func endsEntry(s string) bool {
 	return s == "" || endsWord(r) || strings.HasPrefix(s, "//") || s == "." || strings.HasPrefix(s, ". ")
 }
 
-// parse reads a normal line. It finds no prefix in a line of words alone.
-func parse(s string) (e entries, err error) {
+// parseLine reads a normal line. It finds no prefix in a line of words alone.
+func parseLine(s string) (e parsedLine, err error) {
 	if isComment(s) {
 		return e, nil
 	}
@@ -104,17 +104,17 @@ func parse(s string) (e entries, err error) {
 		first, size := utf8.DecodeRuneInString(s)
 		switch a, n := addressAt(s); {
 		case n > 0:
-			s, err = e.address(a, s[n:])
+			s, err = e.readAddress(a, s[n:])
 		case first == ';':
-			s, err = e.semicolon(gap, s[1:])
+			s, err = e.readAfterSemicolon(gap, s[1:])
 		case isComment(s):
 			e.remarks, s = append(e.remarks, strings.TrimLeft(s, "#/ ")), ""
 		case endsWord(first):
 			var remark string
-			remark, s, _ = strings.Cut(s[size:], closer(first))
+			remark, s, _ = strings.Cut(s[size:], closingBracket(first))
 			e.remarks = append(e.remarks, remark)
 		default:
-			s, err = e.word(gap, s)
+			s, err = e.readWord(gap, s)
 		}
 		if err != nil {
 			return e, err
@@ -123,48 +123,48 @@ func parse(s string) (e entries, err error) {
 	return e, e.check()
 }
 
-func (e *entries) address(a netip.Addr, s string) (rest string, err error) {
-	if len(e.words) > 0 {
+func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error) {
+	if len(l.words) > 0 {
 		return "", fmt.Errorf("%.40q stands before %s, so it is not clear that this is to be blocked: list only the addresses to block, or give the table headings and name one with --column HEADING=address",
-			strings.Join(e.words, " "), a)
+			strings.Join(l.words, " "), a)
 	}
-	list, rest, port, err := network(a, s)
+	list, rest, port, err := parseSuffix(a, s)
 	if err != nil {
 		return "", err
 	}
 	if r, _ := utf8.DecodeRuneInString(rest); r < utf8.RuneSelf && !endsEntry(rest) {
 		if _, n := addressAt(strings.TrimPrefix(rest, "/")); n == 0 || r != '/' {
-			return "", neither(a.String() + s)
+			return "", notAddressError(a.String() + s)
 		}
 		rest = rest[1:]
 	}
-	e.prefixes, e.count, e.port = append(e.prefixes, list...), e.count+1, e.port || port
+	l.prefixes, l.count, l.port = append(l.prefixes, list...), l.count+1, l.port || port
 	return strings.TrimPrefix(rest, "."), nil
 }
 
-func neither(text string) error {
+func notAddressError(text string) error {
 	if strings.ContainsAny(text, "*") {
 		return fmt.Errorf("%.60q has a wildcard, which may also hide part of one address: write a network as 192.0.2.0/24", text)
 	}
 	return fmt.Errorf("%.60q is neither an address nor a prefix", text)
 }
 
-// semicolon reads on behind one. It separates addresses, or begins a remark.
-func (e *entries) semicolon(gap, s string) (rest string, err error) {
+// readAfterSemicolon reads on behind one. It separates addresses, or begins a remark.
+func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) {
 	next := strings.TrimLeft(s, separators)
 	switch a, n := addressAt(next); {
 	case n > 0 && strings.HasSuffix(gap, " "):
 		return "", fmt.Errorf("%s behind \" ;\" may be a remark or a second entry: put # or a comma before it", a)
-	case n > 0, e.count == 0, valueLike.MatchString(next[:span(next, "0123456789.*")]) && !dateOrTime.MatchString(next[:span(next, "0123456789.")]):
+	case n > 0, l.count == 0, valueLike.MatchString(next[:countLeading(next, "0123456789.*")]) && !dateOrTime.MatchString(next[:countLeading(next, "0123456789.")]):
 		return s, nil
 	case next != "":
-		e.remarks = append(e.remarks, next)
+		l.remarks = append(l.remarks, next)
 	}
 	return "", nil
 }
 
-// word reads a word that is no address, up to an address that is written directly behind it.
-func (e *entries) word(gap, s string) (rest string, err error) {
+// readWord reads a word that is no address, up to an address that is written directly behind it.
+func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	end, previous := len(s), ' '
 	for i, r := range s {
 		if endsWord(r) {
@@ -182,47 +182,47 @@ func (e *entries) word(gap, s string) (rest string, err error) {
 	word := s[:end]
 	switch number := strings.Trim(word, "0123456789") == ""; {
 	case dateOrTime.MatchString(word):
-		e.record = true
-	case valueLike.MatchString(word) && (e.count == 0 || span(word, "0123456789") > 0), e.count == 0 && nameLike.MatchString(word):
-		return "", neither(word)
-	case e.count == 0 && len(e.words) == 0 && label.MatchString(word):
-	case e.count > 0 && len(e.words) == 0 && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
-	case e.count > 0 && number && len(e.words) == 0 && (strings.Contains(gap, "、") || e.endsInZero()), e.count > 0 && word == "at":
-		return "", fmt.Errorf("%.20q behind %s is not understood: write each address or prefix in full, and a remark behind #", word, entryText(e.prefixes[len(e.prefixes)-1]))
+		l.looksLikeRecord = true
+	case valueLike.MatchString(word) && (l.count == 0 || countLeading(word, "0123456789") > 0), l.count == 0 && nameLike.MatchString(word):
+		return "", notAddressError(word)
+	case l.count == 0 && len(l.words) == 0 && labelPattern.MatchString(word):
+	case l.count > 0 && len(l.words) == 0 && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
+	case l.count > 0 && number && len(l.words) == 0 && (strings.Contains(gap, "、") || l.endsInZero()), l.count > 0 && word == "at":
+		return "", fmt.Errorf("%.20q behind %s is not understood: write each address or prefix in full, and a remark behind #", word, entryText(l.prefixes[len(l.prefixes)-1]))
 	default:
-		e.words, e.record = append(e.words, word), true
+		l.words, l.looksLikeRecord = append(l.words, word), true
 	}
 	return s[end:], nil
 }
 
 // endsInZero tells that the last entry is one address, and looks like a network.
-func (e *entries) endsInZero() bool {
-	p := e.prefixes[len(e.prefixes)-1]
+func (l *parsedLine) endsInZero() bool {
+	p := l.prefixes[len(l.prefixes)-1]
 	return p.IsSingleIP() && p.Addr().As16()[15] == 0
 }
 
-func (e *entries) remark() string {
-	return strings.Join(append(e.words[:len(e.words):len(e.words)], e.remarks...), " ")
+func (l *parsedLine) remark() string {
+	return strings.Join(append(l.words[:len(l.words):len(l.words)], l.remarks...), " ")
 }
 
 // check refuses a line whose words may mean something else than "block these".
-func (e *entries) check() error {
-	remark := e.remark()
-	if e.count == 0 || remark == "" && !e.record {
+func (l *parsedLine) check() error {
+	remark := l.remark()
+	if l.count == 0 || remark == "" && !l.looksLikeRecord {
 		return nil
 	}
-	if e.count > 1 && e.record {
+	if l.count > 1 && l.looksLikeRecord {
 		return errors.New("this looks like a row of a table with several addresses, of which one may be a victim: give the table headings, and name one with --column HEADING=address")
 	}
-	word := spared.FindString(remark)
+	word := doNotBlockWords.FindString(remark)
 	if !valueLike.MatchString(remark) { // otherwise it speaks of that address
-		word = cmp.Or(word, victim.FindString(remark))
+		word = cmp.Or(word, victimWords.FindString(remark))
 	}
 	if word != "" {
-		return fmt.Errorf("%s is marked %q: remove the line, or the word if it is to be blocked", entryText(e.prefixes[0]), word)
+		return fmt.Errorf("%s is marked %q: remove the line, or the word if it is to be blocked", entryText(l.prefixes[0]), word)
 	}
-	if word := wider.FindString(remark); word != "" && len(e.prefixes) == 1 && e.prefixes[0].IsSingleIP() {
-		return fmt.Errorf("%s is one address, but is marked %q: write a network as a prefix", entryText(e.prefixes[0]), word)
+	if word := widerRangeWords.FindString(remark); word != "" && len(l.prefixes) == 1 && l.prefixes[0].IsSingleIP() {
+		return fmt.Errorf("%s is one address, but is marked %q: write a network as a prefix", entryText(l.prefixes[0]), word)
 	}
 	return nil
 }

@@ -23,14 +23,14 @@ const (
 
 // Words in a column of statuses.
 var (
-	lifted = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
-	// retraction holds in any column, so it has no word for what a device did with the attack, such as 放行.
-	retraction = regexp.MustCompile(`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
-	enforced   = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
+	liftedStatusWords = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
+	// retractionWords holds in any column, so it has no word for what a device did with the attack, such as 放行.
+	retractionWords     = regexp.MustCompile(`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
+	enforcedStatusWords = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
 )
 
-// named lists every heading that is made of a word and a name for an address.
-func named(words ...string) (list []string) {
+// addressHeadings lists every heading that is made of a word and a name for an address.
+func addressHeadings(words ...string) (list []string) {
 	for _, word := range words {
 		for _, address := range []string{"IP", "IP地址", "地址", "网段", "IP段", "IP/网段", "_ip", "address"} {
 			list = append(list, word+address)
@@ -41,16 +41,16 @@ func named(words ...string) (list []string) {
 
 func fields() []table.Field {
 	return []table.Field{
-		{Name: "address", ZH: "封禁IP", Example: "198.51.100.0/24", Aliases: append(named("封禁", "封堵", "阻断", "拦截", "屏蔽", "黑名单", "待封禁", "需封禁", "建议封禁", "block", "blocked"),
+		{Name: "address", ZH: "封禁IP", Example: "198.51.100.0/24", Aliases: append(addressHeadings("封禁", "封堵", "阻断", "拦截", "屏蔽", "黑名单", "待封禁", "需封禁", "建议封禁", "block", "blocked"),
 			"封禁对象", "封堵对象", "黑名单", "blocklist", "blacklist")},
-		{Name: "attacker", ZH: "攻击源", Aliases: append(named("攻击", "攻击源", "攻击者", "攻击方", "攻击来源", "恶意", "威胁", "可疑", "扫描源", "C2", "attacker", "malicious"), "攻击者", "攻击来源")},
-		{Name: "source", ZH: "源IP", Aliases: append(named("源", "来源", "source", "src"), "src", "sip")},
+		{Name: "attacker", ZH: "攻击源", Aliases: append(addressHeadings("攻击", "攻击源", "攻击者", "攻击方", "攻击来源", "恶意", "威胁", "可疑", "扫描源", "C2", "attacker", "malicious"), "攻击者", "攻击来源")},
+		{Name: "source", ZH: "源IP", Aliases: append(addressHeadings("源", "来源", "source", "src"), "src", "sip")},
 		{Name: "ip", ZH: "IP地址", Aliases: []string{"地址", "网段", "IP段", "IP/网段", "IP地址段", "IP地址/段", "地址段", "IP范围", "IPv4", "IPv6", "IPv4地址", "IPv6地址", "ip address", "ip_address", "cidr", "prefix", "network"}},
-		{Name: "first", ZH: "起始IP", Aliases: named("起始", "开始", "start", "first")},
-		{Name: "last", ZH: "结束IP", Aliases: named("结束", "终止", "截止", "end", "last")},
+		{Name: "first", ZH: "起始IP", Aliases: addressHeadings("起始", "开始", "start", "first")},
+		{Name: "last", ZH: "结束IP", Aliases: addressHeadings("结束", "终止", "截止", "end", "last")},
 		{Name: "mask", ZH: "掩码", Aliases: []string{"子网掩码", "掩码长度", "掩码位数", "前缀长度", "netmask", "prefix length"}},
-		{Name: "victim", ZH: "受害IP", Aliases: append(named("受害", "受害者", "受害主机", "受害资产", "被攻击", "受攻击", "受影响", "资产", "攻击目标", "victim"), "受害者", "受害主机", "受害资产", "攻击目标")},
-		{Name: "destination", ZH: "目的IP", Aliases: append(named("目的", "目标", "destination", "dest", "dst", "target"), "dst", "dip", "target")},
+		{Name: "victim", ZH: "受害IP", Aliases: append(addressHeadings("受害", "受害者", "受害主机", "受害资产", "被攻击", "受攻击", "受影响", "资产", "攻击目标", "victim"), "受害者", "受害主机", "受害资产", "攻击目标")},
+		{Name: "destination", ZH: "目的IP", Aliases: append(addressHeadings("目的", "目标", "destination", "dest", "dst", "target"), "dst", "dip", "target")},
 		{Name: "status", ZH: "状态", Aliases: []string{"封禁状态", "处置状态", "处置", "处置方式", "处置措施", "处置建议", "处置结果", "处置情况", "处理情况", "处理结果", "处理状态", "封禁情况", "当前状态", "动作", "操作", "action"}},
 		{Name: "blocked", ZH: "是否封禁", Aliases: []string{"是否封堵", "是否阻断", "是否需要封禁"}},
 		{Name: "until", ZH: "解封时间", Aliases: []string{"解封日期", "到期时间", "到期日期", "失效时间", "过期时间", "有效期至", "expires"}},
@@ -70,13 +70,13 @@ func blockedField(row table.Row) string {
 }
 
 func hasAddress(text string) bool {
-	e, _ := parse(normal(text))
+	e, _ := parseLine(normalizeLine(text))
 	return e.count > 0
 }
 
-func (l *list) table(t *table.Table) {
+func (l *listBuilder) convertTable(t *table.Table) {
 	rows, victims := l.Use(t), victimsOf(t)
-	if err := l.ambiguity(t); err != nil {
+	if err := l.checkUnambiguous(t); err != nil {
 		l.Fault("", "%v", err)
 		return
 	}
@@ -84,22 +84,22 @@ func (l *list) table(t *table.Table) {
 	for row := range rows {
 		place, field := row.Place(), blockedField(row)
 		if title := strings.Join(row.Cells, ""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
-			l.noAddress(place, normal(title)) // it may be the title of a second table
+			l.handleTitle(place, normalizeLine(title)) // it may be the title of a second table
 			continue
 		}
-		if why := l.leftOut(row, field); why != "" {
-			l.Skip(place, "%s", why)
+		if reason := l.skipReason(row, field); reason != "" {
+			l.Skip(place, "%s", reason)
 			continue
 		}
 		e, err := entriesOf(row, field)
 		if err == nil {
-			err = cmp.Or(harmless(row, field, e, victims), role(row, field), retracted(row, field, unknown))
+			err = cmp.Or(checkNoVictim(row, field, e, victims), checkRole(row, field), checkNotRetracted(row, field, unknown))
 		}
 		switch {
 		case err != nil:
 			l.Fault(place, "%v", err)
 		case e.count == 0:
-			l.noAddress(place, listfile.Cell(row, field))
+			l.handleTitle(place, listfile.Cell(row, field))
 		default:
 			l.add(place, e, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"))
 			timed = timed || !listfile.Blank(listfile.Cell(row, "until"))
@@ -110,8 +110,8 @@ func (l *list) table(t *table.Table) {
 	}
 }
 
-// ambiguity refuses a table in which it is not clear what is to be blocked.
-func (l *list) ambiguity(t *table.Table) error {
+// checkUnambiguous refuses a table in which it is not clear what is to be blocked.
+func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	used := map[string]bool{}
 	for _, row := range t.Rows {
 		used[blockedField(row)] = true
@@ -120,12 +120,12 @@ func (l *list) ambiguity(t *table.Table) error {
 	for _, c := range t.Summary.Columns {
 		_, decided := l.Columns[c.Heading]
 		switch {
-		case c.Field != "" && used[c.Field] && !decided && (victim.MatchString(c.Heading) || spared.MatchString(c.Heading)):
+		case c.Field != "" && used[c.Field] && !decided && (victimWords.MatchString(c.Heading) || doNotBlockWords.MatchString(c.Heading)):
 			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumn)
 		case c.Field != "" && used[c.Field]:
 			chosen = append(chosen, c.Heading)
 		case decided || !slices.ContainsFunc(c.Examples, hasAddress):
-		case c.Field == "" && (used["ip"] || used[""] || used["source"] || label.MatchString(normal(c.Heading))) && !victim.MatchString(c.Heading) && !target.MatchString(c.Heading):
+		case c.Field == "" && (used["ip"] || used[""] || used["source"] || labelPattern.MatchString(normalizeLine(c.Heading))) && !victimWords.MatchString(c.Heading) && !targetWords.MatchString(c.Heading):
 			others = append(others, c.Heading)
 		}
 	}
@@ -137,27 +137,27 @@ func (l *list) ambiguity(t *table.Table) error {
 		return fmt.Errorf("the columns %.200q all hold addresses: %s", append(chosen, others...), chooseColumn)
 	}
 	for _, skip := range t.Summary.Skipped {
-		text := normal(skip.Text)
-		if e, err := parse(text); err == nil && e.count > 0 && len(e.words) == 0 {
+		text := normalizeLine(skip.Text)
+		if e, err := parseLine(text); err == nil && e.count > 0 && len(e.words) == 0 {
 			return fmt.Errorf("%s has an address, but no known heading above it", strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
 		}
-		if word := cmp.Or(spared.FindString(text), victim.FindString(text)); word != "" && used["ip"] && skip.Row > 0 {
+		if word := cmp.Or(doNotBlockWords.FindString(text), victimWords.FindString(text)); word != "" && used["ip"] && skip.Row > 0 {
 			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s", skip.Row, word, chooseColumn)
 		}
 	}
 	return nil
 }
 
-// role refuses a row whose heading says only "IP", while another cell says that it is no attacker's, or asks for something else than a block.
-func role(row table.Row, field string) error {
+// checkRole refuses a row whose heading says only "IP", while another cell says that it is no attacker's, or asks for something else than a block.
+func checkRole(row table.Row, field string) error {
 	if field != "ip" {
 		return nil
 	}
-	if status := listfile.Cell(row, "status"); !listfile.Blank(status) && !enforced.MatchString(status) {
+	if status := listfile.Cell(row, "status"); !listfile.Blank(status) && !enforcedStatusWords.MatchString(status) {
 		return fmt.Errorf("the status %.20q does not say whether to block it: write 封禁 or 解封, or %s", status, chooseColumn)
 	}
 	for _, cell := range row.Cells {
-		if len(cell) <= roleBytesMax && (victim.MatchString(cell) || target.MatchString(cell) || spared.MatchString(cell)) {
+		if len(cell) <= roleBytesMax && (victimWords.MatchString(cell) || targetWords.MatchString(cell) || doNotBlockWords.MatchString(cell)) {
 			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell, chooseColumn)
 		}
 	}
@@ -165,7 +165,7 @@ func role(row table.Row, field string) error {
 }
 
 // unknownColumns returns the comparable headings of the columns that stand for no field, unless the user has left them out.
-func (l *list) unknownColumns(t *table.Table) map[string]bool {
+func (l *listBuilder) unknownColumns(t *table.Table) map[string]bool {
 	unknown := map[string]bool{}
 	for _, heading := range t.Summary.Ignored() {
 		unknown[document.Heading(heading)] = true
@@ -176,33 +176,33 @@ func (l *list) unknownColumns(t *table.Table) map[string]bool {
 	return unknown
 }
 
-// retracted refuses a row whose block is taken back in a column that was not understood: by a word there, or by a yes below 是否解封.
-func retracted(row table.Row, field string, unknown map[string]bool) error {
+// checkNotRetracted refuses a row whose block is taken back in a column that was not understood: by a word there, or by a yes below 是否解封.
+func checkNotRetracted(row table.Row, field string, unknown map[string]bool) error {
 	if len(unknown) == 0 {
 		return nil
 	}
 	for i, cell := range row.Cells[:min(len(row.Cells), len(row.Headings))] {
 		heading := row.Headings[i]
-		says := cell
+		text := cell
 		if slices.Contains([]string{"是", "√", "y", "yes", "true", "1"}, strings.ToLower(cell)) {
-			says = heading
+			text = heading
 		}
-		if len(says) <= 2*roleBytesMax && retraction.MatchString(says) && unknown[document.Heading(heading)] {
+		if len(text) <= 2*roleBytesMax && retractionWords.MatchString(text) && unknown[document.Heading(heading)] {
 			return fmt.Errorf("%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=", listfile.Cell(row, field), cell, heading)
 		}
 	}
 	return nil
 }
 
-// leftOut says why a row is not blocked; "" if it is.
-func (l *list) leftOut(row table.Row, field string) string {
+// skipReason says why a row is not blocked; "" if it is.
+func (l *listBuilder) skipReason(row table.Row, field string) string {
 	status, blocked := listfile.Cell(row, "status"), strings.ToLower(listfile.Cell(row, "blocked"))
 	switch {
 	case listfile.Blank(listfile.Cell(row, field)):
 		return "it has no address to block"
-	case field != "address" && (spared.MatchString(row.Sheet) || field == "ip" && victim.MatchString(row.Sheet)):
+	case field != "address" && (doNotBlockWords.MatchString(row.Sheet) || field == "ip" && victimWords.MatchString(row.Sheet)):
 		return "the name of its sheet says that it is not to be blocked"
-	case lifted.MatchString(status) && !strings.Contains(status, "未"):
+	case liftedStatusWords.MatchString(status) && !strings.Contains(status, "未"):
 		return fmt.Sprintf("its status is %.20q", status)
 	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
 		return fmt.Sprintf("it is marked %q for blocking", blocked)
@@ -220,10 +220,10 @@ func (l *list) leftOut(row table.Row, field string) string {
 }
 
 // entriesOf reads the cell of a field, with the mask or last address beside it.
-func entriesOf(row table.Row, field string) (all entries, err error) {
+func entriesOf(row table.Row, field string) (all parsedLine, err error) {
 	cell, _ := row.Cell(field)
 	for line := range strings.Lines(cell) {
-		e, err := parse(normal(line))
+		e, err := parseLine(normalizeLine(line))
 		if err != nil {
 			return all, err
 		}
@@ -232,7 +232,7 @@ func entriesOf(row table.Row, field string) (all entries, err error) {
 			all.remarks = append(all.remarks, remark)
 		}
 	}
-	mask, last := listfile.Cell(row, "mask"), normal(listfile.Cell(row, "last"))
+	mask, last := listfile.Cell(row, "mask"), normalizeLine(listfile.Cell(row, "last"))
 	switch single := len(all.prefixes) == 1 && all.prefixes[0].IsSingleIP(); {
 	case all.count == 0 || listfile.Blank(mask) && listfile.Blank(last):
 	case !listfile.Blank(last):
@@ -240,9 +240,9 @@ func entriesOf(row table.Row, field string) (all entries, err error) {
 		if n != len(last) || !single {
 			return all, fmt.Errorf("%.40q to %.40q is no range", cell, last)
 		}
-		all.prefixes, err = between(all.prefixes[0].Addr(), end)
+		all.prefixes, err = rangeToPrefixes(all.prefixes[0].Addr(), end)
 	case single:
-		all.prefixes[0], err = masked(all.prefixes[0].Addr(), mask)
+		all.prefixes[0], err = applyMask(all.prefixes[0].Addr(), mask)
 	}
 	return all, err
 }
@@ -258,7 +258,7 @@ func victimsOf(t *table.Table) (list []netip.Addr) {
 
 // addressesIn finds the addresses in any text.
 func addressesIn(text string) (list []netip.Addr) {
-	for word := range strings.FieldsFuncSeq(normal(text), func(r rune) bool { return !strings.ContainsRune("0123456789abcdefABCDEF:.", r) }) {
+	for word := range strings.FieldsFuncSeq(normalizeLine(text), func(r rune) bool { return !strings.ContainsRune("0123456789abcdefABCDEF:.", r) }) {
 		if a, n := addressAt(strings.TrimPrefix(word, ":")); n > 0 {
 			list = append(list, a)
 		}
@@ -266,9 +266,9 @@ func addressesIn(text string) (list []netip.Addr) {
 	return list
 }
 
-// harmless refuses a row that would block a victim.
-func harmless(row table.Row, field string, e entries, victims []netip.Addr) error {
-	if word := cmp.Or(spared.FindString(listfile.Cell(row, "remark")), retraction.FindString(listfile.Cell(row, "reason"))); word != "" && e.count > 0 {
+// checkNoVictim refuses a row that would block a victim.
+func checkNoVictim(row table.Row, field string, e parsedLine, victims []netip.Addr) error {
+	if word := cmp.Or(doNotBlockWords.FindString(listfile.Cell(row, "remark")), retractionWords.FindString(listfile.Cell(row, "reason"))); word != "" && e.count > 0 {
 		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=", entryText(e.prefixes[0]), word)
 	}
 	for _, p := range e.prefixes {
