@@ -9,7 +9,8 @@ import (
 	"strings"
 )
 
-// The widest ranges that are not exactly one prefix. Two addresses further apart are more likely two machines, such as an attacker and its victim.
+// The widest ranges that are accepted without being exactly one prefix. Two addresses further apart are more likely two
+// machines, such as an attacker and its victim.
 const (
 	rangeBits4 = 16
 	rangeBits6 = 64
@@ -22,7 +23,7 @@ var (
 	portAhead = regexp.MustCompile(`^:\d{1,5}`)
 )
 
-// addressAt reads the address at the start of s; n is 0 if there is none.
+// addressAt parses the address at the start of s, and returns its length n, which is 0 if there is none.
 func addressAt(s string) (a netip.Addr, n int) {
 	n = countLeading(s, "0123456789.")
 	if a, err := netip.ParseAddr(strings.TrimRight(s[:n], ".")); err == nil {
@@ -35,7 +36,7 @@ func addressAt(s string) (a netip.Addr, n int) {
 	return a, 0
 }
 
-// countLeading counts the leading bytes of s that are in set, as far as an address can reach.
+// countLeading counts the leading bytes of s that are in set, up to the maximum length of an address.
 func countLeading(s, set string) (n int) {
 	for n < min(len(s), 64) && strings.IndexByte(set, s[n]) >= 0 {
 		n++
@@ -43,7 +44,8 @@ func countLeading(s, set string) (n int) {
 	return n
 }
 
-// parseSuffix reads what follows an address and belongs to it: a length, a mask, the end of a range or a port.
+// parseSuffix parses the text after an address that belongs to it: a prefix length, a mask, the end of a range or a
+// port.
 func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port bool, err error) {
 	alone := []netip.Prefix{netip.PrefixFrom(a, a.BitLen())}
 	if s == "" || s[0] == ',' {
@@ -82,7 +84,7 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port
 	return list, rest[n:], false, err
 }
 
-// applyMask applies a length, a mask (255.255.255.0) or a wildcard mask (0.0.0.255).
+// applyMask applies a prefix length, a mask (255.255.255.0) or a wildcard mask (0.0.0.255).
 func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 	length, err := strconv.Atoi(strings.TrimPrefix(mask, "/"))
 	if m, maskErr := netip.ParseAddr(mask); maskErr == nil && m.Is4() && a.Is4() && !m.IsUnspecified() {
@@ -105,7 +107,7 @@ func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 	return p, nil
 }
 
-// rangeToPrefixes returns the fewest prefixes that hold the addresses from first to last, and no other.
+// rangeToPrefixes returns the fewest prefixes that cover exactly the addresses from first to last.
 func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	if first.Is4() != last.Is4() || last.Less(first) {
 		return nil, fmt.Errorf("%s-%s is no range: it ends before it begins", first, last)
@@ -143,7 +145,7 @@ func lastAddress(p netip.Prefix) netip.Addr {
 	return netip.AddrFrom16(b)
 }
 
-// entryText writes a prefix as a block list has it.
+// entryText formats a prefix as a block list entry.
 func entryText(p netip.Prefix) string {
 	if p.IsSingleIP() {
 		return p.Addr().String()

@@ -1,6 +1,8 @@
-// Package blockfile reads block lists as notices and spreadsheets have them, and writes one address or prefix a line.
+// Package blockfile converts block lists from notices and spreadsheets into the canonical form of one address or prefix
+// per line.
 //
-// Blocking the wrong address cuts a service off. So nothing is widened by a guess, and a line that may name a victim is refused.
+// Blocking the wrong address cuts off a service. So no entry is widened by guessing, and a line that may name a victim
+// is refused.
 //
 // Concurrency: there is no shared state.
 package blockfile
@@ -20,7 +22,7 @@ import (
 // rowsMax bounds the rows of a table, and the lines that need converting.
 const rowsMax = 200_000
 
-// Format reads block lists. Rows of a table that have expired at now are left out.
+// Format returns the list format of block lists. Table rows that have expired at now are left out.
 func Format(now func() time.Time) listfile.Format {
 	return listfile.Format{
 		Fields: fields(), RowsMax: rowsMax, Template: []string{"address", "remark"}, Canonical: isCanonical,
@@ -48,7 +50,7 @@ func isCanonical(text []byte) bool {
 	return true
 }
 
-// listBuilder is the block list that is being written.
+// listBuilder accumulates the canonical block list.
 type listBuilder struct {
 	*listfile.Reading
 	now  time.Time
@@ -75,7 +77,7 @@ func (l *listBuilder) convertFile(s listfile.Source) {
 	}
 }
 
-// beginsWithAddress tells that a text has no heading above its first entry.
+// beginsWithAddress reports whether a text has no heading above its first entry.
 func beginsWithAddress(text []byte) bool {
 	for _, line := range listfile.Lines(text) {
 		if line = normalizeLine(line); !isComment(line) {
@@ -86,7 +88,7 @@ func beginsWithAddress(text []byte) bool {
 	return true
 }
 
-// withinLimits counts lines, before any is converted.
+// withinLimits reports whether the number of lines is within the limits. It runs before any line is converted.
 func (l *listBuilder) withinLimits(text []byte) bool {
 	if bytes.Count(text, []byte("\n")) <= rowsMax {
 		return true
@@ -110,14 +112,14 @@ func (l *listBuilder) withinLimits(text []byte) bool {
 	return true
 }
 
-// convertLines reads a list without columns. With cells it is a sheet.
+// convertLines converts a list that has no known columns. isSheet is true if the text comes from a spreadsheet.
 func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 	pairs, glued := pairDetector{columns: isSheet}, gluedNumbers(text)
 	for number, line := range listfile.Lines(text) {
 		if l.Stopped() || l.full {
 			return
 		}
-		if isComment(line) && pairs.lines == 0 { // feeds comment their headings out
+		if isComment(line) && pairs.lines == 0 { // feeds put their headings in comments
 			pairs.columns = pairs.columns || victimWords.MatchString(line) || targetWords.MatchString(line)
 		}
 		if entry, ok := policy.BlocklistLine(line); ok {
@@ -155,7 +157,8 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 	}
 }
 
-// gluedNumbers finds lines such as 1.192.0.2.7 and 2.192.0.2.9. One alone may be a mistyped address; numbers that count up are not.
+// gluedNumbers finds lines whose list number is joined to the address, such as 1.192.0.2.7 and 2.192.0.2.9. A single
+// such line may be a mistyped address, but consecutive numbers are not.
 func gluedNumbers(text []byte) map[int]bool {
 	lines := map[int]bool{}
 	for number, line := range listfile.Lines(text) {
@@ -174,7 +177,8 @@ func gluedNumbers(text []byte) map[int]bool {
 	return lines
 }
 
-// handleTitle skips a title, unless it says that what follows is not to be blocked.
+// handleTitle skips a line without an address, but refuses one that says that the following addresses are not to be
+// blocked, or that looks like a malformed address.
 func (l *listBuilder) handleTitle(place, s string) {
 	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), targetWords.FindString(s)); {
 	case word != "":
@@ -211,7 +215,7 @@ func (l *listBuilder) add(place string, e parsedLine, remark string) {
 	}
 }
 
-// countEntry tells whether there is room for one more entry.
+// countEntry counts an entry, and reports whether it is within the limit.
 func (l *listBuilder) countEntry() bool {
 	if !l.full && l.Entry() > policy.PrefixesMax {
 		l.full = true
@@ -220,10 +224,10 @@ func (l *listBuilder) countEntry() bool {
 	return !l.full
 }
 
-// pairDetector watches for a table of attackers and victims that has no known heading.
+// pairDetector detects a table of attackers and victims that has no known heading.
 type pairDetector struct {
 	first, lines, others int
-	columns              bool // tabs, cells or a heading divide the lines, or the second addresses repeat or are the inner ones
+	columns              bool // tabs, cells or a heading divide the lines, or the second addresses repeat, or only one of a pair is private
 	last                 netip.Prefix
 }
 

@@ -13,7 +13,7 @@ import (
 	"fengsui/analyze/document"
 )
 
-// separators stand between the addresses of a line or cell.
+// separators are the characters between the addresses of a line or cell.
 const separators = " \t,、|\"'“”‘’。"
 
 var (
@@ -23,31 +23,32 @@ var (
 	bracketed6  = regexp.MustCompile(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
 	numbering   = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
 	dateOrTime  = regexp.MustCompile(`^(?:20\d\d[-/.年]\d\d?[-/.月]\d\d?日?T?)?(?:\d\d?:\d\d(?::\d\d)?(?:Z|\+\d\d:?\d\d)?)?$`)
-	// labelPattern is what may stand before an address. Other words there may say anything about it.
+	// labelPattern matches the labels that may precede an address. Any other words there could change its meaning.
 	labelPattern = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
 		`ip(?:v[46])?|地址|网?段|c2|cidr|deny|drop|block|from|attacker|source|src|address|[-_:=为])*)$`)
-	// valueLike finds what was meant as an address or a name.
+	// valueLike matches text that was probably meant as an address, and nameLike text that was probably meant as a
+	// name.
 	valueLike = regexp.MustCompile(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
 	nameLike  = regexp.MustCompile(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
-	// doNotBlockWords finds words which say that an address is not to be blocked.
+	// doNotBlockWords matches words which say that an address is not to be blocked.
 	doNotBlockWords = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
 	victimWords     = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
 	targetWords     = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
-	// widerRangeWords finds words that ask for more than the address beside them.
+	// widerRangeWords matches words that ask for a wider range than the address beside them.
 	widerRangeWords = regexp.MustCompile(`(?i)[abc] ?段|所在网?段|整个|整段|掩码|mask`)
 )
 
-// parsedLine is what a line or cell holds.
+// parsedLine is the content of a line or cell.
 type parsedLine struct {
 	prefixes        []netip.Prefix
-	count           int      // addresses, networks and ranges as written
-	words           []string // outside remarks
+	count           int      // number of addresses, networks and ranges as written
+	words           []string // words outside remarks
 	remarks         []string
 	port            bool
-	looksLikeRecord bool // a date or words stand beside the addresses
+	looksLikeRecord bool // the addresses are accompanied by a date or other words
 }
 
-// normalizeLine folds a line and undoes defanging.
+// normalizeLine folds full-width characters, and undoes defanging such as 192.0.2[.]7.
 func normalizeLine(line string) string {
 	line = strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.No, r) || unicode.Is(unicode.Nl, r) { // ① must not become a digit of the address
@@ -80,13 +81,13 @@ func closingBracket(r rune) string {
 
 func endsWord(r rune) bool { return strings.ContainsRune(separators+";#([【〔<", r) }
 
-// endsEntry tells whether s may directly follow an address.
+// endsEntry reports whether s may directly follow an address.
 func endsEntry(s string) bool {
 	r, _ := utf8.DecodeRuneInString(s)
 	return s == "" || endsWord(r) || strings.HasPrefix(s, "//") || s == "." || strings.HasPrefix(s, ". ")
 }
 
-// parseLine reads a normal line. It finds no prefix in a line of words alone.
+// parseLine parses a normalized line. A line that has only words yields no prefix.
 func parseLine(s string) (e parsedLine, err error) {
 	if isComment(s) {
 		return e, nil
@@ -149,7 +150,7 @@ func notAddressError(text string) error {
 	return fmt.Errorf("%.60q is neither an address nor a prefix", text)
 }
 
-// readAfterSemicolon reads on behind one. It separates addresses, or begins a remark.
+// readAfterSemicolon reads the text after a semicolon, which either separates addresses or begins a remark.
 func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) {
 	next := strings.TrimLeft(s, separators)
 	switch a, n := addressAt(next); {
@@ -163,7 +164,7 @@ func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) 
 	return "", nil
 }
 
-// readWord reads a word that is no address, up to an address that is written directly behind it.
+// readWord reads a word that is not an address, stopping at an address that directly follows it.
 func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	end, previous := len(s), ' '
 	for i, r := range s {
@@ -195,7 +196,7 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 	return s[end:], nil
 }
 
-// endsInZero tells that the last entry is one address, and looks like a network.
+// endsInZero reports whether the last entry is a single address that looks like a network.
 func (l *parsedLine) endsInZero() bool {
 	p := l.prefixes[len(l.prefixes)-1]
 	return p.IsSingleIP() && p.Addr().As16()[15] == 0
@@ -205,7 +206,7 @@ func (l *parsedLine) remark() string {
 	return strings.Join(append(l.words[:len(l.words):len(l.words)], l.remarks...), " ")
 }
 
-// check refuses a line whose words may mean something else than "block these".
+// check refuses a line whose words may mean something other than "block these".
 func (l *parsedLine) check() error {
 	remark := l.remark()
 	if l.count == 0 || remark == "" && !l.looksLikeRecord {
@@ -215,7 +216,7 @@ func (l *parsedLine) check() error {
 		return errors.New("this looks like a row of a table with several addresses, of which one may be a victim: give the table headings, and name one with --column HEADING=address")
 	}
 	word := doNotBlockWords.FindString(remark)
-	if !valueLike.MatchString(remark) { // otherwise it speaks of that address
+	if !valueLike.MatchString(remark) { // otherwise the word refers to the address in the remark
 		word = cmp.Or(word, victimWords.FindString(remark))
 	}
 	if word != "" {

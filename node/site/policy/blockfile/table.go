@@ -18,18 +18,18 @@ import (
 
 const (
 	chooseColumn = "name the column to block with --column HEADING=address"
-	roleBytesMax = 24 // a longer cell is a description, which may well speak of the victim
+	roleBytesMax = 24 // a longer cell is a description, which may well mention the victim
 )
 
-// Words in a column of statuses.
+// Patterns for the words in a status column.
 var (
 	liftedStatusWords = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
-	// retractionWords holds in any column, so it has no word for what a device did with the attack, such as 放行.
+	// retractionWords applies to any column, so it omits words for a device's reaction to the attack, such as 放行.
 	retractionWords     = regexp.MustCompile(`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
 	enforcedStatusWords = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
 )
 
-// addressHeadings lists every heading that is made of a word and a name for an address.
+// addressHeadings returns every heading that combines one of the words with a term for an address.
 func addressHeadings(words ...string) (list []string) {
 	for _, word := range words {
 		for _, address := range []string{"IP", "IP地址", "地址", "网段", "IP段", "IP/网段", "_ip", "address"} {
@@ -59,7 +59,7 @@ func fields() []table.Field {
 	}
 }
 
-// blockedField is the field of a row that is blocked: the one whose heading says so most clearly.
+// blockedField returns the field of a row that is to be blocked: the one whose heading says so most clearly.
 func blockedField(row table.Row) string {
 	for _, field := range []string{"address", "attacker", "source", "first", "ip"} {
 		if _, has := row.Cell(field); has {
@@ -110,7 +110,7 @@ func (l *listBuilder) convertTable(t *table.Table) {
 	}
 }
 
-// checkUnambiguous refuses a table in which it is not clear what is to be blocked.
+// checkUnambiguous refuses a table in which it is not clear which addresses are to be blocked.
 func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	used := map[string]bool{}
 	for _, row := range t.Rows {
@@ -148,7 +148,8 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	return nil
 }
 
-// checkRole refuses a row whose heading says only "IP", while another cell says that it is no attacker's, or asks for something else than a block.
+// checkRole refuses a row whose heading says only "IP", if another cell says that the address is not an attacker's, or
+// asks for an action other than a block.
 func checkRole(row table.Row, field string) error {
 	if field != "ip" {
 		return nil
@@ -164,7 +165,8 @@ func checkRole(row table.Row, field string) error {
 	return nil
 }
 
-// unknownColumns returns the comparable headings of the columns that stand for no field, unless the user has left them out.
+// unknownColumns returns the normalized headings of the columns that map to no field, except those that the user has
+// left out.
 func (l *listBuilder) unknownColumns(t *table.Table) map[string]bool {
 	unknown := map[string]bool{}
 	for _, heading := range t.Summary.Ignored() {
@@ -176,7 +178,8 @@ func (l *listBuilder) unknownColumns(t *table.Table) map[string]bool {
 	return unknown
 }
 
-// checkNotRetracted refuses a row whose block is taken back in a column that was not understood: by a word there, or by a yes below 是否解封.
+// checkNotRetracted refuses a row whose block is retracted in an unrecognized column: by a word in the cell, or by a
+// yes under a heading such as 是否解封.
 func checkNotRetracted(row table.Row, field string, unknown map[string]bool) error {
 	if len(unknown) == 0 {
 		return nil
@@ -194,7 +197,7 @@ func checkNotRetracted(row table.Row, field string, unknown map[string]bool) err
 	return nil
 }
 
-// skipReason says why a row is not blocked; "" if it is.
+// skipReason returns the reason why a row is not blocked, or "" if it is.
 func (l *listBuilder) skipReason(row table.Row, field string) string {
 	status, blocked := listfile.Cell(row, "status"), strings.ToLower(listfile.Cell(row, "blocked"))
 	switch {
@@ -219,7 +222,7 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 	return ""
 }
 
-// entriesOf reads the cell of a field, with the mask or last address beside it.
+// entriesOf parses the cell of a field, together with the row's mask or last address.
 func entriesOf(row table.Row, field string) (all parsedLine, err error) {
 	cell, _ := row.Cell(field)
 	for line := range strings.Lines(cell) {
