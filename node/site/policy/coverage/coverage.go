@@ -13,8 +13,8 @@ import (
 
 // Bounds of a report.
 const (
-	entriesMax = 100
-	namedMax   = 10 // assets, and networks, of one entry
+	entriesMax       = 100
+	maxNamedPerEntry = 10 // assets, and networks, of one entry
 )
 
 // Registered is an asset, or with an empty Asset a network of a unit.
@@ -36,7 +36,7 @@ type Config struct {
 // Index answers for any number of entries.
 type Index struct {
 	cfg      Config
-	home     home
+	home     homeNet
 	assets   []Registered // by address
 	networks []Registered // by address
 	byPrefix map[netip.Prefix]Registered
@@ -64,8 +64,8 @@ func New(cfg Config) *Index {
 	return x
 }
 
-// within returns the bounds of those of a sorted list that begin inside p.
-func within(list []Registered, p netip.Prefix) (from, to int) {
+// indexRangeWithin returns the bounds of those of a sorted list that begin inside p.
+func indexRangeWithin(list []Registered, p netip.Prefix) (from, to int) {
 	from, _ = slices.BinarySearchFunc(list, p.Addr(), func(r Registered, a netip.Addr) int { return r.Prefix.Addr().Compare(a) })
 	n, _ := slices.BinarySearchFunc(list[from:], p, func(r Registered, p netip.Prefix) int {
 		if p.Contains(r.Prefix.Addr()) {
@@ -77,28 +77,28 @@ func within(list []Registered, p netip.Prefix) (from, to int) {
 }
 
 // networksOf names the networks of units that p holds, or else the narrowest that holds p, and then the home network.
-func (x *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
+func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 	add := func(r Registered) {
 		list = append(list, api.CoveredNetwork{Kind: "unit", Network: r.Prefix.String(), Site: r.Site, Unit: r.Unit})
 	}
-	from, to := within(x.networks, p)
-	for _, r := range x.networks[from:to] {
-		if len(list) == namedMax-1 {
+	from, to := indexRangeWithin(in.networks, p)
+	for _, r := range in.networks[from:to] {
+		if len(list) == maxNamedPerEntry-1 {
 			break
 		}
 		if r.Prefix.Bits() >= p.Bits() {
 			add(r)
 		}
 	}
-	for _, bits := range x.lengths {
-		if r, found := x.byPrefix[netip.PrefixFrom(p.Addr(), bits).Masked()]; found && bits < p.Bits() && list == nil {
+	for _, bits := range in.lengths {
+		if r, found := in.byPrefix[netip.PrefixFrom(p.Addr(), bits).Masked()]; found && bits < p.Bits() && list == nil {
 			add(r)
 		}
 	}
-	if name := x.home.meets(p); name != "" {
-		return append(list, api.CoveredNetwork{Kind: "home", Network: name, Site: x.cfg.Site})
+	if name := in.home.overlappingMember(p); name != "" {
+		return append(list, api.CoveredNetwork{Kind: "home", Network: name, Site: in.cfg.Site})
 	}
-	if n := private(p); list == nil && n.IsValid() { // the home networks of other sites are not known here
+	if n := overlappingPrivateNetwork(p); list == nil && n.IsValid() { // the home networks of other sites are not known here
 		return []api.CoveredNetwork{{Kind: "private", Network: n.String()}}
 	}
 	return list
@@ -111,25 +111,25 @@ type Entry struct {
 }
 
 // Check reports the entries that cover something of the site's own; nil when none does.
-func (x *Index) Check(entries []Entry) *api.Coverage {
-	out, seen, counted := &api.Coverage{}, map[netip.Prefix]bool{}, make([]bool, len(x.assets))
+func (in *Index) Check(entries []Entry) *api.Coverage {
+	out, seen, counted := &api.Coverage{}, map[netip.Prefix]bool{}, make([]bool, len(in.assets))
 	for _, e := range entries {
 		if seen[e.Prefix] {
 			continue
 		}
-		from, to := within(x.assets, e.Prefix)
-		c := api.CoveredEntry{Line: e.Line, Networks: x.networksOf(e.Prefix), AssetCount: to - from}
-		for i, r := range x.assets[from:to] {
-			if i < namedMax {
+		from, to := indexRangeWithin(in.assets, e.Prefix)
+		c := api.CoveredEntry{Line: e.Line, Networks: in.networksOf(e.Prefix), AssetCount: to - from}
+		for i, r := range in.assets[from:to] {
+			if i < maxNamedPerEntry {
 				c.Assets = append(c.Assets, api.CoveredAsset{Site: r.Site, Address: r.Prefix.Addr().String(), Name: r.Asset, Unit: r.Unit})
 			}
 			if !counted[from+i] {
 				counted[from+i], out.AssetCount = true, out.AssetCount+1
 			}
 		}
-		if c.AssetCount == 0 && e.Prefix.IsSingleIP() && x.cfg.Find != nil {
-			if asset, unit := x.cfg.Find(e.Prefix.Addr()); asset != "" {
-				c.Assets = []api.CoveredAsset{{Site: x.cfg.Site, Address: e.Prefix.Addr().String(), Name: asset, Unit: unit}}
+		if c.AssetCount == 0 && e.Prefix.IsSingleIP() && in.cfg.Find != nil {
+			if asset, unit := in.cfg.Find(e.Prefix.Addr()); asset != "" {
+				c.Assets = []api.CoveredAsset{{Site: in.cfg.Site, Address: e.Prefix.Addr().String(), Name: asset, Unit: unit}}
 				c.AssetCount, out.AssetCount = 1, out.AssetCount+1
 			}
 		}
@@ -141,17 +141,17 @@ func (x *Index) Check(entries []Entry) *api.Coverage {
 		}
 		seen[e.Prefix], out.EntryCount = true, out.EntryCount+1
 		if out.Entries = append(out.Entries, c); len(out.Entries) == 2*entriesMax {
-			out.Entries = worst(out.Entries)
+			out.Entries = mostAffected(out.Entries)
 		}
 	}
 	if out.EntryCount == 0 {
 		return nil
 	}
-	out.Entries = worst(out.Entries)
+	out.Entries = mostAffected(out.Entries)
 	return out
 }
 
-func worst(list []api.CoveredEntry) []api.CoveredEntry {
+func mostAffected(list []api.CoveredEntry) []api.CoveredEntry {
 	slices.SortStableFunc(list, func(a, b api.CoveredEntry) int { return b.AssetCount - a.AssetCount })
 	return list[:min(len(list), entriesMax)]
 }

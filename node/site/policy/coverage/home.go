@@ -8,8 +8,8 @@ import (
 	"fengsui/analyze/signature/address"
 )
 
-// home is HOME_NET, with the members that it is written of.
-type home struct {
+// homeNet is HOME_NET, with the members that it is written of.
+type homeNet struct {
 	set     *address.Set
 	members []member
 }
@@ -21,7 +21,7 @@ type member struct {
 }
 
 // readHome returns no members for "any", which suits rules and does not say whose an address is.
-func readHome(rule string, vars map[string]string) (h home) {
+func readHome(rule string, vars map[string]string) (h homeNet) {
 	rule = cmp.Or(vars["HOME_NET"], rule)
 	set, err := address.Parse(rule, func(name string) (string, bool) { value, ok := vars[name]; return value, ok })
 	if err != nil || set.Contains(netip.IPv4Unspecified()) {
@@ -32,7 +32,7 @@ func readHome(rule string, vars map[string]string) (h home) {
 	return h
 }
 
-func (h *home) read(rule string, vars map[string]string, seen map[string]bool) {
+func (h *homeNet) read(rule string, vars map[string]string, seen map[string]bool) {
 	for text := range strings.FieldsFuncSeq(rule, func(r rune) bool { return strings.ContainsRune("[],! \t\r\n", r) }) {
 		if seen[text] {
 			continue
@@ -49,10 +49,10 @@ func (h *home) read(rule string, vars map[string]string, seen map[string]bool) {
 	}
 }
 
-// meets returns a member of the home network that shares an address with p; "" when there is none.
-func (h *home) meets(p netip.Prefix) string {
+// overlappingMember returns a member of the home network that shares an address with p; "" when there is none.
+func (h *homeNet) overlappingMember(p netip.Prefix) string {
 	for _, m := range h.members {
-		for _, a := range [...]netip.Addr{p.Addr(), last(p), m.first} {
+		for _, a := range [...]netip.Addr{p.Addr(), lastAddress(p), m.first} {
 			if p.Contains(a) && m.set.Contains(a) && h.set.Contains(a) {
 				return m.text
 			}
@@ -61,7 +61,7 @@ func (h *home) meets(p netip.Prefix) string {
 	return ""
 }
 
-func last(p netip.Prefix) netip.Addr {
+func lastAddress(p netip.Prefix) netip.Addr {
 	b := p.Addr().As16()
 	for i, free := 15, p.Addr().BitLen()-p.Bits(); free > 0; i, free = i-1, free-8 {
 		b[i] |= 0xff >> max(8-free, 0)
@@ -73,8 +73,8 @@ var privateNetworks = [...]netip.Prefix{
 	netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("172.16.0.0/12"), netip.MustParsePrefix("192.168.0.0/16"), netip.MustParsePrefix("fc00::/7"),
 }
 
-// private returns the private network that shares an address with p, if there is one.
-func private(p netip.Prefix) netip.Prefix {
+// overlappingPrivateNetwork returns the private network that shares an address with p, if there is one.
+func overlappingPrivateNetwork(p netip.Prefix) netip.Prefix {
 	for _, n := range privateNetworks {
 		if n.Overlaps(p) {
 			return n
