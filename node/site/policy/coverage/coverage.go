@@ -1,6 +1,6 @@
-// Package coverage tells which of a site's own networks and registered assets a block would cut off.
+// Package coverage reports which of a site's own networks and registered assets a block would cut off.
 //
-// Concurrency: an Index does not change after New.
+// Concurrency: an Index is immutable after New.
 package coverage
 
 import (
@@ -11,36 +11,36 @@ import (
 	"fengsui/node/api"
 )
 
-// Bounds of a report.
+// Size limits of a report.
 const (
 	entriesMax       = 100
-	maxNamedPerEntry = 10 // assets, and networks, of one entry
+	maxNamedPerEntry = 10 // assets, and separately networks
 )
 
-// Registered is an asset, or with an empty Asset a network of a unit.
+// Registered is a registered asset or, if Asset is empty, a network of a unit.
 type Registered struct {
 	Prefix            netip.Prefix
 	Site, Asset, Unit string
 }
 
-// Config is what a site knows of its own addresses and of those below it.
+// Config lists the known addresses of a site and of the sites below it.
 type Config struct {
 	Site       string
-	HomeNet    string            // in the language of rules
-	Vars       map[string]string // that HomeNet may name
+	HomeNet    string            // in the address syntax of signatures
+	Vars       map[string]string // variables that HomeNet may refer to
 	Registered []Registered
-	// Find looks a single address up in what cannot be listed. It may be nil.
+	// Find looks up a single address in sources that cannot be listed. It may be nil.
 	Find func(netip.Addr) (asset, unit string)
 }
 
-// Index answers for any number of entries.
+// Index checks block entries against a site's addresses.
 type Index struct {
 	cfg      Config
 	home     homeNet
-	assets   []Registered // by address
-	networks []Registered // by address
+	assets   []Registered // sorted by address
+	networks []Registered // sorted by address
 	byPrefix map[netip.Prefix]Registered
-	lengths  []int // of networks, the longest first
+	lengths  []int // prefix lengths of the networks, longest first
 }
 
 // New indexes a Config.
@@ -64,7 +64,7 @@ func New(cfg Config) *Index {
 	return x
 }
 
-// indexRangeWithin returns the bounds of those of a sorted list that begin inside p.
+// indexRangeWithin returns the index range of the items of a sorted list that begin inside p.
 func indexRangeWithin(list []Registered, p netip.Prefix) (from, to int) {
 	from, _ = slices.BinarySearchFunc(list, p.Addr(), func(r Registered, a netip.Addr) int { return r.Prefix.Addr().Compare(a) })
 	n, _ := slices.BinarySearchFunc(list[from:], p, func(r Registered, p netip.Prefix) int {
@@ -76,7 +76,8 @@ func indexRangeWithin(list []Registered, p netip.Prefix) (from, to int) {
 	return from, from + n
 }
 
-// networksOf names the networks of units that p holds, or else the narrowest that holds p, and then the home network.
+// networksOf lists the networks of units that p contains, or else the narrowest one that contains p, followed by the
+// home network.
 func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 	add := func(r Registered) {
 		list = append(list, api.CoveredNetwork{Kind: "unit", Network: r.Prefix.String(), Site: r.Site, Unit: r.Unit})
@@ -110,7 +111,7 @@ type Entry struct {
 	Line   int
 }
 
-// Check reports the entries that cover something of the site's own; nil when none does.
+// Check reports the entries that cover any of the site's own addresses. It returns nil if none does.
 func (in *Index) Check(entries []Entry) *api.Coverage {
 	out, seen, counted := &api.Coverage{}, map[netip.Prefix]bool{}, make([]bool, len(in.assets))
 	for _, e := range entries {

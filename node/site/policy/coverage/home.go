@@ -8,7 +8,7 @@ import (
 	"fengsui/analyze/signature/address"
 )
 
-// homeNet is HOME_NET, with the members that it is written of.
+// homeNet is the parsed HOME_NET, with the members that its definition lists.
 type homeNet struct {
 	set     *address.Set
 	members []member
@@ -20,7 +20,8 @@ type member struct {
 	set   *address.Set
 }
 
-// readHome returns no members for "any", which suits rules and does not say whose an address is.
+// readHome parses HOME_NET. It returns no members for "any", which is useful in rules but does not say who owns an
+// address.
 func readHome(rule string, vars map[string]string) (h homeNet) {
 	rule = cmp.Or(vars["HOME_NET"], rule)
 	set, err := address.Parse(rule, func(name string) (string, bool) { value, ok := vars[name]; return value, ok })
@@ -49,7 +50,7 @@ func (h *homeNet) read(rule string, vars map[string]string, seen map[string]bool
 	}
 }
 
-// overlappingMember returns a member of the home network that shares an address with p; "" when there is none.
+// overlappingMember returns a member of the home network that shares an address with p, or "" if there is none.
 func (h *homeNet) overlappingMember(p netip.Prefix) string {
 	for _, m := range h.members {
 		for _, a := range [...]netip.Addr{p.Addr(), lastAddress(p), m.first} {
