@@ -19,11 +19,11 @@ type Runner struct {
 	running sync.Mutex
 }
 
-// Current returns the options as they are now.
-func (b *Runner) Current() signature.Options {
-	o := b.Options
-	if b.HomeNet != nil {
-		o.HomeNet = b.HomeNet()
+// CurrentOptions returns the options as they are now.
+func (ru *Runner) CurrentOptions() signature.Options {
+	o := ru.Options
+	if ru.HomeNet != nil {
+		o.HomeNet = ru.HomeNet()
 	}
 	return o
 }
@@ -32,22 +32,22 @@ func (b *Runner) Current() signature.Options {
 func OneLine(draft string) string {
 	var parts []string
 	for line := range strings.Lines(draft) {
-		if part := content(line); part != "" {
+		if part := lineContent(line); part != "" {
 			parts = append(parts, part)
 		}
 	}
 	return strings.Join(parts, " ")
 }
 
-func content(line string) string {
+func lineContent(line string) string {
 	return strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(line), `\`))
 }
 
-// position finds in a draft the byte at offset of OneLine(draft).
-func position(draft string, offset int) (line, column int) {
+// draftPosition finds in a draft the byte at offset of OneLine(draft).
+func draftPosition(draft string, offset int) (line, column int) {
 	for text := range strings.Lines(draft) {
 		line++
-		part := content(text)
+		part := lineContent(text)
 		if part == "" {
 			continue
 		}
@@ -65,15 +65,15 @@ func sources(draft string) []signature.Source {
 }
 
 // Check lists what a node would refuse the rule for.
-func (b *Runner) Check(draft string) []api.RuleMistake {
-	set, refusals := signature.Compile(sources(draft), b.Current())
+func (ru *Runner) Check(draft string) []api.RuleMistake {
+	set, refusals := signature.Compile(sources(draft), ru.CurrentOptions())
 	if set.Len() == 0 && len(refusals) == 0 {
 		return []api.RuleMistake{{Line: 1, Column: 1, Reason: "there is no rule here"}}
 	}
 	list := []api.RuleMistake{}
 	for _, r := range refusals {
 		m := api.RuleMistake{Keyword: r.Keyword, Reason: r.Reason}
-		m.Line, m.Column = position(draft, r.Column-1)
+		m.Line, m.Column = draftPosition(draft, r.Column-1)
 		if r.Reason == signature.NotSupported {
 			m.Instead = config.Nearest(r.Keyword, slices.Sorted(slices.Values(signature.Keywords())))
 		}
@@ -83,8 +83,8 @@ func (b *Runner) Check(draft string) []api.RuleMistake {
 }
 
 // Refusal is the first mistake of a draft as an error, nil when it has none.
-func (b *Runner) Refusal(draft string) error {
-	list := b.Check(draft)
+func (ru *Runner) Refusal(draft string) error {
+	list := ru.Check(draft)
 	if len(list) == 0 {
 		return nil
 	}

@@ -22,29 +22,29 @@ import (
 // CostMax is what the rule sets of a node may cost together: see docs/en/rollout.md for what known sets do.
 const CostMax = 300
 
-func excerpts(inspector pipeline.Inspector) *pipeline.Pipeline {
+func newExcerptPipeline(inspector pipeline.Inspector) *pipeline.Pipeline {
 	return pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Budget: budget.New(memoryMax)}, []pipeline.Inspector{inspector}, nil)
 }
 
 // Cost is the steps that a set takes for each packet of a fixed capture. Unlike a time, it is the same on every machine.
 func Cost(ctx context.Context, set *signature.Set) (uint64, error) {
-	capture, err := unpack(sampledata.Capture())
+	capture, err := decompressCapture(sampledata.Capture())
 	if err != nil {
 		return 0, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeMax) // a set that needs longer has shown what it costs
 	defer cancel()
 	w := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
-	err = excerpts(w).Run(ctx, source.PcapBytes("the reference capture", capture))
+	err = newExcerptPipeline(w).Run(ctx, source.PcapBytes("the reference capture", capture))
 	st := w.Stats()
 	return (st.Candidates + st.Steps) / max(st.Packets, 1), err
 }
 
 // Replay shows sampled traffic to judges, a new one for each run. With each of their alerts, emit gets the number of the frame that raised it.
-func Replay(ctx context.Context, t recent.Traffic, judge func(emit func(*alert.Alert)) pipeline.Inspector, emit func(frame int, a *alert.Alert)) error {
+func Replay(ctx context.Context, t recent.Traffic, newInspector func(emit func(*alert.Alert)) pipeline.Inspector, emit func(frame int, a *alert.Alert)) error {
 	frame := 0
 	for _, run := range t.Runs {
-		p := excerpts(judge(func(a *alert.Alert) { emit(frame, a) }))
+		p := newExcerptPipeline(newInspector(func(a *alert.Alert) { emit(frame, a) }))
 		for i := range run {
 			if err := ctx.Err(); err != nil {
 				return err

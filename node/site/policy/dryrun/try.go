@@ -27,26 +27,26 @@ const (
 )
 
 // Try runs the draft, and the rule as it was, over a capture.
-func (b *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, err error) {
-	if !b.running.TryLock() {
+func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, err error) {
+	if !ru.running.TryLock() {
 		return out, api.Problemf(api.CodeBusy, "try again in a few seconds", "another trial runs on this node")
 	}
-	defer b.running.Unlock()
-	if err := b.Refusal(r.Text); err != nil {
+	defer ru.running.Unlock()
+	if err := ru.Refusal(r.Text); err != nil {
 		return out, err
 	}
-	capture, err := unpack(r.Capture)
+	capture, err := decompressCapture(r.Capture)
 	if err != nil {
 		return out, err
 	}
-	set, draft, err := b.watch(r.Text)
+	set, draft, err := ru.compileWithExplainer(r.Text)
 	if err != nil {
 		return out, err
 	}
 	timed := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
 	timed.Profile(true)
 	inspectors := []pipeline.Inspector{draft, timed}
-	_, before, err := b.watch(r.Before)
+	_, before, err := ru.compileWithExplainer(r.Before)
 	if err == nil { // else there was none, or it was refused: it has matched nothing
 		inspectors = append(inspectors, before)
 	}
@@ -62,11 +62,11 @@ func (b *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, er
 	timed.EachCost(func(_ *signature.Meta, c signature.Cost) {
 		out.Checks, out.Matches, out.Time = out.Checks+c.Checks, out.Matches+c.Matches, out.Time+c.Time
 	})
-	if note(&out, draft, func(h *api.TrialHit) { h.Draft = true }); len(out.Hits) == 0 {
-		out.Miss = miss(draft.Explain())
+	if addHits(&out, draft, func(h *api.TrialHit) { h.Draft = true }); len(out.Hits) == 0 {
+		out.Miss = missReason(draft.Explain())
 	}
 	if before != nil {
-		note(&out, before, func(h *api.TrialHit) { h.Before = true })
+		addHits(&out, before, func(h *api.TrialHit) { h.Before = true })
 	}
 	slices.SortStableFunc(out.Hits, func(a, b api.TrialHit) int { return cmp.Compare(a.Packet, b.Packet) })
 	if len(out.Hits) > hitsMax {
@@ -75,15 +75,15 @@ func (b *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, er
 	return out, nil
 }
 
-func (b *Runner) watch(draft string) (*signature.Set, *signature.Explainer, error) {
+func (ru *Runner) compileWithExplainer(draft string) (*signature.Set, *signature.Explainer, error) {
 	var gid, sid uint32
-	set, _ := signature.Compile(sources(draft), b.Current()) // the explainer says the same
+	set, _ := signature.Compile(sources(draft), ru.CurrentOptions()) // the explainer says the same
 	set.Rules(func(m *signature.Meta) { gid, sid = m.GID, m.SID })
-	e, err := signature.NewExplainer(sources(draft), b.Current(), gid, sid)
+	e, err := signature.NewExplainer(sources(draft), ru.CurrentOptions(), gid, sid)
 	return set, e, err
 }
 
-func unpack(capture []byte) ([]byte, error) {
+func decompressCapture(capture []byte) ([]byte, error) {
 	if z, err := gzip.NewReader(bytes.NewReader(capture)); err == nil {
 		if capture, err = io.ReadAll(io.LimitReader(z, captureBytesMax+1)); err != nil {
 			return nil, api.Problemf(api.CodeBadRequest, "", "the capture is damaged gzip: %v", err)
@@ -95,8 +95,8 @@ func unpack(capture []byte) ([]byte, error) {
 	return capture, nil
 }
 
-// note marks the hits of one rule; one that the other rule has too stays one row.
-func note(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
+// addHits marks the hits of one rule; one that the other rule has too stays one row.
+func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 	hits, all := e.Hits()
 	t.Cut = t.Cut || !all
 	for _, a := range hits {
@@ -114,7 +114,7 @@ func note(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 	}
 }
 
-func miss(x *signature.Explanation) string {
+func missReason(x *signature.Explanation) string {
 	for _, a := range x.Attempts {
 		if n := len(a.Steps); n > 0 {
 			return fmt.Sprintf("packet %d: %s: %s", a.Packet, a.Steps[n-1].What, a.Steps[n-1].Detail)

@@ -108,7 +108,7 @@ func (e *Editor) mistakes(changes []api.PolicyChange) (list []api.RuleMistake) {
 	for _, c := range changes {
 		text.WriteString(strings.TrimRight(c.New, "\\ \t\f\v\r") + "\n")
 	}
-	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, e.Runner.Current())
+	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, e.Runner.CurrentOptions())
 	for _, f := range refusals {
 		c := changes[f.Line-1]
 		for _, m := range e.Runner.Check(c.New) {

@@ -142,7 +142,7 @@ func (e *Editor) layerOver(ctx context.Context, sets []ruleSet) (*layer, error) 
 			l.changes, l.list = append(l.changes, c), append(l.list, listed(d.Key, c))
 		}
 	}
-	res := override.Apply(sources, e.Runner.Current(), l.changes)
+	res := override.Apply(sources, e.Runner.CurrentOptions(), l.changes)
 	for i, o := range res.Outcomes {
 		count(&l.list[i], o)
 	}

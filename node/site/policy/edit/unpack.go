@@ -112,7 +112,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 		}
 	}
 	text := string(body)
-	_, refusals := signature.Compile([]signature.Source{{Text: text}}, e.Runner.Current())
+	_, refusals := signature.Compile([]signature.Source{{Text: text}}, e.Runner.CurrentOptions())
 	slices.SortStableFunc(refusals, func(a, b signature.Refusal) int { return cmp.Compare(a.Line, b.Line) })
 	var out bytes.Buffer
 	for l := range lines(policy.KindRuleset, text) {

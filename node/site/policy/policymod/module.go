@@ -108,7 +108,7 @@ func (m *Module) Coverage() (*coverage.Index, error) {
 	if err != nil {
 		return nil, err
 	}
-	options := m.Trials.Current()
+	options := m.Trials.CurrentOptions()
 	cfg.Site, cfg.HomeNet, cfg.Vars = m.Site.String(), options.HomeNet, options.Vars
 	return coverage.New(cfg), nil
 }
