@@ -12,14 +12,14 @@ import (
 	"fengsui/node/config"
 )
 
-// Runner is where drafts are judged.
+// Runner checks and tests drafts of rules.
 type Runner struct {
 	Options signature.Options // the site's variables; without Names, which would be shared
-	HomeNet func() string     // takes the place of that in Options; may be nil
+	HomeNet func() string     // overrides the HomeNet of Options; may be nil
 	running sync.Mutex
 }
 
-// CurrentOptions returns the options as they are now.
+// CurrentOptions returns Options with the current home network.
 func (ru *Runner) CurrentOptions() signature.Options {
 	o := ru.Options
 	if ru.HomeNet != nil {
@@ -28,7 +28,7 @@ func (ru *Runner) CurrentOptions() signature.Options {
 	return o
 }
 
-// OneLine writes a draft as it stands in a rule set.
+// OneLine joins the lines of a draft into the single line that a rule set would contain.
 func OneLine(draft string) string {
 	var parts []string
 	for line := range strings.Lines(draft) {
@@ -43,7 +43,7 @@ func lineContent(line string) string {
 	return strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(line), `\`))
 }
 
-// draftPosition finds in a draft the byte at offset of OneLine(draft).
+// draftPosition maps a byte offset in OneLine(draft) to a line and column of draft.
 func draftPosition(draft string, offset int) (line, column int) {
 	for text := range strings.Lines(draft) {
 		line++
@@ -64,7 +64,7 @@ func sources(draft string) []signature.Source {
 	return []signature.Source{{Name: "draft", Text: OneLine(draft)}}
 }
 
-// Check lists what a node would refuse the rule for.
+// Check lists the errors for which a node would refuse the rule.
 func (ru *Runner) Check(draft string) []api.RuleMistake {
 	set, refusals := signature.Compile(sources(draft), ru.CurrentOptions())
 	if set.Len() == 0 && len(refusals) == 0 {
@@ -82,7 +82,7 @@ func (ru *Runner) Check(draft string) []api.RuleMistake {
 	return list
 }
 
-// Refusal is the first mistake of a draft as an error, nil when it has none.
+// Refusal returns the first error of a draft, or nil if it has none.
 func (ru *Runner) Refusal(draft string) error {
 	list := ru.Check(draft)
 	if len(list) == 0 {

@@ -1,5 +1,7 @@
-// Package dryrun judges the draft of one rule for somebody who is writing it: where it is wrong, and what it makes of a capture.
+// Package dryrun tests the draft of one rule for its author. It reports the draft's errors, and its matches in a
+// capture.
 //
-// It runs inside a node that has traffic to watch, so a trial is bounded in bytes, memory and time, one runs at a time, and it shares nothing with the
-// rules in force: it raises no alert and sets no bit. The rule runs alone; one that waits for another rule's flowbit says so as its miss.
+// It runs inside a node that is monitoring live traffic. A trial is therefore limited in bytes, memory and time, only
+// one runs at a time, and it shares no state with the rules in force: it raises no alert and sets no flowbit. The rule
+// runs alone; if it depends on another rule's flowbit, that is reported as the reason for the miss.
 package dryrun

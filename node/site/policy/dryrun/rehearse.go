@@ -19,20 +19,21 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// CostMax is what the rule sets of a node may cost together: see docs/en/rollout.md for what known sets do.
+// CostMax is the maximum total cost of a node's rule sets. docs/en/rollout.md lists the cost of known sets.
 const CostMax = 300
 
 func newExcerptPipeline(inspector pipeline.Inspector) *pipeline.Pipeline {
 	return pipeline.New(pipeline.Config{IgnoreChecksums: true, Midstream: true, Repairs: pipeline.AllRepairs(), Budget: budget.New(memoryMax)}, []pipeline.Inspector{inspector}, nil)
 }
 
-// Cost is the steps that a set takes for each packet of a fixed capture. Unlike a time, it is the same on every machine.
+// Cost returns the number of steps that a set takes per packet of a fixed capture. Unlike a time, it is the same on
+// every machine.
 func Cost(ctx context.Context, set *signature.Set) (uint64, error) {
 	capture, err := decompressCapture(sampledata.Capture())
 	if err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeMax) // a set that needs longer has shown what it costs
+	ctx, cancel := context.WithTimeout(ctx, timeMax) // if a set needs longer, the partial result shows its cost
 	defer cancel()
 	w := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
 	err = newExcerptPipeline(w).Run(ctx, source.PcapBytes("the reference capture", capture))
@@ -40,7 +41,8 @@ func Cost(ctx context.Context, set *signature.Set) (uint64, error) {
 	return (st.Candidates + st.Steps) / max(st.Packets, 1), err
 }
 
-// Replay shows sampled traffic to judges, a new one for each run. With each of their alerts, emit gets the number of the frame that raised it.
+// Replay passes sampled traffic to inspectors, creating a new one for each run. emit receives each alert with the
+// number of the frame that raised it.
 func Replay(ctx context.Context, t recent.Traffic, newInspector func(emit func(*alert.Alert)) pipeline.Inspector, emit func(frame int, a *alert.Alert)) error {
 	frame := 0
 	for _, run := range t.Runs {
@@ -58,7 +60,7 @@ func Replay(ctx context.Context, t recent.Traffic, newInspector func(emit func(*
 	return nil
 }
 
-// Firewall takes a block list as an enforcer does, and only tells which packets it would drop.
+// Firewall accepts a block list as an enforcer does, but only reports the packets that it would drop.
 type Firewall struct {
 	blocked map[netip.Prefix]bool
 	lengths []int
@@ -77,7 +79,8 @@ func (f *Firewall) Apply(_ context.Context, blocks []policy.Block) error {
 	return nil
 }
 
-// Worker returns a judge that emits an alert, named after the entry, for each such packet.
+// Worker returns an inspector that emits an alert, named after the matching entry, for each packet that would be
+// dropped.
 func (f *Firewall) Worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return &Firewall{f.blocked, f.lengths, emit}
 }

@@ -18,7 +18,7 @@ import (
 	"fengsui/node/api"
 )
 
-// What one trial may cost.
+// Resource limits of one trial.
 const (
 	captureBytesMax = 8 << 20
 	memoryMax       = 64 << 20 // for streams and transactions
@@ -26,7 +26,7 @@ const (
 	hitsMax         = 200
 )
 
-// Try runs the draft, and the rule as it was, over a capture.
+// Try runs the draft, and the previous version of the rule, over a capture.
 func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, err error) {
 	if !ru.running.TryLock() {
 		return out, api.Problemf(api.CodeBusy, "try again in a few seconds", "another trial runs on this node")
@@ -47,7 +47,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	timed.Profile(true)
 	inspectors := []pipeline.Inspector{draft, timed}
 	_, before, err := ru.compileWithExplainer(r.Before)
-	if err == nil { // else there was none, or it was refused: it has matched nothing
+	if err == nil { // otherwise there was no previous version, or it was refused, so it matched nothing
 		inspectors = append(inspectors, before)
 	}
 
@@ -77,7 +77,7 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 
 func (ru *Runner) compileWithExplainer(draft string) (*signature.Set, *signature.Explainer, error) {
 	var gid, sid uint32
-	set, _ := signature.Compile(sources(draft), ru.CurrentOptions()) // the explainer says the same
+	set, _ := signature.Compile(sources(draft), ru.CurrentOptions()) // the explainer reports the same errors
 	set.Rules(func(m *signature.Meta) { gid, sid = m.GID, m.SID })
 	e, err := signature.NewExplainer(sources(draft), ru.CurrentOptions(), gid, sid)
 	return set, e, err
@@ -95,7 +95,7 @@ func decompressCapture(capture []byte) ([]byte, error) {
 	return capture, nil
 }
 
-// addHits marks the hits of one rule; one that the other rule has too stays one row.
+// addHits adds and marks the hits of one rule. A hit that both versions have stays one row.
 func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 	hits, all := e.Hits()
 	t.Cut = t.Cut || !all
@@ -104,7 +104,7 @@ func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
 		i := slices.IndexFunc(t.Hits, func(o api.TrialHit) bool { return o.Packet == h.Packet && o.Src == h.Src && o.Dest == h.Dest })
 		if i < 0 {
 			for _, s := range a.Steps {
-				if from, to := s.Mark[0], min(s.Mark[1], len(s.Data)); to-from > len(h.Matched) { // the longest says most
+				if from, to := s.Mark[0], min(s.Mark[1], len(s.Data)); to-from > len(h.Matched) { // the longest match is the most informative
 					h.Lead, h.Matched, h.Trail = printable(s.Data[:from]), printable(s.Data[from:to]), printable(s.Data[to:])
 				}
 			}
