@@ -42,7 +42,7 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	case len(r.Files) > 0:
 		r.Body, err = rulefile.Join(r.Kind, inputsOf(r.Files))
 	default:
-		r.Body, err = decoded(r.Kind, r.Body)
+		r.Body, err = decodeBody(r.Kind, r.Body)
 	}
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
@@ -63,8 +63,8 @@ func bodyFile(body []byte) (rulefile.File, error) {
 	return files[0], nil
 }
 
-// decoded returns a body as UTF-8 text. One that needs no change keeps its bytes, and its gzip.
-func decoded(kind string, body []byte) ([]byte, error) {
+// decodeBody returns a body as UTF-8 text. One that needs no change keeps its bytes, and its gzip.
+func decodeBody(kind string, body []byte) ([]byte, error) {
 	file, err := bodyFile(body)
 	if err != nil {
 		return nil, err

@@ -22,7 +22,7 @@ type line struct {
 	start, end int // in the document, with the line break
 }
 
-func (l line) entry() bool {
+func (l line) isEntry() bool {
 	text := strings.TrimSpace(l.text)
 	return text != "" && text[0] != '#'
 }
@@ -34,7 +34,7 @@ func lines(kind, text string) iter.Seq[line] {
 		for raw := range strings.Lines(text) {
 			number++
 			l.end, l.text = l.end+len(raw), strings.TrimRight(raw, " \t\r\n")
-			if head, more := strings.CutSuffix(l.text, `\`); more && kind == policy.KindRuleset && l.end < len(text) && (parts != nil || l.entry()) {
+			if head, more := strings.CutSuffix(l.text, `\`); more && kind == policy.KindRuleset && l.end < len(text) && (parts != nil || l.isEntry()) {
 				parts = append(parts, head)
 				continue
 			}
@@ -46,11 +46,11 @@ func lines(kind, text string) iter.Seq[line] {
 	}
 }
 
-// entries counts what a person would: rules, packs, or lines that say something.
-func entries(kind, text string) (n int) {
-	begins := map[string]string{policy.KindSigma: "title:", policy.KindScenario: "scenario:", policy.KindBusiness: "system:", policy.KindPacks: "pack:"}[kind]
+// countEntries counts what a person would: rules, packs, or lines that say something.
+func countEntries(kind, text string) (n int) {
+	entryPrefix := map[string]string{policy.KindSigma: "title:", policy.KindScenario: "scenario:", policy.KindBusiness: "system:", policy.KindPacks: "pack:"}[kind]
 	for l := range lines(kind, text) {
-		if l.entry() && strings.HasPrefix(l.text, begins) {
+		if l.isEntry() && strings.HasPrefix(l.text, entryPrefix) {
 			n++
 		}
 	}
@@ -70,15 +70,15 @@ func sidOf(text string) uint32 {
 	return uint32(sid)
 }
 
-// only yields the lines of a that b has not, each with its sid if it is a rule.
-func only(kind, a, b string) iter.Seq2[line, uint32] {
+// linesOnlyIn yields the lines of a that b has not, each with its sid if it is a rule.
+func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
 	has := map[string]int{}
 	for l := range lines(kind, b) {
 		has[l.text]++
 	}
 	return func(yield func(line, uint32) bool) {
 		for l := range lines(kind, a) {
-			if has[l.text] > 0 || !l.entry() {
+			if has[l.text] > 0 || !l.isEntry() {
 				has[l.text]--
 				continue
 			}
@@ -95,28 +95,28 @@ func only(kind, a, b string) iter.Seq2[line, uint32] {
 
 // compare takes documents as sets of lines, which is how feeds change: order and comments are no difference, and a rule is known again by its sid.
 func compare(kind, before, after string) api.PolicyChanges {
-	out := api.PolicyChanges{Title: title(kind, after), Before: entries(kind, before), After: entries(kind, after), Changes: []api.PolicyChange{}}
+	out := api.PolicyChanges{Title: title(kind, after), Before: countEntries(kind, before), After: countEntries(kind, after), Changes: []api.PolicyChange{}}
 	out.Shrinks = shrinks(out.Before, out.After)
 	list := func(c api.PolicyChange, count *int) {
 		if *count++; len(out.Changes) < changesMax {
 			out.Changes = append(out.Changes, c)
 		}
 	}
-	var gone []api.PolicyChange
+	var removed []api.PolicyChange
 	bySID := map[uint32]int{}
-	for l, sid := range only(kind, before, after) {
-		bySID[sid] = len(gone)
-		gone = append(gone, api.PolicyChange{SID: sid, Line: l.number, Old: l.text})
+	for l, sid := range linesOnlyIn(kind, before, after) {
+		bySID[sid] = len(removed)
+		removed = append(removed, api.PolicyChange{SID: sid, Line: l.number, Old: l.text})
 	}
-	for l, sid := range only(kind, after, before) {
+	for l, sid := range linesOnlyIn(kind, after, before) {
 		c, count := api.PolicyChange{SID: sid, Line: l.number, New: l.text}, &out.Added
 		if i, was := bySID[sid]; was && sid != 0 {
-			c.Old, gone[i].Old, count = gone[i].Old, "", &out.Changed
+			c.Old, removed[i].Old, count = removed[i].Old, "", &out.Changed
 			delete(bySID, sid)
 		}
 		list(c, count)
 	}
-	for _, c := range gone {
+	for _, c := range removed {
 		if c.Old != "" {
 			list(c, &out.Removed)
 		}

@@ -44,13 +44,13 @@ func TestShrinkingBeginsAtHalf(t *testing.T) {
 
 func TestOneRuleIsReplacedAndAllElseStays(t *testing.T) {
 	head, tail := "# "+ruleOf(1, "old")+"\r\n", "# "+ruleOf(1, "older")+"\n"+ruleOf(11, "x")
-	if got, ok := replace(head+"alert tcp any any -> any any (\\\nsid:1;)\n"+tail, 1, "NEW"); !ok || got != head+"NEW\n"+tail {
+	if got, ok := replaceRule(head+"alert tcp any any -> any any (\\\nsid:1;)\n"+tail, 1, "NEW"); !ok || got != head+"NEW\n"+tail {
 		t.Errorf("%q", got)
 	}
-	if _, ok := replace(tail, 2, "NEW"); ok {
+	if _, ok := replaceRule(tail, 2, "NEW"); ok {
 		t.Error("a rule that is not there was replaced")
 	}
-	if got, _ := replace(tail, 0, "NEW"); got != tail+"\nNEW\n" {
+	if got, _ := replaceRule(tail, 0, "NEW"); got != tail+"\nNEW\n" {
 		t.Errorf("%q", got)
 	}
 }

@@ -54,8 +54,8 @@ func (e *Editor) history(key issue.Key) ([]*wire.StoredDocument, error) {
 	return d.Versions, nil
 }
 
-// own returns the newest version of a document of this site with its text; nil when there is none.
-func (e *Editor) own(kind, name string) (*wire.Document, string, error) {
+// newestOwn returns the newest version of a document of this site with its text; nil when there is none.
+func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
 	list, err := e.history(issue.Key{Issuer: e.Rollouts.Site, Kind: kind, Name: name})
 	if err != nil || len(list) == 0 {
 		return nil, "", err
@@ -69,12 +69,12 @@ func (e *Editor) Guard(r api.PolicyRequest) error {
 	if r.Shrink || r.Empty && policy.Empty(r.Body) {
 		return nil
 	}
-	_, old, err := e.own(r.Kind, r.Name)
+	_, old, err := e.newestOwn(r.Kind, r.Name)
 	if err != nil {
 		return err
 	}
 	text, _ := policy.Text(r.Body) // see Editor.text
-	if before, after := entries(r.Kind, old), entries(r.Kind, text); shrinks(before, after) {
+	if before, after := countEntries(r.Kind, old), countEntries(r.Kind, text); shrinks(before, after) {
 		return api.Problemf(api.CodeShrinks, `if that is meant, add --shrink (in the API "shrink": true)`, "%s %s would shrink from %d entries to %d", r.Kind, r.Name, before, after)
 	}
 	return nil
@@ -86,7 +86,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	d, old, err := e.own(r.Kind, r.Name)
+	d, old, err := e.newestOwn(r.Kind, r.Name)
 	if err != nil {
 		return out, err
 	}
@@ -94,7 +94,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	out.From = d.GetVersion()
 	out.Leaves, _ = e.Rollouts.Leaves(ctx, r) // what is wrong with its terms is said by the check, and by issuing
 	if r.Kind == policy.KindRuleset {
-		out.Mistakes = e.mistakes(out.Changes)
+		out.Mistakes = e.ruleErrors(out.Changes)
 	}
 	if out.Covers, err = e.covers(r.Kind, text); err == nil {
 		err = e.markHeld(ctx, r, text, out.Changes)
@@ -102,8 +102,8 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	return out, cmp.Or(err, ctx.Err())
 }
 
-// mistakes compiles the new rules together, and looks closer only at those that are refused.
-func (e *Editor) mistakes(changes []api.PolicyChange) (list []api.RuleMistake) {
+// ruleErrors compiles the new rules together, and looks closer only at those that are refused.
+func (e *Editor) ruleErrors(changes []api.PolicyChange) (list []api.RuleMistake) {
 	var text strings.Builder
 	for _, c := range changes {
 		text.WriteString(strings.TrimRight(c.New, "\\ \t\f\v\r") + "\n")
@@ -119,9 +119,9 @@ func (e *Editor) mistakes(changes []api.PolicyChange) (list []api.RuleMistake) {
 	return list
 }
 
-// versions finds two versions of a document. Without to it is the newest; without from the last before it that differs, nil if none does: a change of
+// findVersions finds two versions of a document. Without to it is the newest; without from the last before it that differs, nil if none does: a change of
 // keys issues everything anew, and that is no change to take back.
-func (e *Editor) versions(key issue.Key, from, to uint64) (older, newer *wire.StoredDocument, err error) {
+func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wire.StoredDocument, err error) {
 	list, err := e.history(key)
 	if err != nil {
 		return nil, nil, err
@@ -139,7 +139,7 @@ func (e *Editor) versions(key issue.Key, from, to uint64) (older, newer *wire.St
 		}
 	}
 	if newer == nil || older == nil && from != 0 {
-		return nil, nil, notKept(list)
+		return nil, nil, versionNotKeptError(list)
 	}
 	return older, newer, nil
 }
@@ -159,7 +159,7 @@ func (e *Editor) Changes(_ context.Context, issuer, kind, name string, from, to 
 	if issuer != "" {
 		key.Issuer = identity.Site(issuer)
 	}
-	older, newer, err := e.versions(key, from, to)
+	older, newer, err := e.findVersions(key, from, to)
 	if err != nil {
 		return out, err
 	}
@@ -200,7 +200,7 @@ func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.Rollback
 		}
 	}
 	if older == nil && r.To != 0 {
-		return none, notKept(d.Versions)
+		return none, versionNotKeptError(d.Versions)
 	}
 	if older == nil {
 		return none, api.Problemf(api.CodeConflict, "to put it out of force: fengsui policy withdraw", "%s %s has no earlier content", kind, name)
@@ -215,7 +215,7 @@ func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.Rollback
 	return e.Rollouts.Restore(ctx, d, older)
 }
 
-func notKept(list []*wire.StoredDocument) error {
+func versionNotKeptError(list []*wire.StoredDocument) error {
 	return api.Problemf(api.CodeNotFound, "", "that version of %s is not here: the oldest kept is %d, the newest %d",
 		issue.KeyOf(list[0].GetHeader()), list[len(list)-1].GetHeader().GetVersion(), list[0].GetHeader().GetVersion())
 }

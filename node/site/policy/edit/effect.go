@@ -27,7 +27,7 @@ func isList(kind string) bool {
 	return kind == policy.KindBlocklist || kind == policy.KindIndicators || kind == policy.KindSuppress
 }
 
-func readListed(kind, line string) (e listEntry, ok bool) {
+func parseListEntry(kind, line string) (e listEntry, ok bool) {
 	if kind == policy.KindBlocklist {
 		e.prefix, e.site = policy.BlocklistEntry(line)
 		return e, e.prefix.IsValid()
@@ -62,13 +62,13 @@ func (e *Editor) covers(kind, text string) (*api.Coverage, error) {
 	return own.Check(entries), nil
 }
 
-// wanted finds the changes whose entry a line of another list holds too: the same one, or a network around it.
-type wanted map[listEntry][]int
+// changeIndex finds the changes whose entry a line of another list holds too: the same one, or a network around it.
+type changeIndex map[listEntry][]int
 
-func wantedOf(kind string, changes []api.PolicyChange) wanted {
-	w := wanted{}
+func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
+	w := changeIndex{}
 	for i, c := range changes {
-		entry, ok := readListed(kind, c.Old+c.New) // only rules have both
+		entry, ok := parseListEntry(kind, c.Old+c.New) // only rules have both
 		if entry.site = ""; ok {
 			w[entry] = append(w[entry], i)
 		}
@@ -80,12 +80,12 @@ func wantedOf(kind string, changes []api.PolicyChange) wanted {
 	return w
 }
 
-// in returns the changes that a list holds, by the site for which its line is; "" stands for all.
-func (w wanted) in(kind, text string) map[string][]int {
+// findIn returns the changes that a list holds, by the site for which its line is; "" stands for all.
+func (i changeIndex) findIn(kind, text string) map[string][]int {
 	found, seen := map[string][]int{}, map[listEntry]bool{}
 	for l := range lines(kind, text) {
-		entry, ok := readListed(kind, l.text)
-		if changes := w[listEntry{prefix: entry.prefix, text: entry.text}]; ok && changes != nil && !seen[entry] {
+		entry, ok := parseListEntry(kind, l.text)
+		if changes := i[listEntry{prefix: entry.prefix, text: entry.text}]; ok && changes != nil && !seen[entry] {
 			found[entry.site], seen[entry] = append(found[entry.site], changes...), true
 		}
 	}
@@ -98,7 +98,7 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 		return nil
 	}
 	sites, _ := e.Rollouts.Sites(ctx, r) // see Preview
-	own, now, w := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(), wantedOf(r.Kind, changes)
+	own, now, w := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(), newChangeIndex(r.Kind, changes)
 	note := func(site string, by issue.Key, found map[string][]int) {
 		for _, i := range slices.Concat(found[""], found[site]) {
 			c := &changes[i]
@@ -117,7 +117,7 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 		issue.Key
 		number uint64
 	}
-	draft, read := w.in(r.Kind, text), map[version]map[string][]int{}
+	draft, read := w.findIn(r.Kind, text), map[version]map[string][]int{}
 	for _, site := range sites {
 		note(site, own, draft)
 		all, err := e.Rollouts.Shelf.Standings(issue.Place{Site: identity.Site(site), Tree: e.Rollouts.Tree, Now: now}, func(kind string) bool { return kind == r.Kind })
@@ -134,7 +134,7 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 				if err != nil {
 					return err
 				}
-				read[v] = w.in(r.Kind, other)
+				read[v] = w.findIn(r.Kind, other)
 			}
 			note(site, s.Key, read[v])
 		}

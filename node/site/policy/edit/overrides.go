@@ -25,7 +25,7 @@ const overridesName = "local"
 
 // SortOverrides puts policies of overrides into the order in which they apply, so that the last wins: the nearer site after the one above it, and
 // mandatory ones after all others, the highest site's last.
-func SortOverrides(docs []policy.Document, shelf issue.Store, tree *topology.Lineage) {
+func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lineage) {
 	rank := map[policy.Key]int{}
 	for _, d := range docs {
 		issuer := identity.Site(d.Issuer)
@@ -34,8 +34,8 @@ func SortOverrides(docs []policy.Document, shelf issue.Store, tree *topology.Lin
 				rank[d.Key]++
 			}
 		}
-		dossier, err := shelf.DocumentInfo(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
-		if err == nil && issue.TermsOf(dossier.Version(d.Version).GetHeader()).Mandatory { // a draft has no terms yet
+		history, err := store.DocumentInfo(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
+		if err == nil && issue.TermsOf(history.Version(d.Version).GetHeader()).Mandatory { // a draft has no terms yet
 			rank[d.Key] = 2*len(docs) - rank[d.Key]
 		}
 	}
@@ -109,15 +109,15 @@ func (e *Editor) sigmaFiles(ctx context.Context, without policy.Key) ([]sigma.Fi
 
 // layer is the site's overrides with what they do to its signatures.
 type layer struct {
-	of      string // the versions that it was worked out for
-	changes []override.Change
-	list    []api.RuleOverride // one for each change
-	effects map[override.Place]override.Effect
-	options signature.Options
+	cacheKey string // the versions that it was worked out for
+	changes  []override.Change
+	list     []api.RuleOverride // one for each change
+	effects  map[override.Place]override.Effect
+	options  signature.Options
 }
 
-// layerOver applies the overrides in force. The last result is kept: the console searches rules at every key.
-func (e *Editor) layerOver(ctx context.Context, sets []ruleSet) (*layer, error) {
+// overrideLayer applies the overrides in force. The last result is kept: the console searches rules at every key.
+func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, error) {
 	docs, err := e.inForce(ctx, policy.KindOverrides)
 	if err != nil {
 		return nil, err
@@ -126,35 +126,35 @@ func (e *Editor) layerOver(ctx context.Context, sets []ruleSet) (*layer, error) 
 	l := &layer{}
 	var sources []signature.Source
 	for _, s := range sets {
-		sources, l.of = append(sources, s.Source), l.of+fmt.Sprintln(s.Name, s.version, len(s.Text))
+		sources, l.cacheKey = append(sources, s.Source), l.cacheKey+fmt.Sprintln(s.Name, s.version, len(s.Text))
 	}
 	for _, d := range docs {
-		l.of += fmt.Sprintln(d.Key, d.Version)
+		l.cacheKey += fmt.Sprintln(d.Key, d.Version)
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.layer != nil && e.layer.of == l.of {
+	if e.layer != nil && e.layer.cacheKey == l.cacheKey {
 		return e.layer, nil
 	}
 	for _, d := range docs {
 		changes, _ := override.Parse(string(d.Body)) // nodes say what is wrong with it
 		for _, c := range changes {
-			l.changes, l.list = append(l.changes, c), append(l.list, listed(d.Key, c))
+			l.changes, l.list = append(l.changes, c), append(l.list, toRuleOverride(d.Key, c))
 		}
 	}
 	res := override.Apply(sources, e.Runner.CurrentOptions(), l.changes)
 	for i, o := range res.Outcomes {
-		count(&l.list[i], o)
+		setOutcome(&l.list[i], o)
 	}
 	l.effects, l.options, e.layer = res.Effects, res.Options, l
 	return l, nil
 }
 
-func listed(key policy.Key, c override.Change) api.RuleOverride {
+func toRuleOverride(key policy.Key, c override.Change) api.RuleOverride {
 	return api.RuleOverride{Issuer: key.Issuer, Name: key.Name, Text: c.String(), Action: c.Action, Selector: c.Selector, Value: c.Value, With: c.With, Note: c.Note}
 }
 
-func count(into *api.RuleOverride, o override.Outcome) {
+func setOutcome(into *api.RuleOverride, o override.Outcome) {
 	into.Matched, into.Kept, into.Failed, into.Reason = o.Matched, o.Kept, o.Failed, o.Reason
 }
 
@@ -164,7 +164,7 @@ func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 	if err != nil {
 		return nil, err
 	}
-	l, err := e.layerOver(ctx, sets)
+	l, err := e.overrideLayer(ctx, sets)
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +176,7 @@ func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 	set, _ := sigma.Compile(files, sigmarule.Options{Values: e.Values}) // nodes say what is refused
 	for i, o := range override.ApplySigma(set, l.changes) {
 		if l.changes[i].ForSigma() {
-			count(&list[i], o)
+			setOutcome(&list[i], o)
 		}
 	}
 	return list, err
@@ -185,23 +185,23 @@ func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 // ChangeOverrides issues the next version of a list of this site's overrides. Comments and other lines of it stay.
 func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (out api.OverrideResult, err error) {
 	r.Name = cmp.Or(r.Name, overridesName)
-	added, err := toAdd(r)
+	added, err := parseAdded(r)
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	if len(added)+len(r.Remove) == 0 {
 		return out, api.Problemf(api.CodeBadRequest, "", "there is no override to add or to remove")
 	}
-	d, text, err := e.own(policy.KindOverrides, r.Name)
+	d, text, err := e.newestOwn(policy.KindOverrides, r.Name)
 	if err != nil {
 		return out, err
 	}
-	if dossier, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
+	if history, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return out, err
-	} else if issue.Unfinished(d, dossier.Progress) { // the next version would bring all of it to everybody at once
+	} else if issue.Unfinished(d, history.Progress) { // the next version would bring all of it to everybody at once
 		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)
 	}
-	if text, out.Removed, err = edited(text, added, r.Remove); err != nil {
+	if text, out.Removed, err = editOverrideList(text, added, r.Remove); err != nil {
 		return out, err
 	}
 	if out.Policy, err = e.Issue(ctx, api.PolicyRequest{
@@ -221,13 +221,13 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 		}
 	}
 	for _, c := range added {
-		out.Added = append(out.Added, cmp.Or(counted[c.String()], listed(key, c))) // the list may be meant for other sites
+		out.Added = append(out.Added, cmp.Or(counted[c.String()], toRuleOverride(key, c))) // the list may be meant for other sites
 	}
 	return out, err
 }
 
-// toAdd reads the overrides of a request. Of several with one subject the last stays.
-func toAdd(r api.OverrideRequest) ([]override.Change, error) {
+// parseAdded reads the overrides of a request. Of several with one subject the last stays.
+func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 	changes, err := rulefile.Overrides(inputsOf(r.Files))
 	if err != nil {
 		return nil, err
@@ -250,8 +250,8 @@ func toAdd(r api.OverrideRequest) ([]override.Change, error) {
 	return last, nil
 }
 
-// edited is a list without the lines that are removed or replaced, and with the new ones at its end.
-func edited(text string, added []override.Change, remove []string) (after string, removed int, err error) {
+// editOverrideList is a list without the lines that are removed or replaced, and with the new ones at its end.
+func editOverrideList(text string, added []override.Change, remove []string) (after string, removed int, err error) {
 	replaced, found := map[string]bool{}, make([]bool, len(remove))
 	for _, c := range added {
 		replaced[c.Subject()] = true
@@ -263,13 +263,13 @@ func edited(text string, added []override.Change, remove []string) (after string
 	var b strings.Builder
 	for line := range strings.Lines(text) {
 		c, err := override.ParseLine(strings.TrimPrefix(line, "\ufeff"))
-		gone := false
+		isRemoved := false
 		for i, names := range matchers {
 			if err == nil && names(c) {
-				found[i], gone = true, true
+				found[i], isRemoved = true, true
 			}
 		}
-		if gone {
+		if isRemoved {
 			removed++
 		} else if err != nil || !replaced[c.Subject()] {
 			b.WriteString(strings.TrimRight(line, "\r\n") + "\n")

@@ -18,7 +18,7 @@ import (
 	"fengsui/node/site/policy/rollout"
 )
 
-const rulesListed = 200
+const maxRulesListed = 200
 
 // rule returns the rule that a line is, or that it comments out. It only glances: sets have tens of thousands.
 func (l line) rule() (text string, ok bool) {
@@ -37,7 +37,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 	if err != nil {
 		return out, err
 	}
-	layer, err := e.layerOver(ctx, sets)
+	layer, err := e.overrideLayer(ctx, sets)
 	if err != nil {
 		return out, err
 	}
@@ -57,7 +57,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 				r.Group = strings.TrimSuffix(path.Base(file), ".rules")
 			}
 			effect, overridden := layer.effects[override.Place{Source: i, Line: l.number}]
-			if r.Off = overridden && !effect.On || !overridden && !l.entry(); !r.Off {
+			if r.Off = overridden && !effect.On || !overridden && !l.isEntry(); !r.Off {
 				out.Total++
 			}
 			text, ok := l.rule()
@@ -68,8 +68,8 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			if r.Off {
 				state, count = "off", &out.Off
 			}
-			if *count++; len(out.Rules) < rulesListed && (f.State == "" || f.State == state) {
-				r.SID, r.Text, r.Commented, r.Silent, r.Overrides = sidOf(text), text, !l.entry(), effect.Silent, nil
+			if *count++; len(out.Rules) < maxRulesListed && (f.State == "" || f.State == state) {
+				r.SID, r.Text, r.Commented, r.Silent, r.Overrides = sidOf(text), text, !l.isEntry(), effect.Silent, nil
 				for _, n := range effect.Changes {
 					r.Overrides = append(r.Overrides, layer.list[n])
 				}
@@ -106,19 +106,19 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 			return none, api.Problemf(api.CodeConflict, "choose another", "sid %d is taken in the rule set %s of %s", sid, taken.Rules[0].Name, taken.Rules[0].Issuer)
 		}
 	}
-	d, set, err := e.own(policy.KindRuleset, r.Name)
+	d, set, err := e.newestOwn(policy.KindRuleset, r.Name)
 	if err != nil {
 		return none, err
 	}
-	if dossier, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
+	if history, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return none, err
-	} else if issue.Unfinished(d, dossier.Progress) { // the next version would bring all of it to everybody at once
+	} else if issue.Unfinished(d, history.Progress) { // the next version would bring all of it to everybody at once
 		return none, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the rule set %s is rolling out", d.GetVersion(), r.Name)
 	}
 	if r.Off {
 		text = "# " + text
 	}
-	set, ok := replace(set, r.SID, text)
+	set, ok := replaceRule(set, r.SID, text)
 	if !ok {
 		return none, api.Problemf(api.CodeNotFound, "a rule from above is changed by the site that issued it", "this site's rule set %s has no rule %d", r.Name, r.SID)
 	}
@@ -131,8 +131,8 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 	})
 }
 
-// replace puts text in the place of the rule sid, the one in force rather than a copy in a comment; for sid 0, at the end.
-func replace(set string, sid uint32, text string) (string, bool) {
+// replaceRule puts text in the place of the rule sid, the one in force rather than a copy in a comment; for sid 0, at the end.
+func replaceRule(set string, sid uint32, text string) (string, bool) {
 	if sid == 0 {
 		if set != "" && !strings.HasSuffix(set, "\n") {
 			set += "\n"
@@ -141,7 +141,7 @@ func replace(set string, sid uint32, text string) (string, bool) {
 	}
 	var at line
 	for l := range lines(policy.KindRuleset, set) {
-		if old, ok := l.rule(); ok && !at.entry() && hasSID(old, sid) {
+		if old, ok := l.rule(); ok && !at.isEntry() && hasSID(old, sid) {
 			at = l
 		}
 	}

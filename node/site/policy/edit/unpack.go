@@ -18,7 +18,7 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-const reasonsListed = 20
+const maxReasonsListed = 20
 
 func inputsOf(files []api.PolicyFile) (inputs []rulefile.Input) {
 	for _, f := range files {
@@ -54,7 +54,7 @@ func (e *Editor) CheckBody(r api.PolicyRequest) string {
 // Entries counts the rules or other entries of a body.
 func Entries(kind string, body []byte) int {
 	text, _ := policy.Text(body) // see Editor.text
-	return entries(kind, text)
+	return countEntries(kind, text)
 }
 
 // SkipRefused leaves the rules out of a draft that this node would refuse it for, also those whose id another policy has. skipped is nil if there is none.
@@ -72,7 +72,7 @@ func (e *Editor) SkipRefused(ctx context.Context, kind, name string, body []byte
 	key := policy.Key{Issuer: e.Rollouts.Site.String(), Kind: kind, Name: name}
 	skipped = &api.SkippedRules{}
 	skip := func(reason string) {
-		if skipped.Count++; len(skipped.Reasons) < reasonsListed {
+		if skipped.Count++; len(skipped.Reasons) < maxReasonsListed {
 			skipped.Reasons = append(skipped.Reasons, fmt.Sprintf("%.300s", reason))
 		}
 	}
@@ -106,7 +106,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	taken := map[uint32]string{}
 	for _, s := range others {
 		for l := range lines(policy.KindRuleset, s.Text) {
-			if l.entry() {
+			if l.isEntry() {
 				taken[sidOf(l.text)] = s.Name
 			}
 		}
@@ -120,7 +120,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 		for last := l.number + strings.Count(strings.TrimSuffix(raw, "\n"), "\n"); len(refusals) > 0 && refusals[0].Line <= last; refusals = refusals[1:] {
 			reason = strings.TrimPrefix(refusals[0].Keyword+": "+refusals[0].Reason, ": ")
 		}
-		if !l.entry() {
+		if !l.isEntry() {
 			out.WriteString(strings.ToValidUTF8(raw, "?"))
 			continue
 		}
