@@ -15,7 +15,7 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// Unpacked tells how the body of a request was made.
+// Unpacked describes how the body of a request was produced.
 type Unpacked struct {
 	Skipped *api.SkippedRules
 	Account *api.PolicyAccount
@@ -24,8 +24,9 @@ type Unpacked struct {
 	Refusal string
 }
 
-// Unpack makes the canonical body of a request: it opens archives, decodes text, converts tables and loose lists, and leaves refused rules out if the
-// request says so. Every policy that is previewed, checked or issued passes here.
+// Unpack converts the body of a request to its canonical form. It opens archives, decodes text, converts tables and
+// loose lists, and leaves out refused rules if the request says so. Every policy that is previewed, checked or issued
+// passes through it.
 func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked, err error) {
 	format, isList := e.Formats[r.Kind]
 	switch {
@@ -54,7 +55,7 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	return out, err
 }
 
-// bodyFile is a body without its gzip.
+// bodyFile returns a body as a file, decompressed.
 func bodyFile(body []byte) (rulefile.File, error) {
 	files, _, err := rulefile.Unpack(rulefile.File{Name: "the file", Content: body})
 	if err != nil || len(files) != 1 {
@@ -63,7 +64,8 @@ func bodyFile(body []byte) (rulefile.File, error) {
 	return files[0], nil
 }
 
-// decodeBody returns a body as UTF-8 text. One that needs no change keeps its bytes, and its gzip.
+// decodeBody returns a body as UTF-8 text. A body that needs no change is returned as it is, including its gzip
+// compression.
 func decodeBody(kind string, body []byte) ([]byte, error) {
 	file, err := bodyFile(body)
 	if err != nil {
@@ -97,7 +99,7 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 	read, err := format.Read(files, r.Columns)
 	out.Account, out.Table = read.Account, read.Table
 	switch isOffice := func(f rulefile.File) bool { return rulefile.IsOffice(f.Content) }; {
-	case err != nil && r.Force && !slices.ContainsFunc(files, isOffice): // signed as it is, for the sites to judge
+	case err != nil && r.Force && !slices.ContainsFunc(files, isOffice): // forced: sign it unconverted, and let the sites accept or refuse it
 		inputs := make([]rulefile.Input, len(files))
 		for i, f := range files {
 			inputs[i].File = f

@@ -12,14 +12,14 @@ import (
 
 const (
 	changesMax = 500
-	titleMax   = 60 // letters
+	titleMax   = 60 // characters
 )
 
-// line is a line of a document, with those that a backslash joins to it.
+// line is a logical line of a document, including any lines that a backslash joins to it.
 type line struct {
-	text       string // without space at its end
+	text       string // without trailing whitespace
 	number     int
-	start, end int // in the document, with the line break
+	start, end int // byte offsets in the document, including the line break
 }
 
 func (l line) isEntry() bool {
@@ -46,7 +46,7 @@ func lines(kind, text string) iter.Seq[line] {
 	}
 }
 
-// countEntries counts what a person would: rules, packs, or lines that say something.
+// countEntries counts the entries of a document as a user would: rules, packs, or lines other than blanks and comments.
 func countEntries(kind, text string) (n int) {
 	entryPrefix := map[string]string{policy.KindSigma: "title:", policy.KindScenario: "scenario:", policy.KindBusiness: "system:", policy.KindPacks: "pack:"}[kind]
 	for l := range lines(kind, text) {
@@ -59,7 +59,7 @@ func countEntries(kind, text string) (n int) {
 
 func shrinks(before, after int) bool { return before > 0 && 2*after <= before }
 
-// sidOf is 0 for what is no rule.
+// sidOf returns the sid of a rule, or 0 if text is not a rule.
 func sidOf(text string) uint32 {
 	var word string
 	rule.Read("", text, func(r *rule.Rule) { word, _ = r.First("sid") }, func(p *rule.Problem) { word = p.SID })
@@ -70,7 +70,7 @@ func sidOf(text string) uint32 {
 	return uint32(sid)
 }
 
-// linesOnlyIn yields the lines of a that b has not, each with its sid if it is a rule.
+// linesOnlyIn yields the lines of a that are not in b, each with its sid if it is a rule.
 func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
 	has := map[string]int{}
 	for l := range lines(kind, b) {
@@ -93,7 +93,8 @@ func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
 	}
 }
 
-// compare takes documents as sets of lines, which is how feeds change: order and comments are no difference, and a rule is known again by its sid.
+// compare diffs two documents as sets of lines, which suits the way feeds change. Order and comments are ignored, and a
+// changed rule is recognized by its sid.
 func compare(kind, before, after string) api.PolicyChanges {
 	out := api.PolicyChanges{Title: title(kind, after), Before: countEntries(kind, before), After: countEntries(kind, after), Changes: []api.PolicyChange{}}
 	out.Shrinks = shrinks(out.Before, out.After)
@@ -124,7 +125,8 @@ func compare(kind, before, after string) api.PolicyChanges {
 	return out
 }
 
-// title is a short comment in the first line. That of a Sigma bundle only names a file.
+// title returns the comment in the first line, if it is short. In a Sigma bundle that comment only names a file, so it
+// is ignored.
 func title(kind, text string) string {
 	first, _, _ := strings.Cut(text, "\n")
 	comment, ok := strings.CutPrefix(first, "#")

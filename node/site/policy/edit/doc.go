@@ -1,6 +1,6 @@
-// Package edit is the issuer's side of documents: it looks at what a new version would replace, compares versions, brings earlier content back,
-// and finds and changes single rules.
+// Package edit implements the issuer's side of policies (documents). It previews the effect of a new version, compares
+// versions, rolls back to earlier content, and finds and changes single rules.
 //
-// Nothing here changes a document in place. Whatever is done is the next version, signed and sent down like any other (cascade/issue); putting it into
-// force is left to package policy.
+// No document is changed in place. Every change is a new version, signed and sent down like any other (cascade/issue).
+// Package policy applies it.
 package edit

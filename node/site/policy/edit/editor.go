@@ -28,24 +28,25 @@ type Editor struct {
 	Issue    func(context.Context, api.PolicyRequest) (api.Policy, error)
 	// Builtin returns the built-in rules that are in force.
 	Builtin func() ([]signature.Source, []sigma.File)
-	Values  map[string][]string                             // of placeholders in Sigma rules
-	Formats map[string]listfile.Format                      // of the kinds that may come as tables
-	Checks  map[string]func(name string, body []byte) error // what refuses a kind before it is signed, even with force
-	// Coverage returns the addresses that are the site's own.
+	Values  map[string][]string                             // values of placeholders in Sigma rules
+	Formats map[string]listfile.Format                      // for the kinds that may be given as tables
+	Checks  map[string]func(name string, body []byte) error // by kind: checks before signing, which force does not override
+	// Coverage returns the index of the site's own addresses.
 	Coverage func() (*coverage.Index, error)
 
 	mu    sync.Mutex
-	layer *layer // the last that was worked out
+	layer *layer // the most recently computed
 }
 
-// text is empty for a body that no node can read: such a document has no entries, and must not stand in the way of its replacement.
+// text returns the text of a version. It is empty for a body that no node can read, so that such a document has no
+// entries and does not block its replacement.
 func (e *Editor) text(d *wire.StoredDocument) (string, error) {
 	body, err := e.Rollouts.Shelf.Body(d)
 	text, _ := policy.Text(body)
 	return text, err
 }
 
-// history lists the versions kept, the newest first.
+// history lists the retained versions, newest first.
 func (e *Editor) history(key issue.Key) ([]*wire.StoredDocument, error) {
 	d, err := e.Rollouts.Shelf.DocumentInfo(key)
 	if err != nil {
@@ -54,7 +55,7 @@ func (e *Editor) history(key issue.Key) ([]*wire.StoredDocument, error) {
 	return d.Versions, nil
 }
 
-// newestOwn returns the newest version of a document of this site with its text; nil when there is none.
+// newestOwn returns the newest version of one of this site's documents with its text, or nil if there is none.
 func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
 	list, err := e.history(issue.Key{Issuer: e.Rollouts.Site, Kind: kind, Name: name})
 	if err != nil || len(list) == 0 {
@@ -64,7 +65,8 @@ func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
 	return list[0].GetHeader(), text, err
 }
 
-// Guard refuses a request that would take half of a document's entries or more out of force without saying so: mostly a file was cut off, or is the wrong one.
+// Guard refuses a request that would remove half or more of a document's entries, unless it confirms that. Usually the
+// file was truncated, or is the wrong one.
 func (e *Editor) Guard(r api.PolicyRequest) error {
 	if r.Shrink || r.Empty && policy.Empty(r.Body) {
 		return nil
@@ -80,7 +82,7 @@ func (e *Editor) Guard(r api.PolicyRequest) error {
 	return nil
 }
 
-// Preview compares a request with what it would replace, and checks the rules that are listed as new.
+// Preview compares a request with the version that it would replace, and checks the rules that are listed as new.
 func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.PolicyChanges, err error) {
 	text, err := policy.Text(r.Body)
 	if err != nil {
@@ -92,7 +94,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	}
 	out = compare(r.Kind, old, text)
 	out.From = d.GetVersion()
-	out.Leaves, _ = e.Rollouts.Leaves(ctx, r) // what is wrong with its terms is said by the check, and by issuing
+	out.Leaves, _ = e.Rollouts.Leaves(ctx, r) // errors in its terms are reported by the check, and by issuing
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.ruleErrors(out.Changes)
 	}
@@ -102,7 +104,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	return out, cmp.Or(err, ctx.Err())
 }
 
-// ruleErrors compiles the new rules together, and looks closer only at those that are refused.
+// ruleErrors compiles the new rules together, and then checks only the refused ones individually.
 func (e *Editor) ruleErrors(changes []api.PolicyChange) (list []api.RuleMistake) {
 	var text strings.Builder
 	for _, c := range changes {
@@ -119,8 +121,9 @@ func (e *Editor) ruleErrors(changes []api.PolicyChange) (list []api.RuleMistake)
 	return list
 }
 
-// findVersions finds two versions of a document. Without to it is the newest; without from the last before it that differs, nil if none does: a change of
-// keys issues everything anew, and that is no change to take back.
+// findVersions finds two versions of a document. If to is 0, the newer one is the newest. If from is 0, the older one
+// is the latest before it that differs, or nil if none does. Identical versions are skipped because a change of keys
+// reissues every document.
 func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wire.StoredDocument, err error) {
 	list, err := e.history(key)
 	if err != nil {
@@ -144,7 +147,8 @@ func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wir
 	return older, newer, nil
 }
 
-// Changes compares two versions. Without an issuer it is the nearest site that has issued one of that name.
+// Changes compares two versions. If issuer is empty, it uses the nearest site that has issued a document with that
+// name.
 func (e *Editor) Changes(_ context.Context, issuer, kind, name string, from, to uint64) (out api.PolicyChanges, err error) {
 	all, err := e.Rollouts.Shelf.Documents()
 	if err != nil {
@@ -177,14 +181,15 @@ func (e *Editor) Changes(_ context.Context, issuer, kind, name string, from, to 
 	return out, err
 }
 
-// differ tells whether two versions put anything else into force, or anywhere else; by which waves is no difference.
+// differ reports whether two versions differ in content, targets or terms. The waves of the roll-out are ignored.
 func differ(a, b *wire.Document) bool {
 	x, y := rollout.PolicyOf(a), rollout.PolicyOf(b)
 	return x.Digest != y.Digest || !slices.Equal(x.Targets, y.Targets) || !reflect.DeepEqual(x.Terms, y.Terms)
 }
 
-// Rollback issues the content, targets and terms of an earlier version as the next one: versions never go backwards. A roll-out that is under way goes back to
-// what the other sites still have. One that was given up is never gone back to, unless it is named.
+// Rollback issues the content, targets and terms of an earlier version as the next one, because version numbers never
+// decrease. A roll-out in progress is rolled back to the version that the other sites still have. An abandoned version
+// is restored only if the request names it.
 func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.RollbackRequest) (none api.Policy, err error) {
 	d, err := e.Rollouts.Own(kind, name, r.Replaces)
 	if err != nil {

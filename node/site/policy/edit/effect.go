@@ -15,14 +15,14 @@ import (
 	"fengsui/node/site/policy/coverage"
 )
 
-// listEntry is an entry of a list, as far as two lists can agree on it.
+// listEntry is the part of a list's line by which it is compared with the lines of other lists.
 type listEntry struct {
-	prefix netip.Prefix // of a block list
-	text   string       // of other kinds
-	site   string       // the only one for which the line is
+	prefix netip.Prefix // for a block list
+	text   string       // for other kinds
+	site   string       // the site that the line is restricted to
 }
 
-// isList tells whether documents of a kind add up, and may repeat each other.
+// isList reports whether the documents of a kind are merged, so that they may have entries in common.
 func isList(kind string) bool {
 	return kind == policy.KindBlocklist || kind == policy.KindIndicators || kind == policy.KindSuppress
 }
@@ -36,7 +36,7 @@ func parseListEntry(kind, line string) (e listEntry, ok bool) {
 	if i := slices.IndexFunc(words, func(w string) bool { return w[0] == '#' }); i >= 0 {
 		words = words[:i]
 	}
-	if kind == policy.KindIndicators && len(words) >= 2 { // the rest describes it
+	if kind == policy.KindIndicators && len(words) >= 2 { // the remaining words are a description
 		if words = []string{strings.ToLower(words[0]), words[1]}; words[0] != "url" {
 			words[1] = strings.ToLower(words[1])
 		}
@@ -44,7 +44,7 @@ func parseListEntry(kind, line string) (e listEntry, ok bool) {
 	return listEntry{text: strings.Join(words, " ")}, len(words) > 0
 }
 
-// covers reports what a block list cuts off of the site's own.
+// covers reports which of the site's own addresses a block list would cut off.
 func (e *Editor) covers(kind, text string) (*api.Coverage, error) {
 	if kind != policy.KindBlocklist {
 		return nil, nil
@@ -62,13 +62,13 @@ func (e *Editor) covers(kind, text string) (*api.Coverage, error) {
 	return own.Check(entries), nil
 }
 
-// changeIndex finds the changes whose entry a line of another list holds too: the same one, or a network around it.
+// changeIndex maps a list entry to the changes that it covers: those with the same entry, or with a network inside it.
 type changeIndex map[listEntry][]int
 
 func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 	w := changeIndex{}
 	for i, c := range changes {
-		entry, ok := parseListEntry(kind, c.Old+c.New) // only rules have both
+		entry, ok := parseListEntry(kind, c.Old+c.New) // only changed rules have both Old and New
 		if entry.site = ""; ok {
 			w[entry] = append(w[entry], i)
 		}
@@ -80,7 +80,8 @@ func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 	return w
 }
 
-// findIn returns the changes that a list holds, by the site for which its line is; "" stands for all.
+// findIn returns the changes that a list covers, grouped by the site that the covering line is restricted to; "" means
+// all sites.
 func (i changeIndex) findIn(kind, text string) map[string][]int {
 	found, seen := map[string][]int{}, map[listEntry]bool{}
 	for l := range lines(kind, text) {
@@ -92,7 +93,8 @@ func (i changeIndex) findIn(kind, text string) map[string][]int {
 	return found
 }
 
-// markHeld notes the changes that make no difference at some sites, since lists add up. It knows the lists of this site and of those above.
+// markHeld marks the changes that have no effect at some sites, because another list there covers the same entry. It
+// considers the lists of this site and of the sites above.
 func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange) error {
 	if !isList(r.Kind) || len(changes) == 0 {
 		return nil
@@ -147,12 +149,12 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 	return nil
 }
 
-// overrides tells whether a document of this site takes the place of a default from above.
+// overrides reports whether this site's document replaces a default from a site above.
 func (e *Editor) overrides(own issue.Key, s issue.Standing) bool {
 	return s.Name == own.Name && e.Rollouts.Tree.Above(s.Issuer, own.Issuer) && issue.TermsOf(s.Versions[0].GetHeader()).Default
 }
 
-// unexpired is the text of a version without the lines that have run out.
+// unexpired returns the text of a version without its expired lines.
 func (e *Editor) unexpired(d *wire.StoredDocument, now time.Time) (string, error) {
 	text, err := e.text(d)
 	key := policy.Key{Kind: d.GetHeader().GetKind(), Name: d.GetHeader().GetName()}

@@ -23,8 +23,8 @@ import (
 // overridesName is the policy that holds a site's overrides, unless another is named.
 const overridesName = "local"
 
-// SortOverrides puts policies of overrides into the order in which they apply, so that the last wins: the nearer site after the one above it, and
-// mandatory ones after all others, the highest site's last.
+// SortOverrides sorts override policies into the order in which they apply, so that the last wins. A nearer site comes
+// after the sites above it. Mandatory policies come after all others, that of the highest site last.
 func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lineage) {
 	rank := map[policy.Key]int{}
 	for _, d := range docs {
@@ -72,7 +72,7 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 	return sets, nil
 }
 
-// inForce opens the documents of a kind that are to be in force at this site.
+// inForce loads the documents of a kind that apply to this site.
 func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Document, err error) {
 	heads, err := e.Rollouts.Reconciler.Heads()
 	if err != nil {
@@ -92,7 +92,7 @@ func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Docume
 	return docs, nil
 }
 
-// sigmaFiles lists the built-in Sigma rules and those in force, without one document.
+// sigmaFiles lists the built-in Sigma rules and those in force, except for one document.
 func (e *Editor) sigmaFiles(ctx context.Context, without policy.Key) ([]sigma.File, error) {
 	docs, err := e.inForce(ctx, policy.KindSigma)
 	_, files := e.Builtin()
@@ -107,16 +107,17 @@ func (e *Editor) sigmaFiles(ctx context.Context, without policy.Key) ([]sigma.Fi
 	return files, err
 }
 
-// layer is the site's overrides with what they do to its signatures.
+// layer holds the site's overrides and their effects on its signatures.
 type layer struct {
-	cacheKey string // the versions that it was worked out for
+	cacheKey string // the versions for which it was computed
 	changes  []override.Change
 	list     []api.RuleOverride // one for each change
 	effects  map[override.Place]override.Effect
 	options  signature.Options
 }
 
-// overrideLayer applies the overrides in force. The last result is kept: the console searches rules at every key.
+// overrideLayer applies the overrides in force to the rule sets. The last result is cached, because the console
+// searches rules on every keystroke.
 func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, error) {
 	docs, err := e.inForce(ctx, policy.KindOverrides)
 	if err != nil {
@@ -137,7 +138,7 @@ func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, err
 		return e.layer, nil
 	}
 	for _, d := range docs {
-		changes, _ := override.Parse(string(d.Body)) // nodes say what is wrong with it
+		changes, _ := override.Parse(string(d.Body)) // the nodes report its errors
 		for _, c := range changes {
 			l.changes, l.list = append(l.changes, c), append(l.list, toRuleOverride(d.Key, c))
 		}
@@ -158,7 +159,8 @@ func setOutcome(into *api.RuleOverride, o override.Outcome) {
 	into.Matched, into.Kept, into.Failed, into.Reason = o.Matched, o.Kept, o.Failed, o.Reason
 }
 
-// Overrides lists those in force at this site, in the order in which they apply, each with the number of rules that it selects.
+// Overrides lists the overrides in force at this site, in the order in which they apply, each with the number of rules
+// that it selects.
 func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 	sets, err := e.ruleSets()
 	if err != nil {
@@ -173,7 +175,7 @@ func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 		return list, nil
 	}
 	files, err := e.sigmaFiles(ctx, policy.Key{})
-	set, _ := sigma.Compile(files, sigmarule.Options{Values: e.Values}) // nodes say what is refused
+	set, _ := sigma.Compile(files, sigmarule.Options{Values: e.Values}) // the nodes report refused rules
 	for i, o := range override.ApplySigma(set, l.changes) {
 		if l.changes[i].ForSigma() {
 			setOutcome(&list[i], o)
@@ -182,7 +184,7 @@ func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 	return list, err
 }
 
-// ChangeOverrides issues the next version of a list of this site's overrides. Comments and other lines of it stay.
+// ChangeOverrides issues the next version of one of this site's override lists. Comments and other lines are preserved.
 func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (out api.OverrideResult, err error) {
 	r.Name = cmp.Or(r.Name, overridesName)
 	added, err := parseAdded(r)
@@ -198,7 +200,7 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	}
 	if history, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return out, err
-	} else if issue.Unfinished(d, history.Progress) { // the next version would bring all of it to everybody at once
+	} else if issue.Unfinished(d, history.Progress) { // a new version would send the unfinished one's changes to all sites at once
 		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)
 	}
 	if text, out.Removed, err = editOverrideList(text, added, r.Remove); err != nil {
@@ -226,7 +228,7 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	return out, err
 }
 
-// parseAdded reads the overrides of a request. Of several with one subject the last stays.
+// parseAdded parses the overrides that a request adds. Of several with the same subject, the last is kept.
 func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 	changes, err := rulefile.Overrides(inputsOf(r.Files))
 	if err != nil {
@@ -250,7 +252,7 @@ func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 	return last, nil
 }
 
-// editOverrideList is a list without the lines that are removed or replaced, and with the new ones at its end.
+// editOverrideList returns a list without the removed or replaced lines, and with the added ones at its end.
 func editOverrideList(text string, added []override.Change, remove []string) (after string, removed int, err error) {
 	replaced, found := map[string]bool{}, make([]bool, len(remove))
 	for _, c := range added {

@@ -20,7 +20,8 @@ import (
 
 const maxRulesListed = 200
 
-// rule returns the rule that a line is, or that it comments out. It only glances: sets have tens of thousands.
+// rule returns the rule on a line, even if it is commented out. The test is superficial, because sets have tens of
+// thousands of lines.
 func (l line) rule() (text string, ok bool) {
 	text = strings.TrimLeft(l.text, "# \t")
 	return text, strings.HasSuffix(text, ")") && strings.Contains(text, "sid:")
@@ -30,7 +31,8 @@ func hasSID(text string, sid uint32) bool {
 	return strings.Contains(text, strconv.FormatUint(uint64(sid), 10)) && sidOf(text) == sid
 }
 
-// Rules looks through the built-in signatures and the newest version of every rule set that this site holds, with the overrides applied.
+// Rules searches the built-in signatures and the newest version of every rule set that this site holds, with the
+// overrides applied.
 func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, error) {
 	out := api.RuleList{Rules: []api.TrafficRule{}}
 	sets, err := e.ruleSets()
@@ -78,7 +80,7 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			}
 		}
 	}
-	set, _ := signature.Compile(compiled, layer.options) // a refused rule stays without a level
+	set, _ := signature.Compile(compiled, layer.options) // a refused rule is listed without a level
 	set.Rules(func(m *signature.Meta) {
 		i, _ := strconv.Atoi(m.File)
 		r := &out.Rules[i]
@@ -88,7 +90,8 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 	return out, ctx.Err()
 }
 
-// PutRule issues an own rule set with one rule added or replaced. Every other byte of it stays.
+// PutRule issues the next version of one of this site's rule sets, with one rule added or replaced. The rest of the
+// text is unchanged.
 func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, err error) {
 	text := dryrun.OneLine(r.Text)
 	sid := sidOf(text)
@@ -97,7 +100,7 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 			return none, err
 		}
 	}
-	if sid != r.SID { // nodes would refuse the whole set for a sid that is taken
+	if sid != r.SID { // nodes would refuse the whole set for a duplicate sid
 		taken, err := e.Rules(ctx, api.RuleFilter{SID: sid})
 		if err != nil {
 			return none, err
@@ -112,7 +115,7 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 	}
 	if history, err := e.Rollouts.Shelf.DocumentInfo(issue.KeyOf(d)); err != nil {
 		return none, err
-	} else if issue.Unfinished(d, history.Progress) { // the next version would bring all of it to everybody at once
+	} else if issue.Unfinished(d, history.Progress) { // a new version would send the unfinished one's changes to all sites at once
 		return none, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the rule set %s is rolling out", d.GetVersion(), r.Name)
 	}
 	if r.Off {
@@ -127,11 +130,12 @@ func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, 
 	}
 	return e.Issue(ctx, api.PolicyRequest{
 		Kind: policy.KindRuleset, Name: r.Name, Targets: d.GetTargets(), Body: []byte(set), Replaces: r.Replaces, Shrink: true, Empty: true,
-		Terms: rollout.PolicyOf(d).Terms, Force: r.Off, // a set with two bad rules is mended one by one
+		Terms: rollout.PolicyOf(d).Terms, Force: r.Off, // so that a set with two bad rules can be fixed one rule at a time
 	})
 }
 
-// replaceRule puts text in the place of the rule sid, the one in force rather than a copy in a comment; for sid 0, at the end.
+// replaceRule replaces the rule sid with text, preferring an active rule to a commented-out copy. If sid is 0, it
+// appends text.
 func replaceRule(set string, sid uint32, text string) (string, bool) {
 	if sid == 0 {
 		if set != "" && !strings.HasSuffix(set, "\n") {

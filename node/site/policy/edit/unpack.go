@@ -27,7 +27,8 @@ func inputsOf(files []api.PolicyFile) (inputs []rulefile.Input) {
 	return inputs
 }
 
-// Refusal says why a request would not be signed; "" if it would, or if its sender only has to confirm that it shrinks.
+// Refusal returns the reason why a request would not be signed. It returns "" if it would be, or if its sender only has
+// to confirm that the document shrinks.
 func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, error) {
 	err := e.Rollouts.Editable(r.Kind, r.Name)
 	if err == nil && !r.Force {
@@ -41,7 +42,7 @@ func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, erro
 	return e.CheckBody(r), nil
 }
 
-// CheckBody says what the check of its kind has against a body; "" if nothing.
+// CheckBody runs the check of the request's kind, and returns its error message, or "" if the body passes.
 func (e *Editor) CheckBody(r api.PolicyRequest) string {
 	if check := e.Checks[r.Kind]; check != nil {
 		if err := check(r.Name, r.Body); err != nil {
@@ -57,7 +58,8 @@ func Entries(kind string, body []byte) int {
 	return countEntries(kind, text)
 }
 
-// SkipRefused leaves the rules out of a draft that this node would refuse it for, also those whose id another policy has. skipped is nil if there is none.
+// SkipRefused removes from a draft the rules for which this node would refuse it, including those whose ID another
+// policy uses. skipped is nil if there are none.
 func (e *Editor) SkipRefused(ctx context.Context, kind, name string, body []byte) (kept []byte, skipped *api.SkippedRules, err error) {
 	if kind != policy.KindRuleset && kind != policy.KindSigma {
 		return nil, nil, api.Problemf(api.CodeBadRequest, "", "rules are skipped in the kinds ruleset and sigma, not in %s", kind)
@@ -140,7 +142,7 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	return out.Bytes(), ctx.Err()
 }
 
-// skipSigma leaves out the files with a refused rule, then those that needed them.
+// skipSigma leaves out the files that have a refused rule, and then the files that depend on them.
 func (e *Editor) skipSigma(ctx context.Context, key policy.Key, body []byte, skip func(string)) ([]byte, error) {
 	others, err := e.sigmaFiles(ctx, key)
 	if err != nil {
