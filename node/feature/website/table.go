@@ -77,7 +77,7 @@ func convert(r *listfile.Reading) []byte {
 func (im *importer) importYAML(body []byte) {
 	d, err := readDocument(body)
 	if err != nil {
-		im.Fault("", "%v", err)
+		im.AddError("", "%v", err)
 		return
 	}
 	im.Lexicon, im.Exposures = im.Lexicon.With(d.Lexicon), append(im.Exposures, d.Exposures...)
@@ -92,9 +92,9 @@ func (im *importer) importTable(t *table.Table) {
 		e, err := entryOf(row)
 		switch {
 		case err != nil:
-			im.Fault(row.Place(), "%v", err)
+			im.AddError(row.Place(), "%v", err)
 		case e.URL == "":
-			im.Fault(row.Place(), "it has no URL; if the URLs are in a column that was not recognised, name it with --column HEADING=url")
+			im.AddError(row.Place(), "it has no URL; if the URLs are in a column that was not recognised, name it with --column HEADING=url")
 		default:
 			im.addWithDefaults(row.Place(), e)
 		}
@@ -127,7 +127,7 @@ func (im *importer) importLines(body []byte) {
 		case len(urls) == 0 && len(im.Websites) == 0 && !strings.ContainsAny(line, "./"):
 			im.Skip(place, "%.40q has no URL", line)
 		default:
-			im.Fault(place, "%.60q does not have one URL: write one a line, or a table with the heading url", line)
+			im.AddError(place, "%.60q does not have one URL: write one a line, or a table with the heading url", line)
 		}
 	}
 }
@@ -208,7 +208,7 @@ func pageURL(s string) (string, error) {
 func (im *importer) addWithDefaults(place string, e Entry) {
 	full, err := pageURL(e.URL)
 	if err != nil {
-		im.Fault(place, "%v", err)
+		im.AddError(place, "%v", err)
 		return
 	}
 	if !strings.Contains(e.URL, "://") {
@@ -234,7 +234,7 @@ func (im *importer) add(place string, e Entry) {
 		err = fmt.Errorf("a policy has at most %d websites", entriesMax)
 	}
 	if err != nil {
-		im.Fault(place, "%v", err)
+		im.AddError(place, "%v", err)
 		return
 	}
 	im.Websites, im.places[e.ID] = append(im.Websites, e), place

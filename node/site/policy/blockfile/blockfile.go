@@ -101,11 +101,11 @@ func (l *listBuilder) withinLimits(text []byte) bool {
 			entries++
 		}
 		if others > rowsMax {
-			l.Fault("", "more than %d lines are not a plain address or prefix: split the file", rowsMax)
+			l.AddError("", "more than %d lines are not a plain address or prefix: split the file", rowsMax)
 			return false
 		}
 		if entries+others > policy.PrefixesMax {
-			l.Fault("", "more than %d entries", policy.PrefixesMax)
+			l.AddError("", "more than %d entries", policy.PrefixesMax)
 			return false
 		}
 	}
@@ -143,7 +143,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		e, err := parseLine(s)
 		switch {
 		case err != nil:
-			l.Fault(place, "%v", err)
+			l.AddError(place, "%v", err)
 		case e.count == 0:
 			pairs.columns = pairs.columns || pairs.lines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
 			l.handleTitle(place, s)
@@ -153,7 +153,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 		}
 	}
 	if pairs.ambiguous() {
-		l.Fault(listfile.Line(pairs.first), "there are two columns of addresses, of which one may be the victims': give them headings, and name one with --column HEADING=address")
+		l.AddError(listfile.Line(pairs.first), "there are two columns of addresses, of which one may be the victims': give them headings, and name one with --column HEADING=address")
 	}
 }
 
@@ -182,9 +182,9 @@ func gluedNumbers(text []byte) map[int]bool {
 func (l *listBuilder) handleTitle(place, s string) {
 	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), targetWords.FindString(s)); {
 	case word != "":
-		l.Fault(place, "%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address", word)
+		l.AddError(place, "%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address", word)
 	case valueLike.MatchString(s) && strings.Count(s, ".") > 2, len(l.seen) > 0 && len(s) == len([]rune(s)) && strings.ContainsAny(s, "0123456789"):
-		l.Fault(place, "%v", notAddressError(s))
+		l.AddError(place, "%v", notAddressError(s))
 	default:
 		l.Skip(place, "%.40q has no address", s)
 	}
@@ -205,7 +205,7 @@ func (l *listBuilder) add(place string, e parsedLine, remark string) {
 		text := entryText(p)
 		switch err := policy.Blockable(text, nil); {
 		case err != nil:
-			l.Fault(place, "%v", err)
+			l.AddError(place, "%v", err)
 		case l.seen[p]:
 			l.Skip(place, "%s is listed already", text)
 		case l.countEntry():
@@ -219,7 +219,7 @@ func (l *listBuilder) add(place string, e parsedLine, remark string) {
 func (l *listBuilder) countEntry() bool {
 	if !l.full && l.Entry() > policy.PrefixesMax {
 		l.full = true
-		l.Fault("", "more than %d entries", policy.PrefixesMax)
+		l.AddError("", "more than %d entries", policy.PrefixesMax)
 	}
 	return !l.full
 }

@@ -77,7 +77,7 @@ func hasAddress(text string) bool {
 func (l *listBuilder) convertTable(t *table.Table) {
 	rows, victims := l.Use(t), victimsOf(t)
 	if err := l.checkUnambiguous(t); err != nil {
-		l.Fault("", "%v", err)
+		l.AddError("", "%v", err)
 		return
 	}
 	timed, unknown := false, l.unknownColumns(t)
@@ -97,7 +97,7 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		}
 		switch {
 		case err != nil:
-			l.Fault(place, "%v", err)
+			l.AddError(place, "%v", err)
 		case e.count == 0:
 			l.handleTitle(place, listfile.Cell(row, field))
 		default:

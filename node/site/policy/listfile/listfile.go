@@ -21,7 +21,7 @@ import (
 
 const (
 	notesMax   = 20
-	faultsMax  = 100 // reading stops here
+	errorsMax  = 100 // reading stops here
 	remarkMax  = 120 // characters
 	reasonsMax = 3
 )
@@ -62,7 +62,7 @@ type Reading struct {
 	account api.PolicyAccount
 	summary *table.Summary
 	guessed *table.Summary // the likeliest headings of a file without known ones
-	faults  []string
+	errs    []string
 }
 
 // Read makes the body of a policy. With an error the result still describes the table, so that its columns can be corrected.
@@ -84,14 +84,14 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 	}
 	body := f.Convert(r)
 	result := Result{Account: &r.account, Table: r.summary}
-	if r.summary == nil && len(r.faults) > 0 {
+	if r.summary == nil && len(r.errs) > 0 {
 		result.Table = r.guessed
 	}
 	switch {
 	case r.Stopped():
-		return result, errors.New(policy.Reasons(r.faults[:reasonsMax]) + "; and many more")
-	case len(r.faults) > 0:
-		return result, errors.New(policy.Reasons(r.faults))
+		return result, errors.New(policy.Reasons(r.errs[:reasonsMax]) + "; and many more")
+	case len(r.errs) > 0:
+		return result, errors.New(policy.Reasons(r.errs))
 	case r.account.Entries == 0 && r.account.Skipped > 0:
 		return result, errors.New("no entry was read: " + policy.Reasons(r.account.Notes))
 	}
@@ -127,26 +127,26 @@ func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
 		}
 	}
 	if err != nil {
-		r.Fault("", "%v", err)
+		r.AddError("", "%v", err)
 	}
 	return nil, lines
 }
 
 // onlySheet returns a workbook without headings as CSV. Of several sheets nothing tells which are meant.
 func (r *Reading) onlySheet(content []byte) ([]byte, error) {
-	book, err := table.Open(content, r.Format.RowsMax)
+	workbook, err := table.Open(content, r.Format.RowsMax)
 	if err != nil {
 		return nil, err
 	}
 	sheets := 0
-	summary, _ := book.Scan(table.Scanner{IsHeader: func([]string) bool { sheets++; return true }}, func(table.Row) error { return nil }) // only counts
+	summary, _ := workbook.Scan(table.Scanner{IsHeader: func([]string) bool { sheets++; return true }}, func(table.Row) error { return nil }) // only counts
 	if sheets > 1 {
 		return nil, errors.New("the workbook has several sheets, and none has a known heading: begin with the template, or name the columns with --column HEADING=FIELD")
 	}
 	if !summary.Whole() {
 		r.Skip("", "a hidden sheet")
 	}
-	return book.Text(), nil
+	return workbook.Text(), nil
 }
 
 // Use yields the sound rows of a table, and counts them.
@@ -161,7 +161,7 @@ func (r *Reading) Use(t *table.Table) func(yield func(table.Row) bool) {
 	return func(yield func(table.Row) bool) {
 		for _, row := range t.Rows {
 			if r.account.Rows++; row.Fault != "" {
-				r.Fault(row.Place(), "%s", row.Fault)
+				r.AddError(row.Place(), "%s", row.Fault)
 			} else if r.Stopped() || !yield(row) {
 				return
 			}
@@ -220,23 +220,23 @@ func (r *Reading) Skip(place, format string, args ...any) {
 // Note tells how something was understood.
 func (r *Reading) Note(place, format string, args ...any) {
 	if len(r.account.Notes) < notesMax {
-		r.account.Notes = append(r.account.Notes, r.at(place, format, args))
+		r.account.Notes = append(r.account.Notes, r.formatMessage(place, format, args))
 	} else {
 		r.account.MoreNotes++
 	}
 }
 
-// Fault refuses the files.
-func (r *Reading) Fault(place, format string, args ...any) {
+// AddError refuses the files.
+func (r *Reading) AddError(place, format string, args ...any) {
 	if !r.Stopped() {
-		r.faults = append(r.faults, r.at(place, format, args))
+		r.errs = append(r.errs, r.formatMessage(place, format, args))
 	}
 }
 
 // Stopped tells that there are so many faults that reading on is of no use.
-func (r *Reading) Stopped() bool { return len(r.faults) >= faultsMax }
+func (r *Reading) Stopped() bool { return len(r.errs) >= errorsMax }
 
-func (r *Reading) at(place, format string, args []any) string {
+func (r *Reading) formatMessage(place, format string, args []any) string {
 	text := fmt.Sprintf(format, args...)
 	for _, before := range []string{place, r.current} {
 		if before != "" {

@@ -68,7 +68,7 @@ func convert(r *listfile.Reading) []byte {
 	c := &calendar{Reading: r, days: map[time.Time]day{}}
 	for s := range r.Files {
 		if bytes.Count(s.Text, []byte("\n")) > 2*rowsMax { // blank lines may be between the rows
-			r.Fault("", "a calendar has at most %d rows", rowsMax)
+			r.AddError("", "a calendar has at most %d rows", rowsMax)
 			break
 		}
 		c.year = 0
@@ -90,7 +90,7 @@ func convert(r *listfile.Reading) []byte {
 func (c *calendar) table(t *table.Table) {
 	for _, skip := range t.Summary.Skipped {
 		if words := strings.Fields(document.Fold(skip.Text)); len(words) > 1 && beginsWithDate.MatchString(words[0]) && slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" }) {
-			c.Fault(table.Place(skip.Sheet, skip.Row), "%.40q is a day, but was not read as a row: begin with the template", skip.Text)
+			c.AddError(table.Place(skip.Sheet, skip.Row), "%.40q is a day, but was not read as a row: begin with the template", skip.Text)
 		}
 	}
 	years := map[string]int{} // by sheet
@@ -111,11 +111,11 @@ func (c *calendar) table(t *table.Table) {
 		case strings.HasPrefix(date, "#"):
 			continue
 		case listfile.Blank(date) && listfile.Blank(daysOff) && listfile.Blank(daysWorked):
-			c.Fault(place, "it has no date; if the dates are in a column that was not recognised, name it with --column HEADING=date")
+			c.AddError(place, "it has no date; if the dates are in a column that was not recognised, name it with --column HEADING=date")
 		case !listfile.Blank(date):
 			kind, err := kindOfRow(row)
 			if err != nil {
-				c.Fault(place, "%v", err)
+				c.AddError(place, "%v", err)
 				continue
 			}
 			c.add(day{kind, occasion, place}, date, cell("weekday"), year)
@@ -201,7 +201,7 @@ func (c *calendar) lines(text []byte) {
 			_, isWeekday := weekdayOf(word)
 			switch kind := kindOf(word); {
 			case kind != "" && d.kind != "" && kind != d.kind:
-				c.Fault(place, "it says both off and work: write one of them a line")
+				c.AddError(place, "it says both off and work: write one of them a line")
 			case kind != "":
 				d.kind = kind
 			case word[0] >= '0' && word[0] <= '9' && d.kind == "" || rangeMark.FindString(word) == word:
@@ -209,13 +209,13 @@ func (c *calendar) lines(text []byte) {
 			case isWeekday:
 				weekday = word
 			case hasDate.MatchString(word):
-				c.Fault(place, "%.20q stands behind off or work: write the dates first", word)
+				c.AddError(place, "%.20q stands behind off or work: write the dates first", word)
 			default:
 				words = append(words, word)
 			}
 		}
 		if d.occasion = strings.Join(words, " "); d.kind == "" || dates == nil {
-			c.Fault(place, "%.60q is no day of the calendar; write date,weekday,off or work,occasion", line)
+			c.AddError(place, "%.60q is no day of the calendar; write date,weekday,off or work,occasion", line)
 			continue
 		}
 		c.add(d, strings.Join(dates, " "), weekday, c.year)
@@ -228,18 +228,18 @@ func (c *calendar) add(d day, text, weekday string, year int) {
 		err = checkWeekday(dates[0], weekday)
 	}
 	if err != nil {
-		c.Fault(d.place, "%v", err)
+		c.AddError(d.place, "%v", err)
 		return
 	}
 	d.occasion = strings.ReplaceAll(listfile.Remark(d.occasion), ",", " ")
 	for _, date := range dates {
 		switch other, known := c.days[date]; {
 		case known && other.kind != d.kind:
-			c.Fault(d.place, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind, other.place)
+			c.AddError(d.place, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind, other.place)
 		case known:
 			c.Skip(d.place, "%s stands in %s already", date.Format(time.DateOnly), other.place)
 		case c.Entry() > rowsMax:
-			c.Fault(d.place, "a calendar has at most %d days", rowsMax)
+			c.AddError(d.place, "a calendar has at most %d days", rowsMax)
 		default:
 			c.days[date] = d
 		}
