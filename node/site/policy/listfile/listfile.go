@@ -1,7 +1,8 @@
-// Package listfile turns tables and loosely typed lists into the canonical text of a policy, which sites of every release apply. It holds what the
-// kinds share: the choice between canonical text and conversion, the account, and the limits. Each kind brings a Format.
+// Package listfile converts tables and loosely formatted lists into the canonical text of a policy, which sites of
+// every release can apply. It holds the logic that the kinds share: the choice between canonical text and conversion,
+// the conversion report, and the limits. Each kind supplies a Format.
 //
-// A policy replaces its last version whole, so one row that is not understood refuses the files.
+// A policy replaces its previous version completely, so the files are refused if even one row is not understood.
 //
 // Concurrency: there is no shared state.
 package listfile
@@ -21,31 +22,31 @@ import (
 
 const (
 	notesMax   = 20
-	errorsMax  = 100 // reading stops here
+	errorsMax  = 100 // reading stops at this number of errors
 	remarkMax  = 120 // characters
 	reasonsMax = 3
 )
 
-// Format reads the files of one kind of policy.
+// Format describes how to read the files of one kind of policy.
 type Format struct {
 	Fields  []table.Field // the columns of its tables
 	RowsMax int
-	// Template names the fields of the template, in its order.
+	// Template lists the fields of the template table, in order.
 	Template []string
-	// Canonical tells whether a text needs no conversion.
+	// Canonical reports whether a text needs no conversion.
 	Canonical func(text []byte) bool
-	// Convert makes one body of r.Files. It reports what it does not understand to r.
+	// Convert builds one body from r.Files, and reports any errors to r.
 	Convert func(r *Reading) []byte
 }
 
-// Source is one file.
+// Source is one input file.
 type Source struct {
 	Name    string
 	Content []byte
 	Text    []byte // decoded; nil for a workbook
 }
 
-// Result is a body, and how it was made.
+// Result is a converted body, with a report of the conversion.
 type Result struct {
 	Body    []byte
 	Account *api.PolicyAccount // nil for canonical text
@@ -58,14 +59,14 @@ type Reading struct {
 	Columns table.Mapping
 
 	files   []Source
-	current string // what precedes a place, where there are several files
+	current string // name of the current file, which prefixes messages if there are several
 	account api.PolicyAccount
 	summary *table.Summary
 	guessed *table.Summary // the likeliest headings of a file without known ones
 	errs    []string
 }
 
-// Read makes the body of a policy. With an error the result still describes the table, so that its columns can be corrected.
+// Read builds the body of a policy. Even on error the result describes the table, so that its columns can be corrected.
 func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, error) {
 	r := &Reading{Format: f, Columns: columns}
 	for _, file := range files {
@@ -99,7 +100,7 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 	return result, nil
 }
 
-// Files yields the files. Places that are reported meanwhile are in the current one.
+// Files yields the input files. Messages that are reported meanwhile refer to the current file.
 func (r *Reading) Files(yield func(Source) bool) {
 	for _, s := range r.files {
 		if len(r.files) > 1 {
@@ -111,8 +112,8 @@ func (r *Reading) Files(yield func(Source) bool) {
 	}
 }
 
-// Table reads a file as a table. It is nil if the file has no known heading, and then lines is its text, for a workbook the cells as CSV. Both are nil
-// after a fault. Call Use when the table is taken.
+// Table reads a file as a table. If the file has no known heading, t is nil and lines is its text, or for a workbook
+// its cells as CSV. Both are nil after an error. Call Use to process the table.
 func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
 	t, err := table.Read(s.Content, table.Options{Fields: r.Format.Fields, Mapping: r.Columns, RowsMax: r.Format.RowsMax})
 	if err == nil {
@@ -132,7 +133,8 @@ func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
 	return nil, lines
 }
 
-// onlySheet returns a workbook without headings as CSV. Of several sheets nothing tells which are meant.
+// onlySheet returns a workbook without headings as CSV. It refuses one with several sheets, because it cannot tell
+// which are meant.
 func (r *Reading) onlySheet(content []byte) ([]byte, error) {
 	workbook, err := table.Open(content, r.Format.RowsMax)
 	if err != nil {
@@ -149,7 +151,7 @@ func (r *Reading) onlySheet(content []byte) ([]byte, error) {
 	return workbook.Text(), nil
 }
 
-// Use yields the sound rows of a table, and counts them.
+// Use yields the valid rows of a table, and counts all rows.
 func (r *Reading) Use(t *table.Table) func(yield func(table.Row) bool) {
 	if r.summary == nil {
 		r.summary = &t.Summary
@@ -182,21 +184,21 @@ func Lines(text []byte) func(yield func(number int, line string) bool) {
 	}
 }
 
-// Line is the place of a line.
+// Line formats a line number as a place for messages.
 func Line(number int) string { return fmt.Sprintf("line %d", number) }
 
-// Cell is the folded text of a field, "" without such a column.
+// Cell returns the normalized text of a field, or "" if the table has no such column.
 func Cell(row table.Row, field string) string {
 	text, _ := row.Cell(field)
 	return document.Fold(text)
 }
 
-// Blank tells whether a folded cell says that there is nothing.
+// Blank reports whether a normalized cell is empty or holds a placeholder such as "-" or "n/a".
 func Blank(cell string) bool {
 	return strings.Trim(cell, "-—–/\\ ") == "" || cell == "无" || cell == "暂无" || strings.EqualFold(cell, "n/a")
 }
 
-// Remark makes one short line of a text, to stand in a comment.
+// Remark reduces a text to one short line, for use in a comment.
 func Remark(text string) string {
 	words := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
 	return fmt.Sprintf("%.*s", remarkMax, strings.Join(words, " "))
@@ -205,19 +207,19 @@ func Remark(text string) string {
 // Row counts a line that was read.
 func (r *Reading) Row() { r.account.Rows++ }
 
-// Entry counts an entry of the body, and returns how many there are.
+// Entry counts an entry of the body, and returns the total.
 func (r *Reading) Entry() int {
 	r.account.Entries++
 	return r.account.Entries
 }
 
-// Skip counts something that is left out, and says why.
+// Skip counts an item that is left out, and notes the reason.
 func (r *Reading) Skip(place, format string, args ...any) {
 	r.account.Skipped++
 	r.Note(place, "skipped: "+format, args...)
 }
 
-// Note tells how something was understood.
+// Note adds a remark on how an item was interpreted.
 func (r *Reading) Note(place, format string, args ...any) {
 	if len(r.account.Notes) < notesMax {
 		r.account.Notes = append(r.account.Notes, r.formatMessage(place, format, args))
@@ -226,14 +228,14 @@ func (r *Reading) Note(place, format string, args ...any) {
 	}
 }
 
-// AddError refuses the files.
+// AddError records an error, which causes the files to be refused.
 func (r *Reading) AddError(place, format string, args ...any) {
 	if !r.Stopped() {
 		r.errs = append(r.errs, r.formatMessage(place, format, args))
 	}
 }
 
-// Stopped tells that there are so many faults that reading on is of no use.
+// Stopped reports whether there are so many errors that reading should stop.
 func (r *Reading) Stopped() bool { return len(r.errs) >= errorsMax }
 
 func (r *Reading) formatMessage(place, format string, args []any) string {
