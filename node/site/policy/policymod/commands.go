@@ -47,7 +47,7 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
     fengsui policy issue blocklist campaign-42 bad-addresses.txt --site 440100` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			r, err := readDraft(f, args)
+			r, err := parsePolicyRequest(f, args)
 			if err != nil {
 				return err
 			}
@@ -58,7 +58,7 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 			if err := confirmBlocks(ctx, f, c, r); err != nil {
 				return err
 			}
-			return issueAsking(e, f, r.Shrink, func(shrink bool) (api.Policy, error) {
+			return issueWithShrinkPrompt(e, f, r.Shrink, func(shrink bool) (api.Policy, error) {
 				r.Shrink = shrink
 				return c.IssuePolicy(ctx, r)
 			})
@@ -82,7 +82,7 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	files, err := rulefile.Files(r.Kind, inputs) // the node converts them, as it does for the console
 	for _, file := range files {
 		if len(file.Content) > policyBytesMax/len(files) && !rulefile.IsOffice(file.Content) {
-			file.Content = Squeezed(file.Content)
+			file.Content = Gzip(file.Content)
 		}
 		r.Files = append(r.Files, api.PolicyFile{Name: fmt.Sprintf("%.255s", file.Name), Content: file.Content})
 	}
@@ -95,7 +95,7 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 // joinBody joins files into one document.
 func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Input) ([]byte, error) {
 	if kind == policy.KindCatalog && !slices.ContainsFunc(inputs, func(in rulefile.Input) bool { return in.Content == nil || rulefile.IsArchive(in.Content) }) && !slices.Contains(names, "-") {
-		return condensedCatalog(e, names) // it says what was not read
+		return compactCatalogBody(e, names) // it says what was not read
 	}
 	body, err := rulefile.Join(kind, inputs)
 	if kind == policy.KindRuleset {
@@ -105,7 +105,7 @@ func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Inpu
 		}
 	}
 	if len(body) > policyBytesMax && kind != policy.KindSigma { // nodes read gzip
-		body = Squeezed(body)
+		body = Gzip(body)
 	}
 	return body, err
 }
@@ -128,8 +128,8 @@ func readInputs(e command.Env, kind string, names []string) ([]rulefile.Input, e
 	return inputs, nil
 }
 
-// issueAsking issues a document. Where it would shrink by half or more, a person at a terminal is asked; a script has to say --shrink, for which --yes does not stand.
-func issueAsking(e command.Env, f *command.Flags, shrink bool, issue func(shrink bool) (api.Policy, error)) error {
+// issueWithShrinkPrompt issues a document. Where it would shrink by half or more, a person at a terminal is asked; a script has to say --shrink, for which --yes does not stand.
+func issueWithShrinkPrompt(e command.Env, f *command.Flags, shrink bool, issue func(shrink bool) (api.Policy, error)) error {
 	p, err := issue(shrink)
 	var refusal *api.Problem
 	if in, ok := e.Stdin.(*os.File); ok && terminal.IsTerminal(in) {
@@ -149,12 +149,12 @@ func issueAsking(e command.Env, f *command.Flags, shrink bool, issue func(shrink
 		return command.PrintJSON(e.Stdout, p)
 	}
 	e.Printf("%s %s version %d issued by %s\n", p.Kind, p.Name, p.Version, p.Issuer)
-	printAccount(e, p.Account, p.Table)
+	printConversionSummary(e, p.Account, p.Table)
 	return nil
 }
 
-// printAccount tells what was made of a table or a loose list.
-func printAccount(e command.Env, a *api.PolicyAccount, t *table.Summary) {
+// printConversionSummary tells what was made of a table or a loose list.
+func printConversionSummary(e command.Env, a *api.PolicyAccount, t *table.Summary) {
 	if a == nil {
 		return
 	}
@@ -186,14 +186,14 @@ A roll-out in progress reverts at once to the version that the other sites still
 			if err != nil {
 				return err
 			}
-			question := f.Sprintf("Policy %s %s will go back to its previous content and targets, at every site.", f.Args[0], f.Args[1])
+			prompt := f.Sprintf("Policy %s %s will go back to its previous content and targets, at every site.", f.Args[0], f.Args[1])
 			if *to != 0 {
-				question = f.Sprintf("Policy %s %s will go back to the content and targets of version %d, at every site.", f.Args[0], f.Args[1], *to)
+				prompt = f.Sprintf("Policy %s %s will go back to the content and targets of version %d, at every site.", f.Args[0], f.Args[1], *to)
 			}
-			if err := f.Confirm("%s", question); err != nil {
+			if err := f.Confirm("%s", prompt); err != nil {
 				return err
 			}
-			return issueAsking(e, f, *shrink, func(shrink bool) (api.Policy, error) {
+			return issueWithShrinkPrompt(e, f, *shrink, func(shrink bool) (api.Policy, error) {
 				return RollbackPolicy(ctx, c, f.Args[0], f.Args[1], api.RollbackRequest{To: *to, Shrink: shrink})
 			})
 		},
@@ -305,8 +305,8 @@ func policyShowCommand() command.Command {
 	}
 }
 
-// Squeezed returns the bytes compressed.
-func Squeezed(plain []byte) []byte {
+// Gzip returns the bytes compressed.
+func Gzip(plain []byte) []byte {
 	var b bytes.Buffer
 	w := gzip.NewWriter(&b)
 	_, _ = w.Write(plain) // a Buffer takes everything
@@ -316,10 +316,10 @@ func Squeezed(plain []byte) []byte {
 
 // ReadCatalogs reads and joins files of vulnerability data.
 func ReadCatalogs(ctx context.Context, e command.Env, names []string) (*catalog.Catalog, error) {
-	known := catalog.New()
+	merged := catalog.New()
 	for _, name := range names {
 		if err := command.WithInput(ctx, e, name, func(r io.Reader) error {
-			losses, err := known.Read(r)
+			losses, err := merged.Read(r)
 			if len(losses) > 0 {
 				e.Notef("%s:\n%s", name, command.LossLines(losses))
 			}
@@ -328,21 +328,21 @@ func ReadCatalogs(ctx context.Context, e command.Env, names []string) (*catalog.
 			return nil, err
 		}
 	}
-	return known, nil
+	return merged, nil
 }
 
-// condensedCatalog is the body of a document: of the files only what nodes use.
-func condensedCatalog(e command.Env, names []string) ([]byte, error) {
-	known, err := ReadCatalogs(context.Background(), e, names)
+// compactCatalogBody is the body of a document: of the files only what nodes use.
+func compactCatalogBody(e command.Env, names []string) ([]byte, error) {
+	merged, err := ReadCatalogs(context.Background(), e, names)
 	switch {
 	case err != nil:
 		return nil, err
-	case len(known.Packages) > 0 && len(names) > 1:
+	case len(merged.Packages) > 0 && len(names) > 1:
 		return nil, command.Usagef("the package of a warning is a document of its own")
-	case len(known.Packages) > 0:
-		return json.MarshalIndent(known.Packages[0], "", "  ")
+	case len(merged.Packages) > 0:
+		return json.MarshalIndent(merged.Packages[0], "", "  ")
 	}
 	var b bytes.Buffer
-	err = known.Write(&b)
-	return Squeezed(b.Bytes()), err
+	err = merged.Write(&b)
+	return Gzip(b.Bytes()), err
 }

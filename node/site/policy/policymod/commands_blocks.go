@@ -9,29 +9,29 @@ import (
 	"fengsui/node/site/policy"
 )
 
-const coveredShown = 10
+const maxCoveredEntriesShown = 10
 
 // confirmBlocks asks before a block list is issued, and names the site's own networks and assets that it would cut off.
 func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.PolicyRequest) error {
 	if r.Kind != policy.KindBlocklist || r.Empty || !f.WillPrompt() {
 		return nil
 	}
-	question := f.Sprintf("The addresses of block list %s will be blocked at this site and the sites below.", r.Name)
+	prompt := f.Sprintf("The addresses of block list %s will be blocked at this site and the sites below.", r.Name)
 	if len(r.Targets) > 0 {
-		question = f.Sprintf("The addresses of block list %s will be blocked at %s and the sites below.", r.Name, strings.Join(r.Targets, ", "))
+		prompt = f.Sprintf("The addresses of block list %s will be blocked at %s and the sites below.", r.Name, strings.Join(r.Targets, ", "))
 	}
 	switch preview, err := PreviewPolicy(ctx, c, r); {
 	case err != nil: // an older node has no preview
-		question += f.Sprintf("\nIt is not known whether it covers your own assets: %v", err)
+		prompt += f.Sprintf("\nIt is not known whether it covers your own assets: %v", err)
 	case preview.Covers != nil:
-		question += coveredLines(f, preview.Covers)
+		prompt += coveredLines(f, preview.Covers)
 	}
-	return f.Confirm("%s", question)
+	return f.Confirm("%s", prompt)
 }
 
 func coveredLines(f *command.Flags, covers *api.Coverage) string {
 	text := f.Sprintf("\nEntries that cover your own networks or assets: %d. Registered assets cut off: %d.", covers.EntryCount, covers.AssetCount)
-	for _, e := range covers.Entries[:min(len(covers.Entries), coveredShown)] {
+	for _, e := range covers.Entries[:min(len(covers.Entries), maxCoveredEntriesShown)] {
 		var names []string
 		for _, a := range e.Assets {
 			names = append(names, command.WithAssetName(a.Address, a.Name))

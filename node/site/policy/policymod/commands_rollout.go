@@ -23,15 +23,15 @@ In waves: --canary SITE or LABEL, then --share 25,50 per cent of the sites, then
 --limit alerts=3,drops=0.1,cpu=10,refused=0,ailing=0; otherwise --on-failure pause (the default) or rollback. See docs/en/rollout.md.
 `
 
-// readDraft reads the command line that issuing and checking share.
-func readDraft(f *command.Flags, args []string) (r api.PolicyRequest, err error) {
+// parsePolicyRequest reads the command line that issuing and checking share.
+func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, err error) {
 	f.Var((*command.List)(&r.Targets), "target", "site the policy is for")
 	f.Alias("site", "target")
 	f.Var((*command.List)(&r.Terms.Tiers), "tier", "province, city or county")
 	f.Var((*command.List)(&r.Terms.Labels), "label", "only sites with this label")
 	f.Var((*command.List)(&r.Terms.Needs), "needs", "KIND/NAME that must be in force first")
-	f.Func("from", "in force from this time", timeAhead(&r.Terms.From))
-	f.Func("until", "in force until this time", timeAhead(&r.Terms.Until))
+	f.Func("from", "in force from this time", timeFlagParser(&r.Terms.From))
+	f.Func("until", "in force until this time", timeFlagParser(&r.Terms.Until))
 	f.BoolVar(&r.Empty, "empty", false, "a document without any entry is meant")
 	f.BoolVar(&r.Shrink, "shrink", false, "losing half of the entries or more, or sites, is meant")
 	f.BoolVar(&r.Force, "force", false, "sign what this node would refuse")
@@ -91,7 +91,7 @@ func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	return plan
 }
 
-func timeAhead(into *time.Time) func(string) error {
+func timeFlagParser(into *time.Time) func(string) error {
 	return func(s string) error {
 		if d, err := time.ParseDuration(s); err == nil {
 			*into = time.Now().Add(d)
@@ -112,7 +112,7 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			dryRun := f.Bool("dry-run", false, "try it on each site's recent traffic")
-			r, err := readDraft(f, args)
+			r, err := parsePolicyRequest(f, args)
 			if err != nil {
 				return err
 			}
@@ -132,7 +132,7 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.Objection(out))
 			}
 			err = rollouttext.Check(e.Stdout, out, *dryRun)
-			printAccount(e, out.Changes.Account, out.Table)
+			printConversionSummary(e, out.Changes.Account, out.Table)
 			return errors.Join(err, rollouttext.Objection(out))
 		},
 	}
@@ -179,21 +179,21 @@ roll-out was stopped, a site has refused, or no site is targeted.
 }
 
 func policyPauseCommand() command.Command {
-	return policyAct("pause", "paused", "pause a roll-out before its next wave", "Sites that have the new version keep it.")
+	return policyActionCommand("pause", "paused", "pause a roll-out before its next wave", "Sites that have the new version keep it.")
 }
 
 func policyResumeCommand() command.Command {
-	return policyAct("resume", "resumed", "resume a roll-out", "If a failed health check had stopped it, the sites that failed are excluded from the measures that they failed.")
+	return policyActionCommand("resume", "resumed", "resume a roll-out", "If a failed health check had stopped it, the sites that failed are excluded from the measures that they failed.")
 }
 
 func policyWithdrawCommand() command.Command {
-	c := policyAct("withdraw", "withdrawn", "withdraw a policy from all sites", `It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
+	c := policyActionCommand("withdraw", "withdrawn", "withdraw a policy from all sites", `It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
 	c.Args = "KIND NAME [--yes] [--json]"
 	return c
 }
 
 func policyHoldCommand() command.Command {
-	c := policyAct("hold", "held", "keep this site on its current version of a policy", "")
+	c := policyActionCommand("hold", "held", "keep this site on its current version of a policy", "")
 	c.Args = "KIND NAME --reason TEXT [--version N] [--issuer SITE] [--json]"
 	c.Help = `--version pins an earlier one. Later versions are kept and passed on, but not applied here; the issuer sees the reason. A mandatory version ends the hold.
 
@@ -202,10 +202,10 @@ func policyHoldCommand() command.Command {
 }
 
 func policyReleaseCommand() command.Command {
-	return policyAct("release", "released", "end this site's hold on a policy", "The newest version comes into force.")
+	return policyActionCommand("release", "released", "end this site's hold on a policy", "The newest version comes into force.")
 }
 
-func policyAct(verb, done, summary, help string) command.Command {
+func policyActionCommand(verb, pastTense, summary, help string) command.Command {
 	return command.Command{
 		Name: "policy " + verb, Args: "KIND NAME [--json]", Summary: summary, Help: help + "\n\n    fengsui policy " + verb + " ruleset base" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -238,7 +238,7 @@ func policyAct(verb, done, summary, help string) command.Command {
 			case p.Hold != nil:
 				p.Version = p.Hold.Version
 			}
-			e.Printf("%s %s %s at version %d\n", p.Kind, terminal.Clean(p.Name), command.Word(done), p.Version)
+			e.Printf("%s %s %s at version %d\n", p.Kind, terminal.Clean(p.Name), command.Word(pastTense), p.Version)
 			return nil
 		},
 	}

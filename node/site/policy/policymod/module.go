@@ -150,7 +150,7 @@ func (m *Module) Check(kind string, check func(name string, body []byte) error) 
 
 // Issue signs and commits a document.
 func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error) {
-	if err := m.editable(r.Kind, r.Name); err != nil {
+	if err := m.checkEditable(r.Kind, r.Name); err != nil {
 		return api.Policy{}, err
 	}
 	read, err := m.Editor.Unpack(ctx, &r)
@@ -177,8 +177,8 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 	return issued, err
 }
 
-// editable refuses the documents that people do not issue by hand.
-func (m *Module) editable(kind, name string) error {
+// checkEditable refuses the documents that people do not issue by hand.
+func (m *Module) checkEditable(kind, name string) error {
 	if m.Reserved(name) {
 		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name", "%s is written from what people decide about alerts", name)
 	}
@@ -206,7 +206,7 @@ func (m *Module) PolicyStatus(ctx context.Context, issuer, kind, name string) (a
 func (m *Module) Rollouts() *rollout.Service {
 	return &rollout.Service{
 		Site: m.Site, Tree: &m.Lineage, Shelf: m.PolicyStore(), Publisher: m.tree.Publisher, Reconciler: m.Reconciler, Hub: m.tree.Hub, Blobs: m.tree.Blobs,
-		Topology: m.tree.Topology, Departed: m.tree.Departed, Editable: m.editable, Committed: m.FinishProposal,
+		Topology: m.tree.Topology, Departed: m.tree.Departed, Editable: m.checkEditable, Committed: m.FinishProposal,
 		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Logger: m.Log.With("part", "roll-outs"),
 	}
 }

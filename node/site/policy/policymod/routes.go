@@ -20,15 +20,15 @@ func PolicyRoutes(s *api.Router, editor *edit.Editor, policies PolicyService, ro
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicies, ID: "policies", Need: user.RightPolicies, Summary: "The newest version of every document, own and received"}, func(ctx context.Context, _ *api.NoInput) ([]api.Policy, error) {
 		return policies.Policies(ctx)
 	})
-	type which struct {
+	type policyParams struct {
 		Kind   string `path:"kind"`
 		Name   string `path:"name"`
 		Issuer string `query:"issuer" doc:"site that issued it; needed where several did"`
 	}
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicy, ID: "policy", Need: user.RightPolicies, Summary: "One document with its body"}, func(ctx context.Context, in *which) (api.Policy, error) {
+	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicy, ID: "policy", Need: user.RightPolicies, Summary: "One document with its body"}, func(ctx context.Context, in *policyParams) (api.Policy, error) {
 		return policies.Policy(ctx, in.Issuer, in.Kind, in.Name)
 	})
-	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicyStatus, ID: "policy-status", Need: user.RightPolicies, Summary: "What every node of the subtree did with a document"}, func(ctx context.Context, in *which) (api.PolicyStatus, error) {
+	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicyStatus, ID: "policy-status", Need: user.RightPolicies, Summary: "What every node of the subtree did with a document"}, func(ctx context.Context, in *policyParams) (api.PolicyStatus, error) {
 		return policies.PolicyStatus(ctx, in.Issuer, in.Kind, in.Name)
 	})
 }

@@ -21,7 +21,7 @@ const (
 
 func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 	const tag = "policies"
-	type between struct {
+	type changesParams struct {
 		Kind   string `path:"kind"`
 		Name   string `path:"name"`
 		Issuer string `query:"issuer" doc:"site that issued it; needed where several did"`
@@ -29,7 +29,7 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 		To     uint64 `query:"to" doc:"absent: the newest"`
 	}
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RoutePolicyChanges, ID: "policy-changes", Need: user.RightPolicies, Summary: "What changed between two versions"},
-		func(ctx context.Context, in *between) (api.PolicyChanges, error) {
+		func(ctx context.Context, in *changesParams) (api.PolicyChanges, error) {
 			return editor.Changes(ctx, in.Issuer, in.Kind, in.Name, in.From, in.To)
 		})
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: RoutePolicyPreview, ID: "preview-policy", Reads: true, Need: user.RightIssue, BodyMax: api.BodyBytesMax, Summary: "What issuing would change"},
@@ -40,13 +40,13 @@ func editingRoutes(s *api.Router, editor *edit.Editor, trials *dryrun.Runner) {
 			}
 			return out, err
 		})
-	type back struct {
+	type rollbackInput struct {
 		Kind string `path:"kind"`
 		Name string `path:"name"`
 		Body api.RollbackRequest
 	}
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: RoutePolicyRollback, ID: "rollback-policy", Approval: user.ApprovePolicies, Need: user.RightIssue, Summary: "Issue earlier content as the next version"},
-		func(ctx context.Context, in *back) (api.Policy, error) {
+		func(ctx context.Context, in *rollbackInput) (api.Policy, error) {
 			return editor.Rollback(ctx, in.Kind, in.Name, in.Body)
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteRules, ID: "rules", Need: user.RightPolicies, Summary: "Find rules in the rule sets"},

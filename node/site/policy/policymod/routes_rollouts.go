@@ -19,7 +19,7 @@ const (
 
 func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service) {
 	const tag = "policies"
-	type act struct {
+	type actionInput struct {
 		Kind string `path:"kind"`
 		Name string `path:"name"`
 		Body api.PolicyAct
@@ -33,16 +33,16 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 	} {
 		verb := o.ID
 		o.Method, o.Path, o.ID, o.Need = "POST", api.RoutePolicy+"/"+verb, verb+"-policy", user.RightIssue
-		api.Handle(s, tag, o, func(ctx context.Context, in *act) (api.Policy, error) {
+		api.Handle(s, tag, o, func(ctx context.Context, in *actionInput) (api.Policy, error) {
 			return rollouts.Act(ctx, verb, in.Kind, in.Name, in.Body)
 		})
 	}
-	type own struct {
+	type policyParams struct {
 		Kind string `path:"kind"`
 		Name string `path:"name"`
 	}
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: api.RoutePolicy + "/gate", ID: "policy-gate", Need: user.RightPolicies, Summary: "Read the gate of an own roll-out now"},
-		func(ctx context.Context, in *own) ([]api.GateReading, error) {
+		func(ctx context.Context, in *policyParams) ([]api.GateReading, error) {
 			return rollouts.Gate(ctx, in.Kind, in.Name)
 		})
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: RoutePolicyCheck, ID: "check-policy", Reads: true, Audited: true, Need: user.RightIssue, BodyMax: api.BodyBytesMax, Summary: "What each site would do with a draft"},

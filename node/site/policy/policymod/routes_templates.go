@@ -19,13 +19,13 @@ import (
 const RoutePolicyTemplate = api.Prefix + "/policy-templates/{kind}"
 
 func templateRoutes(s *api.Router, formats map[string]listfile.Format) {
-	type which struct {
+	type templateParams struct {
 		Kind     string `path:"kind" enum:"blocklist,calendar,websites"`
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
 	o := api.Operation{Method: http.MethodGet, Path: RoutePolicyTemplate, ID: "policy-template", Need: user.RightPolicies, Summary: "A table with the headings of a kind of policy, and one example row"}
-	huma.Register(s.Huma, o.Describe("policies"), func(_ context.Context, in *which) (*huma.StreamResponse, error) {
+	huma.Register(s.Huma, o.Describe("policies"), func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
 		format := formats[in.Kind]
 		fields := slices.DeleteFunc(slices.Clone(format.Fields), func(f table.Field) bool { return !slices.Contains(format.Template, f.Name) })
 		rows := table.Template(fields, in.Language != "en")
