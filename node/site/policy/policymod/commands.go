@@ -24,7 +24,8 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// policyBytesMax bounds what one document may hold; the node has the final say.
+// policyBytesMax is the size above which a policy's content is compressed before it is sent. The node enforces the
+// actual limit.
 const policyBytesMax = 32 << 20
 
 func policyIssueCommand() command.Command {
@@ -66,7 +67,7 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 	}
 }
 
-// readFiles puts the files behind KIND and NAME into a request.
+// readFiles reads the files named after KIND and NAME into a request.
 func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	if kinds := policy.Kinds(); !slices.Contains(kinds, r.Kind) {
 		return command.Usagef("unknown kind %q; kinds are %s", r.Kind, strings.Join(kinds, ", "))
@@ -86,16 +87,16 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 		}
 		r.Files = append(r.Files, api.PolicyFile{Name: fmt.Sprintf("%.255s", file.Name), Content: file.Content})
 	}
-	if len(r.Files) == 1 { // older nodes take only a body
+	if len(r.Files) == 1 { // older nodes accept only Body, not Files
 		r.Body, r.Files = r.Files[0].Content, nil
 	}
 	return err
 }
 
-// joinBody joins files into one document.
+// joinBody joins files into the body of one policy.
 func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Input) ([]byte, error) {
 	if kind == policy.KindCatalog && !slices.ContainsFunc(inputs, func(in rulefile.Input) bool { return in.Content == nil || rulefile.IsArchive(in.Content) }) && !slices.Contains(names, "-") {
-		return compactCatalogBody(e, names) // it says what was not read
+		return compactCatalogBody(e, names) // this variant reports the entries that could not be read
 	}
 	body, err := rulefile.Join(kind, inputs)
 	if kind == policy.KindRuleset {
@@ -104,7 +105,7 @@ func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Inpu
 				strings.Join(unknown, ", "))
 		}
 	}
-	if len(body) > policyBytesMax && kind != policy.KindSigma { // nodes read gzip
+	if len(body) > policyBytesMax && kind != policy.KindSigma { // nodes accept gzip
 		body = Gzip(body)
 	}
 	return body, err
@@ -128,12 +129,13 @@ func readInputs(e command.Env, kind string, names []string) ([]rulefile.Input, e
 	return inputs, nil
 }
 
-// issueWithShrinkPrompt issues a document. Where it would shrink by half or more, a person at a terminal is asked; a script has to say --shrink, for which --yes does not stand.
+// issueWithShrinkPrompt issues a policy. If it would shrink by half or more, a user at a terminal is asked to confirm.
+// A script must pass --shrink, because --yes does not imply it.
 func issueWithShrinkPrompt(e command.Env, f *command.Flags, shrink bool, issue func(shrink bool) (api.Policy, error)) error {
 	p, err := issue(shrink)
 	var refusal *api.Problem
 	if in, ok := e.Stdin.(*os.File); ok && terminal.IsTerminal(in) {
-		f.Env.Terminal = true // this question is asked also when the output goes through a pipe
+		f.Env.Terminal = true // prompt even if the output goes to a pipe
 	}
 	if f.WillPrompt() && errors.As(err, &refusal) && refusal.Code == api.CodeShrinks {
 		if err := f.Confirm("%s", e.Message(refusal.Message)); err != nil {
@@ -153,7 +155,7 @@ func issueWithShrinkPrompt(e command.Env, f *command.Flags, shrink bool, issue f
 	return nil
 }
 
-// printConversionSummary tells what was made of a table or a loose list.
+// printConversionSummary prints how a table or a free-form list was converted to policy entries.
 func printConversionSummary(e command.Env, a *api.PolicyAccount, t *table.Summary) {
 	if a == nil {
 		return
@@ -258,7 +260,7 @@ func policyListCommand() command.Command {
 	}
 }
 
-// stateText lists counts by state, in a fixed order.
+// stateText formats the counts by state, in a fixed order.
 func stateText(e command.Env, states map[string]int) string {
 	var out []string
 	for _, s := range []string{"applied", "refused", "received", "waiting", "held", "ended", "ahead"} {
@@ -269,7 +271,7 @@ func stateText(e command.Env, states map[string]int) string {
 	return strings.Join(out, e.T(", "))
 }
 
-// policyArgs reads KIND NAME and the issuer.
+// policyArgs parses KIND, NAME and the --issuer flag.
 func policyArgs(e command.Env, args []string) (*command.Flags, *string, error) {
 	f := command.NewFlags(e).ForNode()
 	issuer := f.String("issuer", "", "site that issued it, where several have one of that name")
@@ -305,11 +307,11 @@ func policyShowCommand() command.Command {
 	}
 }
 
-// Gzip returns the bytes compressed.
+// Gzip returns plain compressed with gzip.
 func Gzip(plain []byte) []byte {
 	var b bytes.Buffer
 	w := gzip.NewWriter(&b)
-	_, _ = w.Write(plain) // a Buffer takes everything
+	_, _ = w.Write(plain) // writing to a bytes.Buffer never fails
 	_ = w.Close()
 	return b.Bytes()
 }
@@ -331,7 +333,8 @@ func ReadCatalogs(ctx context.Context, e command.Env, names []string) (*catalog.
 	return merged, nil
 }
 
-// compactCatalogBody is the body of a document: of the files only what nodes use.
+// compactCatalogBody builds the body of a vulnerability catalog policy from files, keeping only the data that nodes
+// use.
 func compactCatalogBody(e command.Env, names []string) ([]byte, error) {
 	merged, err := ReadCatalogs(context.Background(), e, names)
 	switch {

@@ -11,7 +11,8 @@ import (
 
 const maxCoveredEntriesShown = 10
 
-// confirmBlocks asks before a block list is issued, and names the site's own networks and assets that it would cut off.
+// confirmBlocks asks for confirmation before a block list is issued. The prompt lists the site's own networks and
+// assets that the list would block.
 func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.PolicyRequest) error {
 	if r.Kind != policy.KindBlocklist || r.Empty || !f.WillPrompt() {
 		return nil

@@ -120,7 +120,7 @@ func overrideListCommand() command.Command {
 		})
 }
 
-// PrintSkipped tells of the rules that were left out of a policy.
+// PrintSkipped prints the rules that were left out of a policy.
 func PrintSkipped(e command.Env, s *api.SkippedRules) {
 	if s == nil {
 		return

@@ -23,7 +23,7 @@ In waves: --canary SITE or LABEL, then --share 25,50 per cent of the sites, then
 --limit alerts=3,drops=0.1,cpu=10,refused=0,ailing=0; otherwise --on-failure pause (the default) or rollback. See docs/en/rollout.md.
 `
 
-// parsePolicyRequest reads the command line that issuing and checking share.
+// parsePolicyRequest parses the flags and arguments that `policy issue` and `policy check` share.
 func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, err error) {
 	f.Var((*command.List)(&r.Targets), "target", "site the policy is for")
 	f.Alias("site", "target")

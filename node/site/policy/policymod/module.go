@@ -1,4 +1,5 @@
-// Package policymod issues policies, and puts those that concern this site into force through the builders that other modules register.
+// Package policymod is the module that issues policies. It also applies the policies that target this site, using the
+// builders that other modules register.
 package policymod
 
 import (
@@ -34,13 +35,13 @@ type Module struct {
 
 	Reporter *issue.Reporter
 
-	// Made when all modules are open.
+	// These fields are set once all modules are open.
 	Applier    *policy.Applier
 	Reconciler *reconciler.Manager
 	Editor     *edit.Editor
 
-	// Set by later modules.
-	Reserved     func(name string) bool // names that people may not issue by hand
+	// These fields are set by modules that open later.
+	Reserved     func(name string) bool // names that users may not issue manually
 	Counters     func() reconciler.Counters
 	Traffic      func() recent.Traffic
 	MaskTraffic  func(recent.Traffic) recent.Traffic
@@ -80,7 +81,7 @@ func (m *Module) ready() error {
 	log := m.Log.With("part", "documents")
 	m.Applier = policy.New(m.builders, log)
 	m.Applier.Now = m.ExpiryClock
-	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{ // applies what the ledger holds, before the first packet is read
+	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{ // applies the policies in the ledger before the first packet is read
 		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Shelf: m.PolicyStore(), Applier: m.Applier, Reporter: m.Reporter, Logger: log,
 		Counters: m.Counters, Fault: m.Fault, Bench: m.Runner, Traffic: m.Traffic, Blob: m.tree.Blobs.Bytes,
 		Mask: m.MaskTraffic, Disclose: m.Disclose, Clock: m.Clock,
@@ -102,7 +103,7 @@ func (m *Module) ready() error {
 	return nil
 }
 
-// Coverage returns the addresses that are the site's own, as they are now.
+// Coverage returns an index of the addresses that currently belong to the site.
 func (m *Module) Coverage() (*coverage.Index, error) {
 	cfg, err := m.Registered()
 	if err != nil {
@@ -113,9 +114,10 @@ func (m *Module) Coverage() (*coverage.Index, error) {
 	return coverage.New(cfg), nil
 }
 
-// ExpiryClock is the earlier of this node's guarded clock and its parent's, as last measured: a clock that is hours ahead must not void new blocks.
+// ExpiryClock returns the time by which blocks expire: the earlier of this node's guarded clock and its parent's clock,
+// as last measured. A local clock that is hours ahead must not expire new blocks.
 func (m *Module) ExpiryClock() time.Time {
-	offset, _ := m.tree.Up.Offset() // the last measurement stands while the link is down
+	offset, _ := m.tree.Up.Offset() // while the link is down, this is the last measurement
 	now := m.Clock.Now()
 	parentTime := time.Now().Add(offset)
 	if offset < -reparent.OffsetMax && parentTime.Before(now) {
@@ -140,15 +142,15 @@ func commands() []command.Command {
 // Handle registers the builder of a kind of policy. Call it from Open.
 func (m *Module) Handle(kind string, b policy.Builder) { m.builders[kind] = b }
 
-// Convert registers how tables and loose lists become a policy of a kind. Call it from Open.
+// Convert registers how tables and free-form lists are converted to a policy of a kind. Call it from Open.
 func (m *Module) Convert(kind string, f listfile.Format) { m.formats[kind] = f }
 
-// Check registers what refuses a policy of a kind before it is signed.
+// Check registers a function that validates a policy of a kind before it is signed.
 func (m *Module) Check(kind string, check func(name string, body []byte) error) {
 	m.checks[kind] = check
 }
 
-// Issue signs and commits a document.
+// Issue signs and commits a policy.
 func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error) {
 	if err := m.checkEditable(r.Kind, r.Name); err != nil {
 		return api.Policy{}, err
@@ -177,7 +179,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 	return issued, err
 }
 
-// checkEditable refuses the documents that people do not issue by hand.
+// checkEditable returns an error for a policy that users may not issue manually.
 func (m *Module) checkEditable(kind, name string) error {
 	if m.Reserved(name) {
 		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name", "%s is written from what people decide about alerts", name)
@@ -188,17 +190,17 @@ func (m *Module) checkEditable(kind, name string) error {
 	return nil
 }
 
-// Policies lists the newest version of every document.
+// Policies lists the newest version of every policy.
 func (m *Module) Policies(ctx context.Context) ([]api.Policy, error) {
 	return m.Rollouts().Policies(ctx)
 }
 
-// Policy returns one document with its body.
+// Policy returns one policy with its body.
 func (m *Module) Policy(_ context.Context, issuer, kind, name string) (api.Policy, error) {
 	return m.Rollouts().Policy(issuer, kind, name)
 }
 
-// PolicyStatus returns what every site and node did with a document.
+// PolicyStatus returns the state of a policy at every site and node.
 func (m *Module) PolicyStatus(ctx context.Context, issuer, kind, name string) (api.PolicyStatus, error) {
 	return m.Rollouts().Status(ctx, issuer, kind, name)
 }

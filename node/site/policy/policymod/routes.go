@@ -33,7 +33,7 @@ func PolicyRoutes(s *api.Router, editor *edit.Editor, policies PolicyService, ro
 	})
 }
 
-// PolicyService issues documents and tells what became of them. issuer may be "" where kind and name are unambiguous.
+// PolicyService issues policies and reports their status. issuer may be "" if kind and name are unambiguous.
 type PolicyService interface {
 	Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error)
 	Policies(ctx context.Context) ([]api.Policy, error)
@@ -41,11 +41,11 @@ type PolicyService interface {
 	PolicyStatus(ctx context.Context, issuer, kind, name string) (api.PolicyStatus, error)
 }
 
-// RouteOverrides lists and changes the local changes to rules.
+// RouteOverrides is the route that lists and changes rule overrides.
 const RouteOverrides = api.Prefix + "/rule-overrides"
 
-// preview makes the body of a request, and compares it with what it would replace. Files that cannot be converted are no error here: the answer
-// describes their columns.
+// preview builds the policy body of a request, and compares it with the version that it would replace. Files that
+// cannot be converted are not an error here. Instead, the result describes their columns.
 func preview(ctx context.Context, s *api.Router, editor *edit.Editor, r *api.PolicyRequest) (api.PolicyChanges, error) {
 	read, err := editor.Unpack(ctx, r)
 	out := api.PolicyChanges{Changes: []api.PolicyChange{}, Refusal: read.Refusal}

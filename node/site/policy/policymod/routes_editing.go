@@ -9,7 +9,7 @@ import (
 	"fengsui/node/site/policy/edit"
 )
 
-// Routes for changing documents.
+// These are the routes for editing policies.
 const (
 	RoutePolicyChanges  = api.RoutePolicy + "/changes"
 	RoutePolicyRollback = api.RoutePolicy + "/rollback"

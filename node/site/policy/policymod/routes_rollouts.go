@@ -25,7 +25,7 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		Body api.PolicyAct
 	}
 	for _, o := range []api.Operation{
-		{ID: "pause", Summary: "Open no further wave of a roll-out"}, // a brake waits for no second person
+		{ID: "pause", Summary: "Open no further wave of a roll-out"}, // pausing is an emergency stop, so it needs no approver
 		{ID: "resume", Approval: user.ApprovePolicies, Summary: "Let a roll-out go on, in spite of what has stopped it"},
 		{ID: "withdraw", Approval: user.ApprovePolicies, Summary: "Put a document out of force everywhere"},
 		{ID: "hold", Approval: user.ApprovePolicies, Summary: "Keep this site on one version of a document"},

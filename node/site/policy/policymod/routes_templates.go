@@ -15,7 +15,7 @@ import (
 	"fengsui/node/site/policy/listfile"
 )
 
-// RoutePolicyTemplate is an empty table for a kind of policy.
+// RoutePolicyTemplate is the route that returns a template spreadsheet for a kind of policy.
 const RoutePolicyTemplate = api.Prefix + "/policy-templates/{kind}"
 
 func templateRoutes(s *api.Router, formats map[string]listfile.Format) {
