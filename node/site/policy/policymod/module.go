@@ -82,12 +82,12 @@ func (m *Module) ready() error {
 	m.Applier = policy.New(m.builders, log)
 	m.Applier.Now = m.ExpiryClock
 	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{ // applies the policies in the ledger before the first packet is read
-		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Shelf: m.PolicyStore(), Applier: m.Applier, Reporter: m.Reporter, Logger: log,
-		Counters: m.Counters, Fault: m.Fault, Bench: m.Runner, Traffic: m.Traffic, Blob: m.tree.Blobs.Bytes,
+		Site: m.Site, Node: m.Config.Node, Tree: &m.Lineage, Store: m.PolicyStore(), Applier: m.Applier, Reporter: m.Reporter, Logger: log,
+		Counters: m.Counters, Fault: m.Fault, NewRunner: m.Runner, Traffic: m.Traffic, Blob: m.tree.Blobs.Bytes,
 		Mask: m.MaskTraffic, Disclose: m.Disclose, Clock: m.Clock,
 		Failing: func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
-	m.tree.Searcher = reconciler.Searcher{Keeper: m.Reconciler, Next: m.tree.Searcher}
+	m.tree.Searcher = reconciler.Searcher{Manager: m.Reconciler, Next: m.tree.Searcher}
 	m.Editor = &edit.Editor{
 		Rollouts: m.Rollouts(), Runner: m.Trials, Issue: m.Issue, Builtin: m.BuiltinRules, Values: m.SigmaValues, Formats: m.formats, Checks: m.checks,
 		Coverage: m.Coverage,

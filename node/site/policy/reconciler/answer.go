@@ -50,8 +50,8 @@ type Running struct {
 
 // Searcher answers questions about the node, and hands all others on.
 type Searcher struct {
-	Keeper *Manager
-	Next   query.Searcher
+	Manager *Manager
+	Next    query.Searcher
 }
 
 // Search implements query.Searcher.
@@ -59,11 +59,11 @@ func (s Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Ro
 	if q.GetStore() != query.StoreNodes {
 		return s.Next.Search(ctx, q, found)
 	}
-	var question Query
-	if err := json.Unmarshal([]byte(q.GetExpr()), &question); err != nil {
+	var nodeQuery Query
+	if err := json.Unmarshal([]byte(q.GetExpr()), &nodeQuery); err != nil {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "a question about policies: %w", err)
 	}
-	reply, err := s.Keeper.answer(ctx, identity.Site(q.GetAsker()), question)
+	reply, err := s.Manager.answer(ctx, identity.Site(q.GetAsker()), nodeQuery)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -72,23 +72,23 @@ func (s Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.Ro
 		return 0, nil, wire.Refuse(wire.CodeTooLarge, "it runs more documents than one answer holds")
 	}
 	id := gmcrypto.SM3([]byte(reply.Node))
-	found(&wire.Row{Origin: s.Keeper.cfg.Site.String(), Id: id[:wire.IDBytes], Type: "node", Payload: payload})
+	found(&wire.Row{Origin: s.Manager.cfg.Site.String(), Id: id[:wire.IDBytes], Type: "node", Payload: payload})
 	return 1, nil, nil
 }
 
-func (k *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r Reply, err error) {
-	r.Node = k.cfg.Node
+func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r Reply, err error) {
+	r.Node = mgr.cfg.Node
 	key := issue.Key{Issuer: asker, Kind: q.Kind, Name: q.Name}
 	switch q.Ask {
 	case AskVitals:
-		r.Vitals = k.vitals(ctx, key)
+		r.Vitals = mgr.vitals(ctx, key)
 	case AskRuns:
-		r.Runs, err = k.running(asker)
+		r.Runs, err = mgr.running(asker)
 	case AskCheck:
-		r.Check, err = k.check(ctx, key, q)
+		r.Check, err = mgr.check(ctx, key, q)
 	case AskRepair:
-		k.cfg.Applier.Forget()
-		k.repairs.ring()
+		mgr.cfg.Applier.Forget()
+		mgr.repairs.signalAll()
 	default:
 		err = wire.Refuse(wire.CodeVersion, "it does not know the question %.40q: upgrade it", q.Ask)
 	}
@@ -96,17 +96,17 @@ func (k *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r R
 }
 
 // running lists what is in force of the documents that the asker has too.
-func (k *Manager) running(asker identity.Site) (list []Running, err error) {
+func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 	faults := map[string]string{}
 	for _, kind := range policy.Kinds() {
-		faults[kind] = k.cfg.Fault(kind)
+		faults[kind] = mgr.cfg.Fault(kind)
 	}
-	for _, v := range k.cfg.Applier.Summary().Verdicts {
+	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
 		key := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
-		if v.InForce == 0 || !k.cfg.Tree.Contains(key.Issuer, asker) {
+		if v.InForce == 0 || !mgr.cfg.Tree.Contains(key.Issuer, asker) {
 			continue
 		}
-		d, err := k.cfg.Shelf.DocumentInfo(key)
+		d, err := mgr.cfg.Store.DocumentInfo(key)
 		if err != nil {
 			return nil, err
 		}
@@ -116,21 +116,21 @@ func (k *Manager) running(asker identity.Site) (list []Running, err error) {
 }
 
 // check leaves the work to Run: compiling cannot be interrupted, and the answer must not be later than its deadline.
-func (k *Manager) check(ctx context.Context, key issue.Key, q Query) (none api.SiteCheck, err error) {
+func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api.SiteCheck, err error) {
 	if q.Draft.Size > wire.DocumentBodyBytesMax {
 		return none, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)
 	}
-	body, err := k.cfg.Blob(ctx, q.Draft)
+	body, err := mgr.cfg.Blob(ctx, q.Draft)
 	if err != nil {
 		return none, wire.Refuse(wire.CodeUnavailable, "the draft did not reach it: %w", err)
 	}
-	d, err := k.cfg.Shelf.DocumentInfo(key)
+	d, err := mgr.cfg.Store.DocumentInfo(key)
 	if err != nil {
 		return none, err
 	}
 	if q.DryRun {
-		why := fmt.Sprintf("asked by %s for a draft with the SM3 digest %x", key.Issuer, gmcrypto.SM3(body))
-		if err := k.cfg.Disclose(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+k.cfg.Node, why); err != nil {
+		reason := fmt.Sprintf("asked by %s for a draft with the SM3 digest %x", key.Issuer, gmcrypto.SM3(body))
+		if err := mgr.cfg.Disclose(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node, reason); err != nil {
 			return none, wire.Refuse(wire.CodeUnavailable, "the dry run cannot be written to its audit: %w", err)
 		}
 	}
@@ -138,15 +138,15 @@ func (k *Manager) check(ctx context.Context, key issue.Key, q Query) (none api.S
 	done := make(chan error, 1)
 	job := func() {
 		var err error
-		out, err = k.Rehearse(ctx, key, body, q.DryRun)
-		if fault := k.cfg.Fault(key.Kind); out.Reason == "" && fault != "" {
+		out, err = mgr.CheckDraft(ctx, key, body, q.DryRun)
+		if fault := mgr.cfg.Fault(key.Kind); out.Reason == "" && fault != "" {
 			out.State, out.Reason = "refuses", fault
 		} else if out.Reason == "" && d.Hold != nil {
 			out.State, out.Reason = "holds", d.Hold.Why
 		}
 		done <- err
 	}
-	for jobs := k.jobs; ; {
+	for jobs := mgr.jobs; ; {
 		select {
 		case jobs <- job:
 			jobs = nil

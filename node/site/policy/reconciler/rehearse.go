@@ -17,7 +17,7 @@ import (
 	"fengsui/node/site/policy/dryrun"
 )
 
-const hitsListed = 10
+const maxHitsListed = 10
 
 // Runner builds documents of one kind apart from what is in force.
 type Runner struct {
@@ -27,24 +27,24 @@ type Runner struct {
 	Cost   func(context.Context) (uint64, error) // of what is installed; nil: not worth counting
 }
 
-// Rehearse builds a draft together with the other documents that are in force, as if it had been issued, and changes nothing.
-func (k *Manager) Rehearse(ctx context.Context, key issue.Key, body []byte, dryRun bool) (out api.SiteCheck, err error) {
+// CheckDraft builds a draft together with the other documents that are in force, as if it had been issued, and changes nothing.
+func (mgr *Manager) CheckDraft(ctx context.Context, key issue.Key, body []byte, dryRun bool) (out api.SiteCheck, err error) {
 	refuse := func(reason string) (api.SiteCheck, error) {
 		return api.SiteCheck{State: "refuses", Reason: reason}, nil
 	}
-	bench := k.cfg.Bench(key.Kind)
-	if bench.Builder == nil {
+	runner := mgr.cfg.NewRunner(key.Kind)
+	if runner.Builder == nil {
 		return refuse("this node does not apply documents of kind " + key.Kind)
 	}
 	text, err := policy.Text(body)
 	if err != nil {
 		return refuse(err.Error())
 	}
-	before, after, err := k.around(key, []byte(text))
+	before, after, err := mgr.policiesBeforeAndAfter(key, []byte(text))
 	if err != nil {
 		return out, err
 	}
-	install, refused := bench.Builder.Build(after)
+	install, refused := runner.Builder.Build(after)
 	if reason, own := refused[keyOf(key)]; own {
 		return refuse(reason)
 	}
@@ -53,21 +53,21 @@ func (k *Manager) Rehearse(ctx context.Context, key issue.Key, body []byte, dryR
 			return refuse(fmt.Sprintf("it would put %s out of force: %s", d.Key, reason))
 		}
 	}
-	if out.State = "accepts"; bench.Worker == nil {
+	if out.State = "accepts"; runner.Worker == nil {
 		return out, nil
 	}
-	if _, err = install(ctx); err == nil && bench.Cost != nil {
-		out.Cost, err = bench.Cost(ctx)
+	if _, err = install(ctx); err == nil && runner.Cost != nil {
+		out.Cost, err = runner.Cost(ctx)
 	}
 	if err == nil && dryRun {
-		out.DryRun, err = k.dryRun(ctx, key, before, bench)
+		out.DryRun, err = mgr.dryRun(ctx, key, before, runner)
 	}
 	return out, err
 }
 
 // AcceptsAlone tells whether a draft could be built if no other document were in force.
-func (k *Manager) AcceptsAlone(key issue.Key, text []byte) bool {
-	builder := k.cfg.Bench(key.Kind).Builder
+func (mgr *Manager) AcceptsAlone(key issue.Key, text []byte) bool {
+	builder := mgr.cfg.NewRunner(key.Kind).Builder
 	if builder == nil {
 		return true // another node may have one
 	}
@@ -75,24 +75,24 @@ func (k *Manager) AcceptsAlone(key issue.Key, text []byte) bool {
 	return len(refused) == 0
 }
 
-// around lists the documents of a kind that are in force, and those that would be with a draft.
-func (k *Manager) around(key issue.Key, draft []byte) (before, after []policy.Document, err error) {
-	for _, v := range k.cfg.Applier.Summary().Verdicts {
+// policiesBeforeAndAfter lists the documents of a kind that are in force, and those that would be with a draft.
+func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before, after []policy.Document, err error) {
+	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
 		if v.Kind != key.Kind || v.InForce == 0 {
 			continue
 		}
 		other := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
-		d, err := k.cfg.Shelf.DocumentInfo(other)
+		d, err := mgr.cfg.Store.DocumentInfo(other)
 		if err != nil {
 			return nil, nil, err
 		}
-		body, err := k.cfg.Shelf.Body(d.Version(v.InForce))
+		body, err := mgr.cfg.Store.Body(d.Version(v.InForce))
 		if err != nil {
 			return nil, nil, err
 		}
 		text, _ := policy.Text(body) // it is in force
-		doc := policy.Document{Key: v.Key, Version: v.InForce, Body: policy.Unexpired(v.Key, []byte(text), k.cfg.Applier.Now())}
-		overridden := v.Name == key.Name && k.cfg.Tree.Above(other.Issuer, key.Issuer) && issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
+		doc := policy.Document{Key: v.Key, Version: v.InForce, Body: policy.Unexpired(v.Key, []byte(text), mgr.cfg.Applier.Now())}
+		overridden := v.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) && issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
 		if before = append(before, doc); other != key && !overridden {
 			after = append(after, doc)
 		}
@@ -103,48 +103,48 @@ func (k *Manager) around(key issue.Key, draft []byte) (before, after []policy.Do
 }
 
 // dryRun shows the same traffic to the draft and to what is in force.
-func (k *Manager) dryRun(ctx context.Context, key issue.Key, before []policy.Document, draft Runner) (*api.DryRun, error) {
-	traffic := k.cfg.Traffic()
-	if key.Issuer != k.cfg.Site {
-		traffic = k.cfg.Mask(traffic)
+func (mgr *Manager) dryRun(ctx context.Context, key issue.Key, before []policy.Document, draft Runner) (*api.DryRun, error) {
+	traffic := mgr.cfg.Traffic()
+	if key.Issuer != mgr.cfg.Site {
+		traffic = mgr.cfg.Mask(traffic)
 	}
 	out := &api.DryRun{Packets: traffic.Kept}
 	if traffic.Kept == 0 {
 		return out, nil
 	}
-	present := k.cfg.Bench(key.Kind)
-	if install, refused := present.Builder.Build(before); len(refused) == 0 {
+	current := mgr.cfg.NewRunner(key.Kind)
+	if install, refused := current.Builder.Build(before); len(refused) == 0 {
 		if _, err := install(ctx); err != nil {
 			return nil, err
 		}
 	}
 	frames := map[int][2][]string{} // what each raised, before and after
-	for i, bench := range []Runner{present, draft} {
-		note := func(frame int, a *alert.Alert) {
+	for i, runner := range []Runner{current, draft} {
+		record := func(frame int, a *alert.Alert) {
 			raised := frames[frame]
 			raised[i] = append(raised[i], fmt.Sprintf("%.100s", cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))))
 			frames[frame] = raised
 		}
-		if err := dryrun.Replay(ctx, traffic, bench.Worker, note); err != nil {
+		if err := dryrun.Replay(ctx, traffic, runner.Worker, record); err != nil {
 			return nil, err
 		}
 	}
 	counts := map[string][2]uint64{}
 	for _, raised := range frames {
 		if key.Kind != policy.KindRuleset {
-			creditPresent(raised[0], raised[1])
+			attributeToExisting(raised[0], raised[1])
 		}
 		for i, names := range raised {
-			for _, what := range names {
-				pair := counts[what]
+			for _, name := range names {
+				pair := counts[name]
 				pair[i]++
-				counts[what] = pair
+				counts[name] = pair
 			}
 		}
 	}
-	for what, pair := range counts {
+	for name, pair := range counts {
 		out.Before, out.After = out.Before+pair[0], out.After+pair[1]
-		out.Hits = append(out.Hits, api.DryRunHit{What: what, Before: pair[0], After: pair[1]})
+		out.Hits = append(out.Hits, api.DryRunHit{What: name, Before: pair[0], After: pair[1]})
 	}
 	out.Hits = MostChanged(out.Hits)
 	if traffic.Span >= time.Minute {
@@ -154,19 +154,19 @@ func (k *Manager) dryRun(ctx context.Context, key issue.Key, before []policy.Doc
 	return out, nil
 }
 
-// creditPresent renames the hits of a draft on one frame after the entries that have it already. A list names only the first entry that fits, so one that
+// attributeToExisting renames the hits of a draft on one frame after the entries that have it already. A list names only the first entry that fits, so one that
 // comes before another would otherwise seem to end it.
-func creditPresent(before, after []string) {
-	gone, fresh := slices.Clone(before), []int{}
-	for i, what := range after {
-		if at := slices.Index(gone, what); at >= 0 {
-			gone = slices.Delete(gone, at, at+1)
+func attributeToExisting(before, after []string) {
+	unmatched, fresh := slices.Clone(before), []int{}
+	for i, name := range after {
+		if at := slices.Index(unmatched, name); at >= 0 {
+			unmatched = slices.Delete(unmatched, at, at+1)
 		} else {
 			fresh = append(fresh, i)
 		}
 	}
-	for n := range min(len(gone), len(fresh)) {
-		after[fresh[n]] = gone[n]
+	for n := range min(len(unmatched), len(fresh)) {
+		after[fresh[n]] = unmatched[n]
 	}
 }
 
@@ -185,5 +185,5 @@ func MostChanged(hits []api.DryRunHit) (list []api.DryRunHit) {
 	slices.SortFunc(list, func(a, b api.DryRunHit) int {
 		return cmp.Or(cmp.Compare(change(b), change(a)), strings.Compare(a.What, b.What))
 	})
-	return list[:min(len(list), hitsListed)]
+	return list[:min(len(list), maxHitsListed)]
 }

@@ -10,9 +10,9 @@ import (
 
 // Below these, a rate is chance.
 const (
-	usualMin   = 10 * time.Minute
-	cpuMin     = 30 * time.Second
-	packetsMin = 1000
+	minBaselineSpan = 10 * time.Minute
+	minCPUSpan      = 30 * time.Second
+	minPackets      = 1000
 )
 
 // Counters count since the node started. They are read when a document changes and when somebody asks, never by a timer.
@@ -22,52 +22,52 @@ type Counters struct {
 	Busy                     time.Duration // processor time, divided by the number of processors
 }
 
-// since makes rates of the time from an earlier reading to this one.
-func (c Counters) since(from Counters) *wire.Usual {
+// ratesSince makes rates of the time from an earlier reading to this one.
+func (c Counters) ratesSince(from Counters) *wire.Usual {
 	grown := func(now, then uint64) float64 { return float64(now - min(now, then)) } // a source that is opened again counts anew
 	span, dropped := c.At.Sub(from.At), grown(c.Dropped, from.Dropped)
 	rates := &wire.Usual{Alerts: grown(c.Alerts, from.Alerts) / max(span, time.Second).Seconds()}
-	if all := grown(c.Packets, from.Packets) + dropped; all >= packetsMin {
+	if all := grown(c.Packets, from.Packets) + dropped; all >= minPackets {
 		rates.Drops = 100 * dropped / all
 	}
-	if span >= cpuMin {
+	if span >= minCPUSpan {
 		rates.Cpu = 100 * (c.Busy - from.Busy).Seconds() / span.Seconds()
 	}
 	return rates
 }
 
-// mark is the moment at which a version came into force.
-type mark struct {
+// versionMark is the moment at which a version came into force.
+type versionMark struct {
 	Counters
-	version uint64
-	usual   *wire.Usual // before the latest roll-out
+	version  uint64
+	baseline *wire.Usual // before the latest roll-out
 }
 
-// note marks a change of the version in force. For one that rolls out it returns what was usual before, which the ledger keeps over a restart.
-func (k *Manager) note(ctx context.Context, o outcome, last issue.Report) *wire.Usual {
+// markVersion marks a change of the version in force. For one that rolls out it returns what was usual before, which the ledger keeps over a restart.
+func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Report) *wire.Usual {
 	terms := issue.TermsOf(o.Newest)
-	rolls := terms.Rollout != nil && o.State == wire.StateApplied
-	k.mu.Lock()
-	m, known := k.marks[o.Key]
-	k.mu.Unlock()
+	isRollout := terms.Rollout != nil && o.State == wire.StateApplied
+	mgr.mu.Lock()
+	m, known := mgr.marks[o.Key]
+	mgr.mu.Unlock()
 	if !known {
-		m = mark{k.started, last.InForce, last.Usual}
+		m = versionMark{mgr.started, last.InForce, last.Usual}
 	}
 	if m.version != o.inForce {
-		now := k.cfg.Counters()
+		now := mgr.cfg.Counters()
 		// What a version that was given up did to the node is no measure for its successor, and neither are the few minutes after it.
-		if rolls && (m.usual == nil || m.version == terms.Base && now.At.Sub(m.At) >= usualMin) {
-			m.usual = now.since(m.Counters)
-			m.usual.Failing = k.cfg.Failing(ctx)
+		if isRollout && (m.baseline == nil || m.version == terms.Base && now.At.Sub(m.At) >= minBaselineSpan) {
+			m.baseline = now.ratesSince(m.Counters)
+			m.baseline.Failing = mgr.cfg.Failing(ctx)
 		}
 		m.Counters, m.version = now, o.inForce
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.marks[o.Key] = m; !rolls {
+	mgr.mu.Lock()
+	defer mgr.mu.Unlock()
+	if mgr.marks[o.Key] = m; !isRollout {
 		return nil
 	}
-	return m.usual
+	return m.baseline
 }
 
 // Vitals is how a node has fared with a version, beside how it did before.
@@ -78,12 +78,12 @@ type Vitals struct {
 	Usual   *wire.Usual   `json:"usual"`
 }
 
-func (k *Manager) vitals(ctx context.Context, key issue.Key) Vitals {
-	k.mu.Lock()
-	m := k.marks[key]
-	k.mu.Unlock()
-	now := k.cfg.Counters()
-	v := Vitals{Version: m.version, For: now.At.Sub(m.At), Now: now.since(m.Counters), Usual: m.usual}
-	v.Now.Failing = k.cfg.Failing(ctx)
+func (mgr *Manager) vitals(ctx context.Context, key issue.Key) Vitals {
+	mgr.mu.Lock()
+	m := mgr.marks[key]
+	mgr.mu.Unlock()
+	now := mgr.cfg.Counters()
+	v := Vitals{Version: m.version, For: now.At.Sub(m.At), Now: now.ratesSince(m.Counters), Usual: m.baseline}
+	v.Now.Failing = mgr.cfg.Failing(ctx)
 	return v
 }

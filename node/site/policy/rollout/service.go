@@ -76,7 +76,7 @@ func (d *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Poli
 
 // Vet refuses a document that this node would refuse, or that costs too much.
 func (d *Service) Vet(ctx context.Context, r api.PolicyRequest) error {
-	switch here, err := d.Reconciler.Rehearse(ctx, d.key(r.Kind, r.Name), r.Body, false); {
+	switch here, err := d.Reconciler.CheckDraft(ctx, d.key(r.Kind, r.Name), r.Body, false); {
 	case err != nil:
 		return err
 	case here.Reason != "":
