@@ -15,19 +15,20 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// What a node can be asked.
+// These are the values of Query.Ask.
 const (
 	AskVitals = "vitals"
 	AskRuns   = "runs"
 	AskCheck  = "check"
-	AskRepair = "repair" // put everything into force anew
+	AskRepair = "repair" // apply all policies again
 )
 
-// Query is the expression of a query of query.StoreNodes. It and Reply travel between sites: fields are only ever added.
+// Query is the expression of a query to query.StoreNodes. Query and Reply are sent between sites, so fields may only be
+// added.
 type Query struct {
 	Ask    string   `json:"ask"`
-	Kind   string   `json:"kind,omitempty"` // and
-	Name   string   `json:"name,omitempty"` // of a document of the asker
+	Kind   string   `json:"kind,omitempty"` // with Name, identifies a policy
+	Name   string   `json:"name,omitempty"` // the policy's issuer is the querying site
 	Draft  blob.Ref `json:"draft,omitzero"`
 	DryRun bool     `json:"dry_run,omitempty"`
 }
@@ -40,7 +41,7 @@ type Reply struct {
 	Check  api.SiteCheck `json:"check,omitzero"`
 }
 
-// Running is a document as the engine or the firewall has it.
+// Running describes a policy as it is loaded in the engine or the firewall.
 type Running struct {
 	Document string `json:"document"`
 	Version  uint64 `json:"version"`
@@ -48,7 +49,7 @@ type Running struct {
 	Fault    string `json:"fault,omitempty"`
 }
 
-// Searcher answers questions about the node, and hands all others on.
+// Searcher answers queries about this node's policies, and passes all other queries to Next.
 type Searcher struct {
 	Manager *Manager
 	Next    query.Searcher
@@ -95,7 +96,7 @@ func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r
 	return r, err
 }
 
-// running lists what is in force of the documents that the asker has too.
+// running lists the policies in force that the querying site also has: those issued by it or by a site above it.
 func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 	faults := map[string]string{}
 	for _, kind := range policy.Kinds() {
@@ -115,7 +116,8 @@ func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
 	return list, nil
 }
 
-// check leaves the work to Run: compiling cannot be interrupted, and the answer must not be later than its deadline.
+// check evaluates a draft. The work runs in Run's goroutine, because compiling cannot be interrupted and the answer
+// must not miss its deadline.
 func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api.SiteCheck, err error) {
 	if q.Draft.Size > wire.DocumentBodyBytesMax {
 		return none, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)

@@ -1,7 +1,8 @@
-// Package reconciler is one node's side of policies. It keeps in force what the ledger's documents, their terms and the site's holds come to, reports what
-// became of each, and answers what a site above asks of the node itself: what it really runs, how it has fared since a version came, and what it would make of
-// a draft.
+// Package reconciler applies policies on one node. It keeps in force the versions that follow from the ledger's
+// policies, their terms and the site's holds, and reports the state of each. It also answers queries from the sites
+// above: which versions the node is running, its health since a version was applied, and whether it would accept a
+// draft.
 //
-// It sleeps until a document, the tree or a validity changes. Terms are judged by cascade/issue, bodies compiled by package policy; package rollout is the
-// side that asks.
+// The reconciler sleeps until a policy or the tree changes, or a validity period starts or ends. Package cascade/issue
+// evaluates the terms, package policy compiles the bodies, and package rollout sends the queries.
 package reconciler

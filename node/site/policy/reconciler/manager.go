@@ -21,10 +21,10 @@ import (
 
 const (
 	reportRetryDelay   = 500 * time.Millisecond
-	clockCheckInterval = time.Minute // while a validity is waited for: the clock may be set meanwhile
+	clockCheckInterval = time.Minute // while waiting for a validity period, because the clock may be set meanwhile
 )
 
-// Config is what a Manager needs. Its functions are not called before Run.
+// Config configures a Manager. Its functions are not called before Run.
 type Config struct {
 	Site     identity.Site
 	Node     string
@@ -36,38 +36,39 @@ type Config struct {
 	Logger   *slog.Logger
 
 	Counters  func() Counters
-	Failing   func(context.Context) bool // a part of the node does not do its work
-	Fault     func(kind string) string   // why documents of a kind have no effect here, whatever was applied; "": they have
+	Failing   func(context.Context) bool // reports whether a service of the node is failing
+	Fault     func(kind string) string   // why applied policies of a kind have no effect on this node; "" if they do
 	NewRunner func(kind string) Runner
 	Traffic   func() recent.Traffic
-	Mask      func(recent.Traffic) recent.Traffic                       // for the dry run of a site above
-	Disclose  func(ctx context.Context, object, what, why string) error // writes to the audit
+	Mask      func(recent.Traffic) recent.Traffic                       // masks personal data, for a dry run requested by a site above
+	Disclose  func(ctx context.Context, object, what, why string) error // writes an audit entry
 	Blob      func(context.Context, blob.Ref) ([]byte, error)
 }
 
-// Manager keeps the documents of a site in force on one node.
+// Manager keeps a site's policies in force on one node.
 type Manager struct {
 	cfg     Config
 	wakes   wakeChannels
 	repairs wakeChannels
-	jobs    chan func() // rehearsals, one at a time
+	jobs    chan func() // checks of drafts, run one at a time
 
 	mu sync.Mutex
-	// satisfied is the version of a document that those which need it count on. It does not fall when a later document makes the node refuse it, or the two
-	// would put each other in and out of force for ever.
+	// satisfied holds, for each policy, the version that satisfies other policies' dependencies on it. It does not
+	// decrease when a later policy makes the node refuse that version. Otherwise the two policies would put each other
+	// in and out of force forever.
 	satisfied map[issue.Key]uint64
 	marks     map[issue.Key]versionMark
 	started   Counters
 }
 
-// New puts into force what the ledger holds, so that the first packet meets it.
+// New returns a Manager that has applied the policies in the ledger, so that they are in force from the first packet.
 func New(ctx context.Context, cfg Config) *Manager {
 	k := &Manager{cfg: cfg, wakes: wakeChannels{}, repairs: wakeChannels{}, jobs: make(chan func()), satisfied: map[issue.Key]uint64{}, marks: map[issue.Key]versionMark{}}
 	for _, kind := range policy.Kinds() {
 		k.wakes[kind], k.repairs[kind] = make(chan struct{}, 1), make(chan struct{}, 1)
 	}
 	k.wakes.signalAll()
-	for again := true; again; { // until no document has become possible through another
+	for again := true; again; { // repeat until no more dependencies become satisfied
 		again = false
 		for _, kind := range policy.Kinds() {
 			select {
@@ -81,7 +82,7 @@ func New(ctx context.Context, cfg Config) *Manager {
 	return k
 }
 
-// wakeChannels call the loop of each kind.
+// wakeChannels holds the channels that wake the loop of each kind of policy.
 type wakeChannels map[string]chan struct{}
 
 func (c wakeChannels) signalAll() {
@@ -93,13 +94,14 @@ func (c wakeChannels) signalAll() {
 	}
 }
 
-// Rebuild has the documents of some kinds put into force anew: a setting that they are built with has changed.
+// Rebuild applies the policies of the given kinds again. Call it when a setting that they are built with has changed.
 func (mgr *Manager) Rebuild(kinds ...string) {
 	mgr.cfg.Applier.Forget(kinds...)
 	mgr.wakes.signalAll()
 }
 
-// Run works until ctx ends, and then returns nil. Each kind has a loop of its own: a block list does not wait while rules are compiled.
+// Run reconciles policies until ctx ends, and then returns nil. Each kind has its own loop, so that a block list does
+// not wait while rules are compiled.
 func (mgr *Manager) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	loops := task.Group{Stop: cancel}
@@ -120,7 +122,7 @@ func (mgr *Manager) Run(ctx context.Context) error {
 }
 
 func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
-	reported := map[issue.Key]issue.Report{} // what the ledger holds of this node
+	reported := map[issue.Key]issue.Report{} // this node's last reports, as stored in the ledger
 	for ctx.Err() == nil {
 		changed, moved := mgr.cfg.Store.Ledger.WatchTopic(issue.TopicDocuments), mgr.cfg.Tree.Changed()
 		outcomes := mgr.apply(ctx, kind)
@@ -145,13 +147,13 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 		case <-moved:
 		case <-mgr.wakes[kind]:
 		case <-mgr.repairs[kind]:
-			clear(reported) // the report may be what is wrong
+			clear(reported) // the stored report itself may be wrong
 		case <-later:
 		}
 	}
 }
 
-// outcome is what came of a document on this node.
+// outcome is the result of applying a policy on this node.
 type outcome struct {
 	issue.Standing
 	inForce uint64
@@ -198,7 +200,7 @@ func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standin
 	}}, wanted)
 }
 
-// Heads lists the documents that are to be in force.
+// Heads lists the policies that should be in force.
 func (mgr *Manager) Heads() ([]policy.Head, error) {
 	all, err := mgr.policyStates(policy.Known)
 	return mgr.heads(all), err
@@ -216,7 +218,7 @@ func (mgr *Manager) heads(all []issue.Standing) (heads []policy.Head) {
 			version := v.GetHeader().GetVersion()
 			notAfter := issue.TermsOf(v.GetHeader()).NotAfter
 			if notAfter != 0 {
-				until = policy.EarlierEnd(until, time.Unix(0, notAfter)) // the end of a version also ends those before it
+				until = policy.EarlierEnd(until, time.Unix(0, notAfter)) // the expiry of a version also ends all earlier versions
 			}
 			h.Versions = append(h.Versions, version)
 			h.Until[version] = until
@@ -228,12 +230,12 @@ func (mgr *Manager) heads(all []issue.Standing) (heads []policy.Head) {
 	return heads
 }
 
-// InForce is the version of a document that this node runs, 0 for none.
+// InForce returns the version of a policy that this node runs, or 0 if there is none.
 func (mgr *Manager) InForce(key issue.Key) uint64 {
 	return policy.VerdictOn(mgr.cfg.Applier.Summary().Verdicts, keyOf(key)).InForce
 }
 
-// report commits the outcomes that differ from what the ledger holds of this node.
+// report commits the outcomes that differ from this node's last reports in the ledger.
 func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Report, outcomes []outcome) (err error) {
 	var changed []issue.Report
 	for _, o := range outcomes {
@@ -252,13 +254,13 @@ func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Rep
 		if r.Version == last.Version && r.State == last.State && r.Reason == last.Reason && r.InForce == last.InForce {
 			continue
 		}
-		if !r.At.After(last.At) && r.Version == last.Version { // of two states the later stands, also when the clock was set back
+		if !r.At.After(last.At) && r.Version == last.Version { // the later report wins, so keep the order even if the clock was set back
 			r.At = last.At.Add(time.Nanosecond)
 		}
 		changed = append(changed, r)
 	}
 	if err := mgr.cfg.Reporter.Report(ctx, changed...); err != nil {
-		clear(reported) // it may have been committed all the same
+		clear(reported) // the reports may have been committed despite the error
 		return err
 	}
 	for _, r := range changed {

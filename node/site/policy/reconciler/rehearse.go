@@ -19,15 +19,17 @@ import (
 
 const maxHitsListed = 10
 
-// Runner builds documents of one kind apart from what is in force.
+// Runner builds policies of one kind separately from those in force.
 type Runner struct {
 	Builder policy.Builder
-	// Worker judges traffic by what Builder has installed. Without one nothing is installed, so Builder may be the node's own.
+	// Worker inspects traffic with the policies that Builder has installed. If it is nil, nothing is installed, so
+	// Builder may be the node's live builder.
 	Worker func(emit func(*alert.Alert)) pipeline.Inspector
-	Cost   func(context.Context) (uint64, error) // of what is installed; nil: not worth counting
+	Cost   func(context.Context) (uint64, error) // cost of the installed policies; nil if negligible
 }
 
-// CheckDraft builds a draft together with the other documents that are in force, as if it had been issued, and changes nothing.
+// CheckDraft builds a draft together with the other policies in force, as if it had been issued. It changes nothing on
+// the node.
 func (mgr *Manager) CheckDraft(ctx context.Context, key issue.Key, body []byte, dryRun bool) (out api.SiteCheck, err error) {
 	refuse := func(reason string) (api.SiteCheck, error) {
 		return api.SiteCheck{State: "refuses", Reason: reason}, nil
@@ -65,17 +67,18 @@ func (mgr *Manager) CheckDraft(ctx context.Context, key issue.Key, body []byte, 
 	return out, err
 }
 
-// AcceptsAlone tells whether a draft could be built if no other document were in force.
+// AcceptsAlone reports whether a draft could be built if no other policy were in force.
 func (mgr *Manager) AcceptsAlone(key issue.Key, text []byte) bool {
 	builder := mgr.cfg.NewRunner(key.Kind).Builder
 	if builder == nil {
-		return true // another node may have one
+		return true // another node may have a builder
 	}
 	_, refused := builder.Build([]policy.Document{{Key: keyOf(key), Body: text}})
 	return len(refused) == 0
 }
 
-// policiesBeforeAndAfter lists the documents of a kind that are in force, and those that would be with a draft.
+// policiesBeforeAndAfter lists the policies of a kind that are in force, and those that would be if the draft were
+// issued.
 func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before, after []policy.Document, err error) {
 	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
 		if v.Kind != key.Kind || v.InForce == 0 {
@@ -90,7 +93,7 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 		if err != nil {
 			return nil, nil, err
 		}
-		text, _ := policy.Text(body) // it is in force
+		text, _ := policy.Text(body) // cannot fail, because the policy is in force
 		doc := policy.Document{Key: v.Key, Version: v.InForce, Body: policy.Unexpired(v.Key, []byte(text), mgr.cfg.Applier.Now())}
 		overridden := v.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) && issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
 		if before = append(before, doc); other != key && !overridden {
@@ -102,7 +105,7 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 	return before, after, nil
 }
 
-// dryRun shows the same traffic to the draft and to what is in force.
+// dryRun replays the same recent traffic against the policies in force and against the draft.
 func (mgr *Manager) dryRun(ctx context.Context, key issue.Key, before []policy.Document, draft Runner) (*api.DryRun, error) {
 	traffic := mgr.cfg.Traffic()
 	if key.Issuer != mgr.cfg.Site {
@@ -118,7 +121,7 @@ func (mgr *Manager) dryRun(ctx context.Context, key issue.Key, before []policy.D
 			return nil, err
 		}
 	}
-	frames := map[int][2][]string{} // what each raised, before and after
+	frames := map[int][2][]string{} // alerts raised on each frame: [0] currently, [1] with the draft
 	for i, runner := range []Runner{current, draft} {
 		record := func(frame int, a *alert.Alert) {
 			raised := frames[frame]
@@ -154,8 +157,9 @@ func (mgr *Manager) dryRun(ctx context.Context, key issue.Key, before []policy.D
 	return out, nil
 }
 
-// attributeToExisting renames the hits of a draft on one frame after the entries that have it already. A list names only the first entry that fits, so one that
-// comes before another would otherwise seem to end it.
+// attributeToExisting renames the draft's hits on one frame to the existing entries that already match that frame. A
+// list reports only its first matching entry, so a new entry that precedes an existing one would otherwise seem to
+// remove the existing one's hits.
 func attributeToExisting(before, after []string) {
 	unmatched, fresh := slices.Clone(before), []int{}
 	for i, name := range after {

@@ -8,23 +8,23 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Below these, a rate is chance.
+// Rates measured over less than these minimums are not meaningful.
 const (
 	minBaselineSpan = 10 * time.Minute
 	minCPUSpan      = 30 * time.Second
 	minPackets      = 1000
 )
 
-// Counters count since the node started. They are read when a document changes and when somebody asks, never by a timer.
+// Counters holds totals since the node started. They are read when a policy changes and on a query, never on a timer.
 type Counters struct {
 	At                       time.Time
 	Alerts, Packets, Dropped uint64
 	Busy                     time.Duration // processor time, divided by the number of processors
 }
 
-// ratesSince makes rates of the time from an earlier reading to this one.
+// ratesSince returns the rates between an earlier reading and this one.
 func (c Counters) ratesSince(from Counters) *wire.Usual {
-	grown := func(now, then uint64) float64 { return float64(now - min(now, then)) } // a source that is opened again counts anew
+	grown := func(now, then uint64) float64 { return float64(now - min(now, then)) } // a reopened source restarts its counters
 	span, dropped := c.At.Sub(from.At), grown(c.Dropped, from.Dropped)
 	rates := &wire.Usual{Alerts: grown(c.Alerts, from.Alerts) / max(span, time.Second).Seconds()}
 	if all := grown(c.Packets, from.Packets) + dropped; all >= minPackets {
@@ -36,14 +36,15 @@ func (c Counters) ratesSince(from Counters) *wire.Usual {
 	return rates
 }
 
-// versionMark is the moment at which a version came into force.
+// versionMark holds the counters at the time when a version came into force.
 type versionMark struct {
 	Counters
 	version  uint64
-	baseline *wire.Usual // before the latest roll-out
+	baseline *wire.Usual // the rates before the latest roll-out
 }
 
-// markVersion marks a change of the version in force. For one that rolls out it returns what was usual before, which the ledger keeps over a restart.
+// markVersion records a change of the version in force. For a version that is being rolled out, it returns the baseline
+// rates from before the roll-out, which the ledger keeps across restarts.
 func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Report) *wire.Usual {
 	terms := issue.TermsOf(o.Newest)
 	isRollout := terms.Rollout != nil && o.State == wire.StateApplied
@@ -55,7 +56,8 @@ func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Repor
 	}
 	if m.version != o.inForce {
 		now := mgr.cfg.Counters()
-		// What a version that was given up did to the node is no measure for its successor, and neither are the few minutes after it.
+		// The rates under an abandoned version, or in the few minutes after it, are not a valid baseline for its
+		// successor.
 		if isRollout && (m.baseline == nil || m.version == terms.Base && now.At.Sub(m.At) >= minBaselineSpan) {
 			m.baseline = now.ratesSince(m.Counters)
 			m.baseline.Failing = mgr.cfg.Failing(ctx)
@@ -70,10 +72,10 @@ func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Repor
 	return m.baseline
 }
 
-// Vitals is how a node has fared with a version, beside how it did before.
+// Vitals holds a node's rates under a version (Now), and its baseline rates from before (Usual).
 type Vitals struct {
 	Version uint64        `json:"version"`
-	For     time.Duration `json:"for_ns"` // since it came into force, or the node started
+	For     time.Duration `json:"for_ns"` // time since the version came into force, or since the node started
 	Now     *wire.Usual   `json:"now"`
 	Usual   *wire.Usual   `json:"usual"`
 }
