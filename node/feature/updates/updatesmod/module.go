@@ -80,7 +80,7 @@ func (p policyAdapter) SkipRefused(ctx context.Context, kind, name string, body 
 
 // CheckPlan returns an error if the roll-out's waves cannot currently be planned.
 func (p policyAdapter) CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error {
-	_, err := p.m.policy.Rollouts().Leaves(ctx, api.PolicyRequest{Kind: kind, Name: name, Rollout: plan})
+	_, err := p.m.policy.Rollouts().DroppedSites(ctx, api.PolicyRequest{Kind: kind, Name: name, Rollout: plan})
 	return err
 }
 

@@ -94,7 +94,7 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	}
 	out = compare(r.Kind, old, text)
 	out.From = d.GetVersion()
-	out.Leaves, _ = e.Rollouts.Leaves(ctx, r) // errors in its terms are reported by the check, and by issuing
+	out.Leaves, _ = e.Rollouts.DroppedSites(ctx, r) // errors in its terms are reported by the check, and by issuing
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.ruleErrors(out.Changes)
 	}
@@ -191,7 +191,7 @@ func differ(a, b *wire.Document) bool {
 // decrease. A roll-out in progress is rolled back to the version that the other sites still have. An abandoned version
 // is restored only if the request names it.
 func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.RollbackRequest) (none api.Policy, err error) {
-	d, err := e.Rollouts.Own(kind, name, r.Replaces)
+	d, err := e.Rollouts.OwnPolicy(kind, name, r.Replaces)
 	if err != nil {
 		return none, err
 	}

@@ -209,6 +209,6 @@ func (m *Module) Rollouts() *rollout.Service {
 	return &rollout.Service{
 		Site: m.Site, Tree: &m.Lineage, Shelf: m.PolicyStore(), Publisher: m.tree.Publisher, Reconciler: m.Reconciler, Hub: m.tree.Hub, Blobs: m.tree.Blobs,
 		Topology: m.tree.Topology, Departed: m.tree.Departed, Editable: m.checkEditable, Committed: m.FinishProposal,
-		Leads: m.Cluster.IsLeader, LeadChanged: m.Cluster.LeaderWatch, Logger: m.Log.With("part", "roll-outs"),
+		IsLeader: m.Cluster.IsLeader, LeaderChanged: m.Cluster.LeaderWatch, Logger: m.Log.With("part", "roll-outs"),
 	}
 }

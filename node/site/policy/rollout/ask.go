@@ -20,23 +20,23 @@ import (
 )
 
 const (
-	askTime   = 5 * time.Second
-	checkTime = time.Minute // a draft has to travel and to be compiled; what has travelled by then does not again
+	queryTimeout = 5 * time.Second
+	checkTimeout = time.Minute // a draft has to travel and to be compiled; what has travelled by then does not again
 )
 
-// ask puts a question to every living node of some sites. It returns the replies by site, and why those of a site are not all there.
-func (d *Service) ask(ctx context.Context, question reconciler.Query, sites []string, within time.Duration) (map[string][]reconciler.Reply, map[string]string, error) {
+// queryNodes puts a question to every living node of some sites. It returns the replies by site, and why those of a site are not all there.
+func (svc *Service) queryNodes(ctx context.Context, nodeQuery reconciler.Query, sites []string, timeout time.Duration) (map[string][]reconciler.Reply, map[string]string, error) {
 	replies, missing := map[string][]reconciler.Reply{}, map[string]string{}
-	expr, err := json.Marshal(question)
+	expr, err := json.Marshal(nodeQuery)
 	if err != nil || len(sites) == 0 {
 		return replies, missing, err
 	}
 	q := &wire.Query{
-		Id: make([]byte, wire.IDBytes), Asker: d.Site.String(), Scope: d.Site.String(), Subtree: true, Only: sites, Store: query.StoreNodes, Expr: string(expr),
-		Limit: wire.QueryRowsMax, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(within.Milliseconds()),
+		Id: make([]byte, wire.IDBytes), Asker: svc.Site.String(), Scope: svc.Site.String(), Subtree: true, Only: sites, Store: query.StoreNodes, Expr: string(expr),
+		Limit: wire.QueryRowsMax, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(timeout.Milliseconds()),
 	}
 	_, _ = rand.Read(q.Id) // never fails
-	answer, err := d.Hub.Ask(ctx, q)
+	answer, err := svc.Hub.Ask(ctx, q)
 	if err != nil {
 		return nil, nil, api.Problemf(api.CodeRefused, "", "ask the sites: %v", err)
 	}
@@ -53,7 +53,7 @@ func (d *Service) ask(ctx context.Context, question reconciler.Query, sites []st
 	}
 	for _, s := range answer.Sites {
 		if s.Code == wire.CodeDeadline {
-			missing[s.Site] = "no answer in " + within.String()
+			missing[s.Site] = "no answer in " + timeout.String()
 		} else if s.Completeness != wire.Answered {
 			missing[s.Site] = cmp.Or(s.Text, "no answer")
 		}
@@ -61,15 +61,15 @@ func (d *Service) ask(ctx context.Context, question reconciler.Query, sites []st
 	return replies, missing, nil
 }
 
-// askAll is ask for sites among which may be platforms.
-func (d *Service) askAll(ctx context.Context, q reconciler.Query, sites []api.TopologySite, within time.Duration) (map[string][]reconciler.Reply, map[string]string, error) {
-	var ours []string
+// querySites is ask for sites among which may be platforms.
+func (svc *Service) querySites(ctx context.Context, q reconciler.Query, sites []api.TopologySite, timeout time.Duration) (map[string][]reconciler.Reply, map[string]string, error) {
+	var native []string
 	for _, s := range sites {
 		if !s.ThirdParty {
-			ours = append(ours, s.Site)
+			native = append(native, s.Site)
 		}
 	}
-	replies, missing, err := d.ask(ctx, q, ours, within)
+	replies, missing, err := svc.queryNodes(ctx, q, native, timeout)
 	for _, s := range sites {
 		if s.ThirdParty && err == nil {
 			missing[s.Site] = "a platform of another maker cannot be asked"
@@ -79,30 +79,30 @@ func (d *Service) askAll(ctx context.Context, q reconciler.Query, sites []api.To
 }
 
 // Check has every site that a draft is meant for judge it. Nothing is signed, and nothing changes.
-func (d *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out api.PolicyCheck, err error) {
-	draft, sites, err := d.draft(ctx, r.PolicyRequest)
+func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out api.PolicyCheck, err error) {
+	draft, sites, err := svc.buildDraft(ctx, r.PolicyRequest)
 	if err != nil {
 		return out, err
 	}
 	if r.DryRun && !slices.Contains([]string{policy.KindRuleset, policy.KindIndicators, policy.KindBlocklist}, r.Kind) {
-		return out, wrong("a dry run is on packets, so for a ruleset, indicators or a blocklist")
+		return out, badRequestf("a dry run is on packets, so for a ruleset, indicators or a blocklist")
 	}
-	ref, err := d.Blobs.Put(bytes.NewReader(r.Body))
+	ref, err := svc.Blobs.Put(bytes.NewReader(r.Body))
 	if err != nil {
 		return out, err
 	}
-	replies, missing, err := d.askAll(ctx, reconciler.Query{Ask: reconciler.AskCheck, Kind: r.Kind, Name: r.Name, Draft: ref, DryRun: r.DryRun}, sites, checkTime)
+	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskCheck, Kind: r.Kind, Name: r.Name, Draft: ref, DryRun: r.DryRun}, sites, checkTimeout)
 	out = api.PolicyCheck{CostMax: dryrun.CostMax, Sites: []api.SiteCheck{}}
 	for _, s := range sites {
 		one := api.SiteCheck{Site: s.Site, State: "accepts"}
-		if why := missing[s.Site]; why != "" {
-			one.State, one.Reason = "unknown", why
+		if reason := missing[s.Site]; reason != "" {
+			one.State, one.Reason = "unknown", reason
 		}
 		for _, reply := range replies[s.Site] {
 			if c := reply.Check; c.State == "refuses" || c.State == "holds" && one.State == "accepts" && !draft.Terms.Mandatory {
 				one.State, one.Reason = c.State, wire.Clip(c.Reason)
 			}
-			one.Cost, one.DryRun = max(one.Cost, reply.Check.Cost), addRuns(one.DryRun, reply.Check.DryRun)
+			one.Cost, one.DryRun = max(one.Cost, reply.Check.Cost), addDryRuns(one.DryRun, reply.Check.DryRun)
 		}
 		if plan := draft.Terms.Rollout; plan != nil {
 			one.Wave = issue.WaveOf(plan, identity.Site(s.Site)) + 1
@@ -113,8 +113,8 @@ func (d *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out api.
 }
 
 // RefusedByAll is the check of a draft that no site could read.
-func (d *Service) RefusedByAll(ctx context.Context, r api.PolicyRequest, reason string) (api.PolicyCheck, error) {
-	_, sites, err := d.draft(ctx, r)
+func (svc *Service) RefusedByAll(ctx context.Context, r api.PolicyRequest, reason string) (api.PolicyCheck, error) {
+	_, sites, err := svc.buildDraft(ctx, r)
 	out := api.PolicyCheck{CostMax: dryrun.CostMax, Sites: []api.SiteCheck{}}
 	for _, s := range sites {
 		out.Sites = append(out.Sites, api.SiteCheck{Site: s.Site, State: "refuses", Reason: wire.Clip(reason)})
@@ -122,8 +122,8 @@ func (d *Service) RefusedByAll(ctx context.Context, r api.PolicyRequest, reason 
 	return out, err
 }
 
-// addRuns adds b to a; either may be nil.
-func addRuns(a, b *api.DryRun) *api.DryRun {
+// addDryRuns adds b to a; either may be nil.
+func addDryRuns(a, b *api.DryRun) *api.DryRun {
 	if a == nil || b == nil {
 		return cmp.Or(a, b)
 	}

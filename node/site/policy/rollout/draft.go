@@ -18,115 +18,115 @@ import (
 )
 
 const (
-	watchDefault = 5 * time.Minute
-	watchMax     = 7 * 24 * time.Hour
-	yearsMax     = 100 // ahead: times are kept in nanoseconds
+	defaultWatchPeriod = 5 * time.Minute
+	maxWatchPeriod     = 7 * 24 * time.Hour
+	maxYearsAhead      = 100 // ahead: times are kept in nanoseconds
 )
 
 // tiers names what issue.Tier numbers from 1.
 func tiers() []string { return []string{"province", "city", "county"} }
 
-// draft turns a request into what is signed, and lists the sites that it is meant for.
-func (d *Service) draft(ctx context.Context, r api.PolicyRequest) (draft issue.Draft, sites []api.TopologySite, err error) {
-	if err := d.Editable(r.Kind, r.Name); err != nil {
+// buildDraft turns a request into what is signed, and lists the sites that it is meant for.
+func (svc *Service) buildDraft(ctx context.Context, r api.PolicyRequest) (draft issue.Draft, sites []api.TopologySite, err error) {
+	if err := svc.Editable(r.Kind, r.Name); err != nil {
 		return draft, nil, err
 	}
 	draft = issue.Draft{Kind: r.Kind, Name: r.Name, Body: r.Body, Replaces: r.Replaces}
 	for _, t := range r.Targets {
-		site, err := d.below("target", strings.TrimSuffix(t, "/*")) // a target means its subtree, however it is written
+		site, err := svc.parseSubtreeSite("target", strings.TrimSuffix(t, "/*")) // a target means its subtree, however it is written
 		if err != nil {
 			return draft, nil, err
 		}
 		draft.Targets = append(draft.Targets, site)
 	}
-	labels, err := d.Shelf.Labels()
+	labels, err := svc.Shelf.Labels()
 	if err != nil {
 		return draft, nil, err
 	}
-	if draft.Terms, err = d.terms(d.key(r.Kind, r.Name), r.Terms, labels); err != nil {
+	if draft.Terms, err = svc.buildTerms(svc.key(r.Kind, r.Name), r.Terms, labels); err != nil {
 		return draft, nil, err
 	}
-	header, err := draft.Header(d.Site)
+	header, err := draft.Header(svc.Site)
 	if err != nil {
-		return draft, nil, wrong("%v", err)
+		return draft, nil, badRequestf("%v", err)
 	}
-	all, err := d.sites(ctx)
+	all, err := svc.subtreeSites(ctx)
 	if err != nil {
 		return draft, nil, err
 	}
-	if sites = d.meant(header, all); len(sites) == 0 && (len(r.Terms.Labels)+len(r.Terms.Tiers) > 0 || r.Rollout != nil) {
-		return draft, nil, wrong("no site of the subtree of %s meets all of these targets, tiers and labels", d.Site)
+	if sites = svc.targetSites(header, all); len(sites) == 0 && (len(r.Terms.Labels)+len(r.Terms.Tiers) > 0 || r.Rollout != nil) {
+		return draft, nil, badRequestf("no site of the subtree of %s meets all of these targets, tiers and labels", svc.Site)
 	}
 	if r.Rollout != nil {
-		if draft.Terms.Rollout, err = d.plan(r.Rollout, sites, labels); err != nil {
+		if draft.Terms.Rollout, err = svc.planWaves(r.Rollout, sites, labels); err != nil {
 			return draft, nil, err
 		}
 		draft.Terms.Rollout.Begins = max(time.Now().UnixNano(), draft.Terms.NotBefore)
 	}
-	dossier, err := d.Shelf.DocumentInfo(d.key(r.Kind, r.Name))
+	history, err := svc.Shelf.DocumentInfo(svc.key(r.Kind, r.Name))
 	if err == nil {
-		draft.Terms.Base = baseFor(draft.Terms, dossier, time.Now())
+		draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
 	}
 	return draft, sites, err
 }
 
 // Sites lists those that a request is meant for.
-func (d *Service) Sites(ctx context.Context, r api.PolicyRequest) (codes []string, err error) {
-	_, sites, err := d.draft(ctx, r)
+func (svc *Service) Sites(ctx context.Context, r api.PolicyRequest) (codes []string, err error) {
+	_, sites, err := svc.buildDraft(ctx, r)
 	for _, s := range sites {
 		codes = append(codes, s.Site)
 	}
 	return codes, err
 }
 
-// Leaves lists the sites that the newest version of a document is meant for, and a request is not: there it would go out of force.
-func (d *Service) Leaves(ctx context.Context, r api.PolicyRequest) ([]string, error) {
-	draft, _, err := d.draft(ctx, r)
+// DroppedSites lists the sites that the newest version of a document is meant for, and a request is not: there it would go out of force.
+func (svc *Service) DroppedSites(ctx context.Context, r api.PolicyRequest) ([]string, error) {
+	draft, _, err := svc.buildDraft(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	return d.leaves(ctx, draft)
+	return svc.droppedSites(ctx, draft)
 }
 
-func (d *Service) leaves(ctx context.Context, draft issue.Draft) (left []string, err error) {
-	dossier, err := d.Shelf.DocumentInfo(d.key(draft.Kind, draft.Name))
-	if err != nil || dossier.Newest() == nil {
+func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (dropped []string, err error) {
+	history, err := svc.Shelf.DocumentInfo(svc.key(draft.Kind, draft.Name))
+	if err != nil || history.Newest() == nil {
 		return nil, err
 	}
-	if t := issue.TermsOf(dossier.Newest()); t.Withdrawn || t.NotAfter != 0 && t.NotAfter <= time.Now().UnixNano() {
+	if t := issue.TermsOf(history.Newest()); t.Withdrawn || t.NotAfter != 0 && t.NotAfter <= time.Now().UnixNano() {
 		return nil, nil
 	}
-	next, err := draft.Header(d.Site)
+	next, err := draft.Header(svc.Site)
 	if err != nil {
 		return nil, err
 	}
-	all, err := d.sites(ctx)
-	for _, s := range d.meant(dossier.Newest(), all) {
-		if !issue.AppliesTo(d.Tree, next, identity.Site(s.Site)) {
-			left = append(left, s.Site)
+	all, err := svc.subtreeSites(ctx)
+	for _, s := range svc.targetSites(history.Newest(), all) {
+		if !issue.AppliesTo(svc.Tree, next, identity.Site(s.Site)) {
+			dropped = append(dropped, s.Site)
 		}
 	}
-	return left, err
+	return dropped, err
 }
 
 // baseFor is the version that stays in force while one with these terms waits: the newest that everybody was to have. It is 0 for terms without waiting.
-func baseFor(t *wire.Terms, dossier *issue.DocumentInfo, now time.Time) uint64 {
+func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	if t.Rollout == nil && t.NotBefore <= now.UnixNano() && len(t.Needs) == 0 {
 		return 0
 	}
-	for _, v := range dossier.Versions {
-		if h := v.GetHeader(); !issue.Unfinished(h, dossier.Progress) && issue.TermsOf(h).NotBefore <= now.UnixNano() {
+	for _, v := range history.Versions {
+		if h := v.GetHeader(); !issue.Unfinished(h, history.Progress) && issue.TermsOf(h).NotBefore <= now.UnixNano() {
 			return h.GetVersion()
 		}
 	}
 	return 0
 }
 
-func (d *Service) terms(key issue.Key, r api.PolicyTerms, labels map[string][]string) (*wire.Terms, error) {
+func (svc *Service) buildTerms(key issue.Key, r api.PolicyTerms, labels map[string][]string) (*wire.Terms, error) {
 	t := &wire.Terms{Labels: r.Labels, Mandatory: r.Binding == "mandatory", Default: r.Binding == "default"}
 	for _, name := range r.Tiers {
 		if !slices.Contains(tiers(), name) {
-			return nil, wrong("tier %q: want %s", name, strings.Join(tiers(), ", "))
+			return nil, badRequestf("tier %q: want %s", name, strings.Join(tiers(), ", "))
 		}
 		t.Tiers = append(t.Tiers, uint32(slices.Index(tiers(), name)+1))
 	}
@@ -137,40 +137,40 @@ func (d *Service) terms(key issue.Key, r api.PolicyTerms, labels map[string][]st
 		t.Sites = distinct(append(t.Sites, labels[label]...))
 	}
 	now := time.Now()
-	if horizon := now.AddDate(yearsMax, 0, 0); r.From.After(horizon) || r.Until.After(horizon) {
-		return nil, wrong("its validity is more than %d years ahead", yearsMax)
+	if horizon := now.AddDate(maxYearsAhead, 0, 0); r.From.After(horizon) || r.Until.After(horizon) {
+		return nil, badRequestf("its validity is more than %d years ahead", maxYearsAhead)
 	}
 	if r.From.After(now) {
 		now, t.NotBefore = r.From, r.From.UnixNano()
 	}
 	if !r.Until.IsZero() {
 		if t.NotAfter = r.Until.UnixNano(); !r.Until.After(now) {
-			return nil, wrong("it would expire at %s, before it is in force", beijing.Stamp(r.Until))
+			return nil, badRequestf("it would expire at %s, before it is in force", beijing.Stamp(r.Until))
 		}
 	}
 	for _, need := range r.Needs {
 		kind, name, _ := strings.Cut(need, "/")
-		if err := d.Editable(kind, name); err != nil {
-			return nil, wrong("it needs %q, which is no KIND/NAME of a policy", need)
+		if err := svc.Editable(kind, name); err != nil {
+			return nil, badRequestf("it needs %q, which is no KIND/NAME of a policy", need)
 		}
-		other, err := d.Own(kind, name, 0)
+		other, err := svc.OwnPolicy(kind, name, 0)
 		if err != nil {
-			if other, err = d.find("", kind, name); err != nil {
+			if other, err = svc.find("", kind, name); err != nil {
 				return nil, err
 			}
 		}
 		h := other.Newest()
 		if issue.TermsOf(h).Withdrawn {
-			return nil, wrong("it needs %s, which is withdrawn", need)
+			return nil, badRequestf("it needs %s, which is withdrawn", need)
 		}
 		t.Needs = append(t.Needs, &wire.DocumentVersion{Issuer: h.Issuer, Kind: kind, Name: name, Version: h.Version})
 	}
-	return t, d.checkNeeds(key, t)
+	return t, svc.checkNeeds(key, t)
 }
 
 // checkNeeds refuses terms with which some document would wait for ever: in a circle, or for one that is withdrawn.
-func (d *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
-	all, err := d.Shelf.Documents()
+func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
+	all, err := svc.Shelf.Documents()
 	if err != nil {
 		return err
 	}
@@ -190,7 +190,7 @@ func (d *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 		for _, n := range next {
 			longer := path + " needs " + n.Kind + "/" + n.Name
 			if issue.KeyOf(n) == key {
-				return wrong("a circle of dependencies: %s", longer)
+				return badRequestf("a circle of dependencies: %s", longer)
 			}
 			if err := walk(issue.KeyOf(n), longer); err != nil {
 				return err
@@ -201,15 +201,15 @@ func (d *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	return walk(key, key.Kind+"/"+key.Name)
 }
 
-// plan shares the sites out among waves.
-func (d *Service) plan(r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string) (*wire.Rollout, error) {
-	plan := &wire.Rollout{Id: rand.Uint64() | 1, Watch: int64(cmp.Or(r.Watch, watchDefault)), RollBack: r.OnFailure == "rollback", Limits: defaultLimits()}
-	if w := time.Duration(plan.Watch); w < time.Second || w > watchMax {
-		return nil, wrong("a wave is watched for %s: want 1s to %s", w, watchMax)
+// planWaves shares the sites out among waves.
+func (svc *Service) planWaves(r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string) (*wire.Rollout, error) {
+	plan := &wire.Rollout{Id: rand.Uint64() | 1, Watch: int64(cmp.Or(r.Watch, defaultWatchPeriod)), RollBack: r.OnFailure == "rollback", Limits: defaultLimits()}
+	if w := time.Duration(plan.Watch); w < time.Second || w > maxWatchPeriod {
+		return nil, badRequestf("a wave is watched for %s: want 1s to %s", w, maxWatchPeriod)
 	}
 	for measure, limit := range r.Limits {
 		if _, known := plan.Limits[measure]; !known || limit < 0 {
-			return nil, wrong("limit %.20q=%v: want alerts, drops, cpu, refused or ailing, and 0 or more", measure, limit)
+			return nil, badRequestf("limit %.20q=%v: want alerts, drops, cpu, refused or ailing, and 0 or more", measure, limit)
 		}
 		plan.Limits[measure] = limit
 	}
@@ -222,16 +222,16 @@ func (d *Service) plan(r *api.RolloutPlan, sites []api.TopologySite, labels map[
 			}
 		}
 		if len(canaries) == before {
-			return nil, wrong("canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one", name, d.Site)
+			return nil, badRequestf("canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one", name, svc.Site)
 		}
 	}
 	if canaries = distinct(canaries); len(canaries) > 0 {
 		plan.Waves = append(plan.Waves, &wire.Wave{Sites: canaries})
 	}
-	queue, reached, last := d.queue(sites, canaries), len(canaries), 0
+	queue, reached, last := svc.waveOrder(sites, canaries), len(canaries), 0
 	for _, share := range r.Shares {
 		if share <= last || share > 100 {
-			return nil, wrong("shares are per cent of all sites, each more than the one before: %v", r.Shares)
+			return nil, badRequestf("shares are per cent of all sites, each more than the one before: %v", r.Shares)
 		}
 		if n := min((len(sites)*share+99)/100-reached, len(queue)); n > 0 && share < 100 {
 			plan.Waves = append(plan.Waves, &wire.Wave{Sites: distinct(queue[:n]), Share: uint32(share)})
@@ -243,11 +243,11 @@ func (d *Service) plan(r *api.RolloutPlan, sites []api.TopologySite, labels map[
 	return plan, nil
 }
 
-// queue is the order in which shares take sites: scattered over the tree, and the same from one check to the next. Those that cannot be watched stay for the
+// waveOrder is the order in which shares take sites: scattered over the tree, and the same from one check to the next. Those that cannot be watched stay for the
 // last wave, and so does the issuer, who has to remain able to take the version back.
-func (d *Service) queue(sites []api.TopologySite, canaries []string) (queue []string) {
+func (svc *Service) waveOrder(sites []api.TopologySite, canaries []string) (queue []string) {
 	for _, s := range sites {
-		if reachable(s) && !s.ThirdParty && s.Site != d.Site.String() && !slices.Contains(canaries, s.Site) {
+		if isReachable(s) && !s.ThirdParty && s.Site != svc.Site.String() && !slices.Contains(canaries, s.Site) {
 			queue = append(queue, s.Site)
 		}
 	}

@@ -16,31 +16,31 @@ import (
 )
 
 // Drift asks every node what its engine and its firewall hold, and sets that against what was issued and what the node has reported.
-func (d *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) {
-	s, err := d.survey(ctx)
+func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) {
+	s, err := svc.statusReader(ctx)
 	if err != nil {
 		return out, err
 	}
 	// Reports are read first: a node that applies a version meanwhile must not seem to have lied.
 	statuses := map[*issue.DocumentInfo]api.PolicyStatus{}
-	if err := s.each(func(dossier *issue.DocumentInfo, st api.PolicyStatus) {
+	if err := s.eachPolicy(func(history *issue.DocumentInfo, st api.PolicyStatus) {
 		if policy.Known(st.Policy.Kind) {
-			statuses[dossier] = st
+			statuses[history] = st
 		}
 	}); err != nil {
 		return out, err
 	}
-	replies, missing, err := d.askAll(ctx, reconciler.Query{Ask: reconciler.AskRuns}, s.all, askTime)
+	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRuns}, s.all, queryTimeout)
 	out.Findings = []api.DriftFinding{}
-	for site, why := range missing {
-		out.Findings = append(out.Findings, api.DriftFinding{Site: site, Finding: "unknown", Detail: why})
+	for site, reason := range missing {
+		out.Findings = append(out.Findings, api.DriftFinding{Site: site, Finding: "unknown", Detail: reason})
 	}
 	for site, nodes := range replies {
 		for _, node := range nodes {
 			out.Nodes++
-			for dossier, st := range statuses {
-				f := api.DriftFinding{Site: site, Node: wire.Clip(node.Node), Document: issue.KeyOf(dossier.Newest()).String()}
-				if f.Finding, f.Detail = differs(dossier, st, site, node); f.Finding != "" {
+			for history, st := range statuses {
+				f := api.DriftFinding{Site: site, Node: wire.Clip(node.Node), Document: issue.KeyOf(history.Newest()).String()}
+				if f.Finding, f.Detail = findDrift(history, st, site, node); f.Finding != "" {
 					out.Findings = append(out.Findings, f)
 				}
 			}
@@ -52,49 +52,49 @@ func (d *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) {
 	return out, err
 }
 
-// first is the first item that matches, or the zero value.
-func first[T any](list []T, matches func(T) bool) (item T) {
+// firstMatch is the first item that matches, or the zero value.
+func firstMatch[T any](list []T, matches func(T) bool) (item T) {
 	if i := slices.IndexFunc(list, matches); i >= 0 {
 		return list[i]
 	}
 	return item
 }
 
-// differs judges one document on one node; the finding is "" when all is as it should be.
-func differs(dossier *issue.DocumentInfo, st api.PolicyStatus, site string, node reconciler.Reply) (finding, detail string) {
-	name, newest := issue.KeyOf(dossier.Newest()).String(), st.Policy.Version
-	runs := first(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
-	told := first(st.Nodes, func(n api.PolicyState) bool { return n.Site == site && n.Node == node.Node && n.Version == newest })
-	meant := slices.ContainsFunc(st.Sites, func(s api.PolicySite) bool { return s.Site == site })
+// findDrift judges one document on one node; the finding is "" when all is as it should be.
+func findDrift(history *issue.DocumentInfo, st api.PolicyStatus, site string, node reconciler.Reply) (finding, detail string) {
+	name, newest := issue.KeyOf(history.Newest()).String(), st.Policy.Version
+	runs := firstMatch(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
+	reported := firstMatch(st.Nodes, func(n api.PolicyState) bool { return n.Site == site && n.Node == node.Node && n.Version == newest })
+	targeted := slices.ContainsFunc(st.Sites, func(s api.PolicySite) bool { return s.Site == site })
 	has := "runs no version"
 	if runs.Version > 0 {
 		has = fmt.Sprintf("runs version %d", runs.Version)
 	}
-	switch issued := dossier.Version(runs.Version); {
+	switch issued := history.Version(runs.Version); {
 	case runs.Fault != "":
 		return "untrue", fmt.Sprintf("version %d has no effect: %s", runs.Version, wire.Clip(runs.Fault))
 	case runs.Version > newest || issued != nil && !bytes.Equal(issued.Header.BodyDigest, runs.Digest):
 		return "stray", has + ", which is not one that this site knows"
-	case !meant && runs.Version > 0 && runs.Version != issue.TermsOf(dossier.Newest()).Base:
+	case !targeted && runs.Version > 0 && runs.Version != issue.TermsOf(history.Newest()).Base:
 		return "stray", has + ", and is no longer meant"
-	case !meant:
-	case told.State == "applied" && runs.Version != newest, told.State == "ended" && runs.Version > 0:
-		return "untrue", fmt.Sprintf("reported version %d as %s, and %s", newest, told.State, has)
-	case runs.Version != newest && told.State != "ended" && told.State != "waiting":
-		return "behind", strings.TrimSuffix(fmt.Sprintf("%s; version %d is %s: %s", has, newest, cmp.Or(told.State, "on its way"), told.Reason), ": ")
+	case !targeted:
+	case reported.State == "applied" && runs.Version != newest, reported.State == "ended" && runs.Version > 0:
+		return "untrue", fmt.Sprintf("reported version %d as %s, and %s", newest, reported.State, has)
+	case runs.Version != newest && reported.State != "ended" && reported.State != "waiting":
+		return "behind", strings.TrimSuffix(fmt.Sprintf("%s; version %d is %s: %s", has, newest, cmp.Or(reported.State, "on its way"), reported.Reason), ": ")
 	}
 	return "", ""
 }
 
 // Repair has the nodes of some sites put their documents into force anew. It returns when they have been told.
-func (d *Service) Repair(ctx context.Context, r api.PolicyRepair) error {
+func (svc *Service) Repair(ctx context.Context, r api.PolicyRepair) error {
 	for _, site := range r.Sites {
-		if _, err := d.below("site", site); err != nil {
+		if _, err := svc.parseSubtreeSite("site", site); err != nil {
 			return err
 		}
 	}
-	_, missing, err := d.ask(ctx, reconciler.Query{Ask: reconciler.AskRepair}, r.Sites, askTime)
-	if site := first(r.Sites, func(s string) bool { return missing[s] != "" }); site != "" {
+	_, missing, err := svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskRepair}, r.Sites, queryTimeout)
+	if site := firstMatch(r.Sites, func(s string) bool { return missing[s] != "" }); site != "" {
 		return api.Problemf(api.CodeRefused, "", "%d of %d sites could not be told; %s: %s", len(missing), len(r.Sites), site, missing[site])
 	}
 	return err

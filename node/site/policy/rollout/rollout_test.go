@@ -17,7 +17,7 @@ func TestASiteIsAsFarAsItsSlowestLivingNode(t *testing.T) {
 	} {
 		n2.Node = "n2"
 		told := []*wire.DocumentState{{Node: "n1", Version: 2, State: wire.StateApplied}, n2, {Node: "n3", Version: 2, State: wire.StateWaiting}}
-		if got := reached(site, 2, told); got.State != want {
+		if got := siteState(site, 2, told); got.State != want {
 			t.Errorf("%+v, want %s", got, want)
 		}
 	}
@@ -76,7 +76,7 @@ func TestTheGate(t *testing.T) {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 		g.progress.Readings = readings
-		excuse(g.progress)
+		excuseFailures(g.progress)
 		if readings, _ = g.read(); len(failures(readings, "")) > 0 {
 			t.Errorf("%s: it fails again after it was resumed: %v", name, readings)
 		}
@@ -89,7 +89,7 @@ func TestSharesOfAProvince(t *testing.T) {
 		sites = append(sites, api.TopologySite{Site: fmt.Sprintf("44%02d%02d", i/7, i%7), Link: "online"})
 	}
 	desk := &Service{Site: "440000"}
-	plan, err := desk.plan(&api.RolloutPlan{Canaries: []string{"440106", "pilot"}, Shares: []int{1, 25, 100}}, sites, map[string][]string{"pilot": {"440106", "440305", "440402"}})
+	plan, err := desk.planWaves(&api.RolloutPlan{Canaries: []string{"440106", "pilot"}, Shares: []int{1, 25, 100}}, sites, map[string][]string{"pilot": {"440106", "440305", "440402"}})
 	if err != nil || len(plan.Waves) != 3 || len(plan.Waves[0].Sites) != 3 || len(plan.Waves[1].Sites) != 33 {
 		t.Fatalf("%v: %v", plan, err)
 	}

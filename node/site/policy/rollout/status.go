@@ -24,7 +24,7 @@ func timeOf(ns int64) time.Time {
 	return time.Unix(0, ns)
 }
 
-func wordOf(s wire.State) string { return strings.ToLower(strings.TrimPrefix(s.String(), "STATE_")) }
+func stateName(s wire.State) string { return strings.ToLower(strings.TrimPrefix(s.String(), "STATE_")) }
 
 // PolicyOf is a version as the API shows it.
 func PolicyOf(d *wire.Document) api.Policy {
@@ -50,8 +50,8 @@ func PolicyOf(d *wire.Document) api.Policy {
 	return out
 }
 
-// sites lists this site and all below it, each before its children.
-func (d *Service) sites(ctx context.Context) (list []api.TopologySite, err error) {
+// subtreeSites lists this site and all below it, each before its children.
+func (svc *Service) subtreeSites(ctx context.Context) (list []api.TopologySite, err error) {
 	var walk func(api.TopologySite)
 	walk = func(s api.TopologySite) {
 		list = append(list, s)
@@ -59,32 +59,32 @@ func (d *Service) sites(ctx context.Context) (list []api.TopologySite, err error
 			walk(c)
 		}
 	}
-	top, err := d.Topology(ctx)
+	top, err := svc.Topology(ctx)
 	walk(top)
 	return list, err
 }
 
-func reachable(s api.TopologySite) bool { return s.Link == "online" || s.Link == "self" }
+func isReachable(s api.TopologySite) bool { return s.Link == "online" || s.Link == "self" }
 
 // Online tells which sites can be reached now.
-func (d *Service) Online(ctx context.Context) map[string]bool {
+func (svc *Service) Online(ctx context.Context) map[string]bool {
 	online := map[string]bool{}
-	all, _ := d.sites(ctx) // none, while the tree cannot be read
+	all, _ := svc.subtreeSites(ctx) // none, while the tree cannot be read
 	for _, s := range all {
-		online[s.Site] = reachable(s)
+		online[s.Site] = isReachable(s)
 	}
 	return online
 }
 
-func (d *Service) meant(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
+func (svc *Service) targetSites(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
 	return slices.DeleteFunc(slices.Clone(all), func(s api.TopologySite) bool {
-		return !issue.AppliesTo(d.Tree, doc, identity.Site(s.Site)) || s.ThirdParty && !thirdparty.Takes(doc.GetKind())
+		return !issue.AppliesTo(svc.Tree, doc, identity.Site(s.Site)) || s.ThirdParty && !thirdparty.Takes(doc.GetKind())
 	})
 }
 
 // find returns the one document meant.
-func (d *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error) {
-	docs, err := d.Shelf.Documents()
+func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error) {
+	docs, err := svc.Shelf.Documents()
 	if err != nil {
 		return nil, err
 	}
@@ -93,12 +93,12 @@ func (d *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error) {
 		return h.GetKind() != kind || h.GetName() != name || issuer != "" && h.GetIssuer() != issuer
 	})
 	if len(docs) == 1 {
-		return d.Shelf.DocumentInfo(issue.KeyOf(docs[0].GetHeader()))
+		return svc.Shelf.DocumentInfo(issue.KeyOf(docs[0].GetHeader()))
 	}
 	if len(docs) > 1 {
 		return nil, api.Problemf(api.CodeConflict, "say which issuer", "%s and %s have both issued %s/%s", docs[0].Header.Issuer, docs[1].Header.Issuer, kind, name)
 	}
-	if v, err := d.Shelf.Highest(issue.Key{Issuer: cmp.Or(identity.Site(issuer), d.Site), Kind: kind, Name: name}); err != nil || v > 0 {
+	if v, err := svc.Shelf.Highest(issue.Key{Issuer: cmp.Or(identity.Site(issuer), svc.Site), Kind: kind, Name: name}); err != nil || v > 0 {
 		return nil, api.Problemf(api.CodeNotFound, "issue it again: those below take the next version",
 			"%s/%s is not at this site, but others hold it up to version %d: it came after the backup this site was restored from", kind, name, v)
 	}
@@ -106,66 +106,66 @@ func (d *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error) {
 }
 
 // Policy returns one document with its body.
-func (d *Service) Policy(issuer, kind, name string) (out api.Policy, err error) {
-	dossier, err := d.find(issuer, kind, name)
+func (svc *Service) Policy(issuer, kind, name string) (out api.Policy, err error) {
+	history, err := svc.find(issuer, kind, name)
 	if err == nil {
-		out = PolicyOf(dossier.Newest())
-		out.Body, err = d.Shelf.Body(dossier.Versions[0])
+		out = PolicyOf(history.Newest())
+		out.Body, err = svc.Shelf.Body(history.Versions[0])
 	}
 	return out, err
 }
 
 // Status returns what every site and node did with a document.
-func (d *Service) Status(ctx context.Context, issuer, kind, name string) (none api.PolicyStatus, err error) {
-	dossier, err := d.find(issuer, kind, name)
+func (svc *Service) Status(ctx context.Context, issuer, kind, name string) (none api.PolicyStatus, err error) {
+	history, err := svc.find(issuer, kind, name)
 	if err != nil {
 		return none, err
 	}
-	s, err := d.survey(ctx)
+	s, err := svc.statusReader(ctx)
 	if err != nil {
 		return none, err
 	}
-	return s.status(dossier)
+	return s.status(history)
 }
 
 // Policies lists the newest version of every document.
-func (d *Service) Policies(ctx context.Context) ([]api.Policy, error) {
-	s, err := d.survey(ctx)
+func (svc *Service) Policies(ctx context.Context) ([]api.Policy, error) {
+	s, err := svc.statusReader(ctx)
 	if err != nil {
 		return nil, err
 	}
 	list := []api.Policy{}
-	err = s.each(func(_ *issue.DocumentInfo, st api.PolicyStatus) { list = append(list, st.Policy) })
+	err = s.eachPolicy(func(_ *issue.DocumentInfo, st api.PolicyStatus) { list = append(list, st.Policy) })
 	return list, err
 }
 
-// survey is a desk with the tree as it is now.
-type survey struct {
+// statusReader is a desk with the tree as it is now.
+type statusReader struct {
 	*Service
-	all  []api.TopologySite
-	gone func(site, node string) bool
+	all        []api.TopologySite
+	isDeparted func(site, node string) bool
 
 	// There may be a document for each site, so the status of one does not look at all sites.
-	unheard map[string]bool         // sites that report no policies
-	below   map[identity.Site][]int // by code, the positions in all of those that may be below it
+	nonReporting map[string]bool         // sites that report no policies
+	below        map[identity.Site][]int // by code, the positions in all of those that may be below it
 }
 
-func (d *Service) survey(ctx context.Context) (s survey, err error) {
-	s.Service = d
-	all, err := d.sites(ctx)
+func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error) {
+	s.Service = svc
+	all, err := svc.subtreeSites(ctx)
 	if err == nil {
-		s.gone, err = d.Departed()
+		s.isDeparted, err = svc.Departed()
 	}
-	return s.of(all), err
+	return s.withSites(all), err
 }
 
-// of is the survey of some sites.
-func (s survey) of(sites []api.TopologySite) survey {
-	s.all, s.unheard, s.below = sites, map[string]bool{}, map[identity.Site][]int{}
-	chart := s.Tree.Document()
+// withSites is the survey of some sites.
+func (s statusReader) withSites(sites []api.TopologySite) statusReader {
+	s.all, s.nonReporting, s.below = sites, map[string]bool{}, map[identity.Site][]int{}
+	topo := s.Tree.Document()
 	for i, site := range s.all {
-		s.unheard[site.Site] = !reportsPolicies(site)
-		for _, above := range chart.Ancestors(identity.Site(site.Site)) {
+		s.nonReporting[site.Site] = !canReportPolicies(site)
+		for _, above := range topo.Ancestors(identity.Site(site.Site)) {
 			s.below[above] = append(s.below[above], i)
 		}
 	}
@@ -173,7 +173,7 @@ func (s survey) of(sites []api.TopologySite) survey {
 }
 
 // candidates lists, in the order of all, the sites that a document's targets may include.
-func (s survey) candidates(doc *wire.Document) (list []api.TopologySite) {
+func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 	if len(doc.GetTargets()) == 0 {
 		return s.all
 	}
@@ -191,58 +191,58 @@ func (s survey) candidates(doc *wire.Document) (list []api.TopologySite) {
 	return list
 }
 
-func (s survey) each(visit func(*issue.DocumentInfo, api.PolicyStatus)) error {
+func (s statusReader) eachPolicy(yield func(*issue.DocumentInfo, api.PolicyStatus)) error {
 	docs, err := s.Shelf.Documents()
 	for _, doc := range docs {
 		if strings.HasPrefix(doc.GetHeader().GetKind(), issue.ProgressPrefix) {
 			continue
 		}
-		dossier, err := s.Shelf.DocumentInfo(issue.KeyOf(doc.GetHeader()))
+		history, err := s.Shelf.DocumentInfo(issue.KeyOf(doc.GetHeader()))
 		if err != nil {
 			return err
 		}
-		st, err := s.status(dossier)
+		st, err := s.status(history)
 		if err != nil {
 			return err
 		}
-		visit(dossier, st)
+		yield(history, st)
 	}
 	return err
 }
 
-func (s survey) status(dossier *issue.DocumentInfo) (api.PolicyStatus, error) {
-	newest := dossier.Newest()
+func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, error) {
+	newest := history.Newest()
 	out := api.PolicyStatus{Policy: PolicyOf(newest), Nodes: []api.PolicyState{}, Sites: []api.PolicySite{}}
-	out.Policy.States, out.Policy.Sites, out.Policy.Rollout = map[string]int{}, map[string]int{}, rolloutOf(dossier)
-	if h := dossier.Hold; h != nil {
+	out.Policy.States, out.Policy.Sites, out.Policy.Rollout = map[string]int{}, map[string]int{}, rolloutOf(history)
+	if h := history.Hold; h != nil {
 		out.Policy.Hold = &api.PolicyAct{Version: h.Version, Why: h.Why}
 	}
-	for _, v := range dossier.Versions {
+	for _, v := range history.Versions {
 		out.Versions = append(out.Versions, PolicyOf(v.GetHeader()))
 	}
 	states, err := s.Shelf.States(issue.KeyOf(newest))
-	told := map[string][]*wire.DocumentState{}
+	reports := map[string][]*wire.DocumentState{}
 	for _, st := range states {
-		told[st.Site] = append(told[st.Site], st)
+		reports[st.Site] = append(reports[st.Site], st)
 	}
 	for _, st := range states {
-		if st.Node == "" && len(told[st.Site]) > 1 || s.gone(st.Site, st.Node) { // a site's own line only says that it has the document
+		if st.Node == "" && len(reports[st.Site]) > 1 || s.isDeparted(st.Site, st.Node) { // a site's own line only says that it has the document
 			continue
 		}
-		word := wordOf(st.State)
-		if st.State == wire.StateApplied && st.Version == newest.Version && expired(newest) && s.unheard[st.Site] {
+		word := stateName(st.State)
+		if st.State == wire.StateApplied && st.Version == newest.Version && isExpired(newest) && s.nonReporting[st.Site] {
 			word = "unknown"
 		}
 		out.Nodes = append(out.Nodes, api.PolicyState{Site: st.Site, Node: st.Node, Version: st.Version, State: word, Reason: st.Reason, At: timeOf(st.At)})
 		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) { // it has moved since, and reports on this document no more
-			word = wordOf(wire.StateEnded)
+			word = stateName(wire.StateEnded)
 		}
 		out.Policy.States[[]string{"pending", word, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
 	}
 	plan := issue.TermsOf(newest).Rollout
-	for _, site := range s.meant(newest, s.candidates(newest)) {
-		one := reached(site, newest.Version, slices.DeleteFunc(told[site.Site], func(st *wire.DocumentState) bool { return s.gone(st.Site, st.Node) }))
-		explain(&one, site, newest)
+	for _, site := range s.targetSites(newest, s.candidates(newest)) {
+		one := siteState(site, newest.Version, slices.DeleteFunc(reports[site.Site], func(st *wire.DocumentState) bool { return s.isDeparted(st.Site, st.Node) }))
+		addHealth(&one, site, newest)
 		if plan != nil {
 			one.Wave = issue.WaveOf(plan, identity.Site(site.Site)) + 1
 		}
@@ -253,14 +253,14 @@ func (s survey) status(dossier *issue.DocumentInfo) (api.PolicyStatus, error) {
 	return out, err
 }
 
-// reached makes one state of what the nodes of a site have told: that of the living node which is furthest behind.
-func reached(site api.TopologySite, version uint64, told []*wire.DocumentState) api.PolicySite {
+// siteState makes one state of what the nodes of a site have told: that of the living node which is furthest behind.
+func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentState) api.PolicySite {
 	out := api.PolicySite{Site: site.Site, Name: site.Name, State: "issued"}
 	order := []wire.State{wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied}
 	var worst *wire.DocumentState
-	heard := map[string]bool{}
-	for _, s := range told {
-		if reachable(site) && slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
+	reported := map[string]bool{}
+	for _, s := range reports {
+		if isReachable(site) && slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
 			continue
 		}
 		if out.Holds = max(out.Holds, s.InForce); s.State == wire.StateApplied { // platforms and older releases tell no more than this
@@ -271,27 +271,27 @@ func reached(site api.TopologySite, version uint64, told []*wire.DocumentState) 
 		case s.Node == "" && s.State == wire.StateReceived:
 			out.State, out.Received = "received", timeOf(s.At)
 		default:
-			heard[s.Node] = true
+			reported[s.Node] = true
 			if worst == nil || cmp.Or(cmp.Compare(slices.Index(order, s.State), slices.Index(order, worst.State)), cmp.Compare(worst.At, s.At)) < 0 {
 				worst = s
 			}
 		}
 	}
 	if out.At = out.Received; worst != nil {
-		out.State, out.Reason, out.At, out.Holds = wordOf(worst.State), worst.Reason, timeOf(worst.At), cmp.Or(worst.InForce, out.Holds)
-		silent := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Alive && !heard[n.Name] })
+		out.State, out.Reason, out.At, out.Holds = stateName(worst.State), worst.Reason, timeOf(worst.At), cmp.Or(worst.InForce, out.Holds)
+		silent := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Alive && !reported[n.Name] })
 		if silent && (worst.State == wire.StateApplied || worst.State == wire.StateEnded) {
 			out.State = "received"
 		}
 	}
-	if !reachable(site) && underWay(out.State) {
+	if !isReachable(site) && isPending(out.State) {
 		out.State, out.At, out.Reason = "unknown", site.Since, ""
 	}
 	return out
 }
 
-// underWay tells that a site's last word on a version is still to come.
-func underWay(state string) bool {
+// isPending tells that a site's last word on a version is still to come.
+func isPending(state string) bool {
 	return state == "issued" || state == "received" || state == "waiting"
 }
 
@@ -305,24 +305,24 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 	for _, state := range s.Nodes {
 		highest = max(highest, state.Version)
 	}
-	what := "its issuer sends it again when the link to the site above is up"
+	advice := "its issuer sends it again when the link to the site above is up"
 	if s.Policy.Issuer == site {
-		what = "they keep it until you issue this document again"
+		advice = "they keep it until you issue this document again"
 	}
-	return fmt.Sprintf("%d of these hold a version up to %d that this site does not know, as after restoring a backup: %s", n, highest, what)
+	return fmt.Sprintf("%d of these hold a version up to %d that this site does not know, as after restoring a backup: %s", n, highest, advice)
 }
 
 // rolloutOf is the roll-out of the newest version, or the one that the newest version has cut short; nil when there is neither.
 func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
-	of := d
+	rolled := d
 	if issue.TermsOf(d.Newest()).Rollout == nil {
-		if of = (&issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress}); !issue.Unfinished(of.Newest(), d.Progress) {
+		if rolled = (&issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress}); !issue.Unfinished(rolled.Newest(), d.Progress) {
 			return nil
 		}
 	}
-	terms, progress := issue.TermsOf(of.Newest()), of.Current()
+	terms, progress := issue.TermsOf(rolled.Newest()), rolled.Current()
 	out := &api.Rollout{
-		Version: of.Newest().Version, Base: terms.Base, State: "running", Watch: time.Duration(terms.Rollout.Watch), OnFailure: "pause", Gate: readingsOf(progress.Readings),
+		Version: rolled.Newest().Version, Base: terms.Base, State: "running", Watch: time.Duration(terms.Rollout.Watch), OnFailure: "pause", Gate: readingsOf(progress.Readings),
 	}
 	if terms.Rollout.RollBack {
 		out.OnFailure = "rollback"
@@ -332,9 +332,9 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 		out.Waves = append(out.Waves, api.RolloutWave{Share: int(w.Share), Opened: timeOf(times[i]), Passed: timeOf(times[i+1])})
 	}
 	switch {
-	case of != d && (issue.TermsOf(d.Newest()).Withdrawn || bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
+	case rolled != d && (issue.TermsOf(d.Newest()).Withdrawn || bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
 		out.State = "rolled-back"
-	case of != d:
+	case rolled != d:
 		out.State = "replaced"
 	case !issue.Unfinished(d.Newest(), progress):
 		out.State = "finished"
@@ -347,7 +347,7 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 func readingsOf(readings []*wire.Reading) []api.GateReading {
 	list := []api.GateReading{}
 	for _, r := range readings {
-		list = append(list, api.GateReading{Measure: r.Measure, Value: sane(r.Value), Limit: sane(r.Limit), Sites: r.Sites})
+		list = append(list, api.GateReading{Measure: r.Measure, Value: clampReading(r.Value), Limit: clampReading(r.Limit), Sites: r.Sites})
 	}
 	return list
 }
