@@ -21,10 +21,11 @@ import (
 
 const (
 	queryTimeout = 5 * time.Second
-	checkTimeout = time.Minute // a draft has to travel and to be compiled; what has travelled by then does not again
+	checkTimeout = time.Minute // a draft must be transferred and compiled; a retry does not transfer the same data again
 )
 
-// queryNodes puts a question to every living node of some sites. It returns the replies by site, and why those of a site are not all there.
+// queryNodes sends a query to every live node of the given sites. It returns the replies by site and, for each site
+// whose replies are incomplete, the reason.
 func (svc *Service) queryNodes(ctx context.Context, nodeQuery reconciler.Query, sites []string, timeout time.Duration) (map[string][]reconciler.Reply, map[string]string, error) {
 	replies, missing := map[string][]reconciler.Reply{}, map[string]string{}
 	expr, err := json.Marshal(nodeQuery)
@@ -61,7 +62,7 @@ func (svc *Service) queryNodes(ctx context.Context, nodeQuery reconciler.Query, 
 	return replies, missing, nil
 }
 
-// querySites is ask for sites among which may be platforms.
+// querySites is like queryNodes, but the sites may include third-party platforms, which cannot be queried.
 func (svc *Service) querySites(ctx context.Context, q reconciler.Query, sites []api.TopologySite, timeout time.Duration) (map[string][]reconciler.Reply, map[string]string, error) {
 	var native []string
 	for _, s := range sites {
@@ -78,7 +79,7 @@ func (svc *Service) querySites(ctx context.Context, q reconciler.Query, sites []
 	return replies, missing, err
 }
 
-// Check has every site that a draft is meant for judge it. Nothing is signed, and nothing changes.
+// Check asks every target site to evaluate a draft. Nothing is signed or changed.
 func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out api.PolicyCheck, err error) {
 	draft, sites, err := svc.buildDraft(ctx, r.PolicyRequest)
 	if err != nil {
@@ -112,7 +113,7 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 	return out, err
 }
 
-// RefusedByAll is the check of a draft that no site could read.
+// RefusedByAll returns the check result for a draft that no site could read.
 func (svc *Service) RefusedByAll(ctx context.Context, r api.PolicyRequest, reason string) (api.PolicyCheck, error) {
 	_, sites, err := svc.buildDraft(ctx, r)
 	out := api.PolicyCheck{CostMax: dryrun.CostMax, Sites: []api.SiteCheck{}}
@@ -122,7 +123,7 @@ func (svc *Service) RefusedByAll(ctx context.Context, r api.PolicyRequest, reaso
 	return out, err
 }
 
-// addDryRuns adds b to a; either may be nil.
+// addDryRuns adds b to a. Either may be nil.
 func addDryRuns(a, b *api.DryRun) *api.DryRun {
 	if a == nil || b == nil {
 		return cmp.Or(a, b)

@@ -14,8 +14,8 @@ import (
 const (
 	minPollInterval      = 500 * time.Millisecond
 	maxPollInterval      = 10 * time.Second
-	unhealthyGracePeriod = time.Minute // for which a site may ail: a restart or an election takes less
-	maxFinishedIDs       = 16          // more than there are versions kept
+	unhealthyGracePeriod = time.Minute // how long a site may be unhealthy; a restart or an election takes less
+	maxFinishedIDs       = 16          // more than the number of versions that are kept
 )
 
 func (svc *Service) publishProgress(ctx context.Context, history *issue.DocumentInfo, p *wire.Progress) error {
@@ -27,13 +27,14 @@ func (svc *Service) publishProgress(ctx context.Context, history *issue.Document
 	return err
 }
 
-// controller is what the leader remembers from one look to the next. A new leader begins without it, and is only more patient for that.
+// controller holds the leader's in-memory state between polls. A new leader starts without it, which only restarts the
+// grace periods.
 type controller struct {
 	*Service
-	unhealthySince map[issue.Key]time.Time // since when
+	unhealthySince map[issue.Key]time.Time // when each roll-out's gate began to fail
 }
 
-// Run conducts this site's roll-outs while this node leads, until ctx ends, and then returns nil.
+// Run drives this site's roll-outs while this node is the leader. It returns nil when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
 	c := controller{svc, map[issue.Key]time.Time{}}
 	for {
@@ -54,7 +55,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-// stepAll looks at every roll-out once, and returns when each wants the next look.
+// stepAll advances every roll-out once, and returns the delay until each needs its next step.
 func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
 	docs, err := c.Shelf.Documents()
 	if err != nil {
@@ -85,7 +86,7 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	}
 	terms, progress := issue.TermsOf(history.Newest()), history.Current()
 	log := c.Logger.With("document", key.String(), "version", history.Newest().Version, "wave", len(progress.Passed)+1)
-	if progress.Paused { // a failure is written down as a pause first, so that its reason outlives the leader who saw it
+	if progress.Paused { // a failure is first stored as a pause, so that its reason survives a change of leader
 		if delete(c.unhealthySince, key); terms.Rollout.RollBack && len(failures(progress.Readings, measureStalled)) > 0 {
 			log.Warn("a roll-out is rolled back", "to", terms.Base)
 			_, err = c.Restore(ctx, history, history.Version(terms.Base))
@@ -121,7 +122,7 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	return true, c.publishProgress(ctx, history, progress)
 }
 
-// readGate asks the sites of the open waves how they are.
+// readGate queries the health of the sites in the open waves, and evaluates the gate.
 func (svc *Service) readGate(ctx context.Context, history *issue.DocumentInfo) (readings []*wire.Reading, ready bool, err error) {
 	s, err := svc.statusReader(ctx)
 	if err != nil {
@@ -144,10 +145,10 @@ func (svc *Service) readGate(ctx context.Context, history *issue.DocumentInfo) (
 		return nil, false, err
 	}
 	readings, ready = g.read()
-	return readings, ready, ctx.Err() // who stops hears nobody
+	return readings, ready, ctx.Err() // after cancellation, missing replies do not mean failed sites
 }
 
-// Gate reads the gate of an own roll-out as it is now.
+// Gate returns the current gate readings of one of this site's roll-outs.
 func (svc *Service) Gate(ctx context.Context, kind, name string) ([]api.GateReading, error) {
 	history, err := svc.OwnPolicy(kind, name, 0)
 	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {

@@ -1,8 +1,10 @@
-// Package rollout is the issuer's side of a policy on its way into force: it checks a draft where it would go, signs it with its terms and waves, opens
-// one wave after the other behind a gate, pauses, rolls back and withdraws, and tells site by site what is in force.
+// Package rollout is the issuer's side of distributing a policy. It checks a draft at the target sites, and signs it
+// with its terms and waves. It opens each wave once the previous one has passed a health gate. It can pause, roll back
+// and withdraw a policy, and reports the policy's state at each site.
 //
-// It has no state of its own. The plan is signed with the version, and the progress is a second, small document that travels like any other; so whichever
-// node leads goes on where the last one stopped, and a site that was away works out its place from what it is sent. While nothing rolls out, nothing runs.
+// The package has no state of its own. The plan is signed with the version, and the progress is a second, small policy
+// that is distributed like any other. So a new leader continues where the last one stopped, and a site that was offline
+// works out its wave from the policies that it receives. No work is done while no roll-out is in progress.
 //
-// What a node does with all this is in package keeper; texts are compared and changed by package edit.
+// Package reconciler applies policies on a node, and package edit compares and changes their texts.
 package rollout

@@ -20,20 +20,20 @@ import (
 const (
 	defaultWatchPeriod = 5 * time.Minute
 	maxWatchPeriod     = 7 * 24 * time.Hour
-	maxYearsAhead      = 100 // ahead: times are kept in nanoseconds
+	maxYearsAhead      = 100 // limited because times are stored in nanoseconds
 )
 
-// tiers names what issue.Tier numbers from 1.
+// tiers returns the names of the tiers, which issue.Tier numbers from 1.
 func tiers() []string { return []string{"province", "city", "county"} }
 
-// buildDraft turns a request into what is signed, and lists the sites that it is meant for.
+// buildDraft converts a request to the draft that is signed, and lists its target sites.
 func (svc *Service) buildDraft(ctx context.Context, r api.PolicyRequest) (draft issue.Draft, sites []api.TopologySite, err error) {
 	if err := svc.Editable(r.Kind, r.Name); err != nil {
 		return draft, nil, err
 	}
 	draft = issue.Draft{Kind: r.Kind, Name: r.Name, Body: r.Body, Replaces: r.Replaces}
 	for _, t := range r.Targets {
-		site, err := svc.parseSubtreeSite("target", strings.TrimSuffix(t, "/*")) // a target means its subtree, however it is written
+		site, err := svc.parseSubtreeSite("target", strings.TrimSuffix(t, "/*")) // a target always includes its subtree, with or without "/*"
 		if err != nil {
 			return draft, nil, err
 		}
@@ -70,7 +70,7 @@ func (svc *Service) buildDraft(ctx context.Context, r api.PolicyRequest) (draft 
 	return draft, sites, err
 }
 
-// Sites lists those that a request is meant for.
+// Sites lists the target sites of a request.
 func (svc *Service) Sites(ctx context.Context, r api.PolicyRequest) (codes []string, err error) {
 	_, sites, err := svc.buildDraft(ctx, r)
 	for _, s := range sites {
@@ -79,7 +79,8 @@ func (svc *Service) Sites(ctx context.Context, r api.PolicyRequest) (codes []str
 	return codes, err
 }
 
-// DroppedSites lists the sites that the newest version of a document is meant for, and a request is not: there it would go out of force.
+// DroppedSites lists the sites that the newest version of a policy targets but the request does not. The policy would
+// go out of force there.
 func (svc *Service) DroppedSites(ctx context.Context, r api.PolicyRequest) ([]string, error) {
 	draft, _, err := svc.buildDraft(ctx, r)
 	if err != nil {
@@ -109,7 +110,8 @@ func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (droppe
 	return dropped, err
 }
 
-// baseFor is the version that stays in force while one with these terms waits: the newest that everybody was to have. It is 0 for terms without waiting.
+// baseFor returns the version that stays in force while a version with these terms is waiting: the newest one that had
+// been released to all its targets. It returns 0 if the terms involve no waiting.
 func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	if t.Rollout == nil && t.NotBefore <= now.UnixNano() && len(t.Needs) == 0 {
 		return 0
@@ -168,7 +170,8 @@ func (svc *Service) buildTerms(key issue.Key, r api.PolicyTerms, labels map[stri
 	return t, svc.checkNeeds(key, t)
 }
 
-// checkNeeds refuses terms with which some document would wait for ever: in a circle, or for one that is withdrawn.
+// checkNeeds refuses terms that would make some policy wait forever, through a dependency cycle or a dependency on a
+// withdrawn policy.
 func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	all, err := svc.Shelf.Documents()
 	if err != nil {
@@ -201,7 +204,7 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	return walk(key, key.Kind+"/"+key.Name)
 }
 
-// planWaves shares the sites out among waves.
+// planWaves distributes the sites among the waves of a roll-out.
 func (svc *Service) planWaves(r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string) (*wire.Rollout, error) {
 	plan := &wire.Rollout{Id: rand.Uint64() | 1, Watch: int64(cmp.Or(r.Watch, defaultWatchPeriod)), RollBack: r.OnFailure == "rollback", Limits: defaultLimits()}
 	if w := time.Duration(plan.Watch); w < time.Second || w > maxWatchPeriod {
@@ -243,8 +246,9 @@ func (svc *Service) planWaves(r *api.RolloutPlan, sites []api.TopologySite, labe
 	return plan, nil
 }
 
-// waveOrder is the order in which shares take sites: scattered over the tree, and the same from one check to the next. Those that cannot be watched stay for the
-// last wave, and so does the issuer, who has to remain able to take the version back.
+// waveOrder returns the order in which sites are assigned to waves. It is spread across the tree, and is the same for
+// each check. Sites that cannot be monitored are left for the last wave. So is the issuer, which must remain able to
+// roll the version back.
 func (svc *Service) waveOrder(sites []api.TopologySite, canaries []string) (queue []string) {
 	for _, s := range sites {
 		if isReachable(s) && !s.ThirdParty && s.Site != svc.Site.String() && !slices.Contains(canaries, s.Site) {

@@ -15,13 +15,15 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// Drift asks every node what its engine and its firewall hold, and sets that against what was issued and what the node has reported.
+// Drift asks every node which policies its engine and firewall hold, and compares them with the issued versions and the
+// node's reports.
 func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) {
 	s, err := svc.statusReader(ctx)
 	if err != nil {
 		return out, err
 	}
-	// Reports are read first: a node that applies a version meanwhile must not seem to have lied.
+	// Read the reports first, so that a node that applies a version in the meantime does not appear to have
+	// misreported.
 	statuses := map[*issue.DocumentInfo]api.PolicyStatus{}
 	if err := s.eachPolicy(func(history *issue.DocumentInfo, st api.PolicyStatus) {
 		if policy.Known(st.Policy.Kind) {
@@ -52,7 +54,7 @@ func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) 
 	return out, err
 }
 
-// firstMatch is the first item that matches, or the zero value.
+// firstMatch returns the first item that matches, or the zero value.
 func firstMatch[T any](list []T, matches func(T) bool) (item T) {
 	if i := slices.IndexFunc(list, matches); i >= 0 {
 		return list[i]
@@ -60,7 +62,7 @@ func firstMatch[T any](list []T, matches func(T) bool) (item T) {
 	return item
 }
 
-// findDrift judges one document on one node; the finding is "" when all is as it should be.
+// findDrift compares one policy on one node with its expected state. The finding is "" if they agree.
 func findDrift(history *issue.DocumentInfo, st api.PolicyStatus, site string, node reconciler.Reply) (finding, detail string) {
 	name, newest := issue.KeyOf(history.Newest()).String(), st.Policy.Version
 	runs := firstMatch(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
@@ -86,7 +88,7 @@ func findDrift(history *issue.DocumentInfo, st api.PolicyStatus, site string, no
 	return "", ""
 }
 
-// Repair has the nodes of some sites put their documents into force anew. It returns when they have been told.
+// Repair makes the nodes of the given sites apply their policies again. It returns once they have received the request.
 func (svc *Service) Repair(ctx context.Context, r api.PolicyRepair) error {
 	for _, site := range r.Sites {
 		if _, err := svc.parseSubtreeSite("site", site); err != nil {

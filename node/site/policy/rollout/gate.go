@@ -10,27 +10,27 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// The measures of a gate.
+// These are the measures that a gate checks.
 const (
-	measureAlerts    = "alerts"  // of all sites that run the version, in times the usual
-	measureDrops     = "drops"   // rise at the worst node, in per cent of its packets
-	measureCPU       = "cpu"     // rise at the worst node, in per cent of its processors
-	measureRefused   = "refused" // sites
-	measureUnhealthy = "ailing"  // sites with a node that has begun to fail, or has fallen silent with the version in force
-	measureStalled   = "stalled" // sites that a wave has waited for in vain
+	measureAlerts    = "alerts"  // alerts of all sites that run the version, as a multiple of the baseline
+	measureDrops     = "drops"   // increase at the worst node, in per cent of its packets
+	measureCPU       = "cpu"     // increase at the worst node, in per cent of its processors
+	measureRefused   = "refused" // number of sites that refused the version
+	measureUnhealthy = "ailing"  // sites with a node that has started failing, or stopped responding after applying the version
+	measureStalled   = "stalled" // sites for which a wave has waited too long
 )
 
 const (
-	minBaselineAlerts = 10               // so many in a watch are usual anywhere: three alerts after one are no flood
-	maxSiteWeight     = 10               // of one site's alerts, in times those of the middle site
-	stallTimeout      = 15 * time.Minute // beyond the watch, until a wave has stalled
+	minBaselineAlerts = 10               // minimum baseline per watch period, so that three alerts after one is not a flood
+	maxSiteWeight     = 10               // cap on one site's baseline, as a multiple of the median site's
+	stallTimeout      = 15 * time.Minute // time after the watch period until a wave counts as stalled
 )
 
 func defaultLimits() map[string]float64 {
 	return map[string]float64{measureAlerts: 3, measureDrops: 0.1, measureCPU: 10, measureRefused: 0, measureUnhealthy: 0}
 }
 
-// clampReading bounds a figure that another site has told, so that no sum or JSON text fails on it.
+// clampReading limits a value reported by another site, so that sums and JSON encoding cannot fail on it.
 func clampReading(v float64) float64 {
 	if math.IsNaN(v) {
 		return 0
@@ -38,38 +38,38 @@ func clampReading(v float64) float64 {
 	return min(max(v, 0), 1e12)
 }
 
-// failures picks the readings that are over their limits, but for those of one measure.
+// failures returns the readings that are over their limits, except those of one measure.
 func failures(readings []*wire.Reading, except string) []*wire.Reading {
 	return slices.DeleteFunc(slices.Clone(readings), func(r *wire.Reading) bool { return r.Value <= r.Limit || r.Measure == except })
 }
 
-// excuseFailures leaves out from now on what has stopped a roll-out: these sites, in these measures. Everything else still counts.
+// excuseFailures makes the gate ignore the failures that stopped a roll-out, for those sites and those measures only.
 func excuseFailures(p *wire.Progress) {
 	p.Excused, p.Readings = append(p.Excused, failures(p.Readings, "")...), nil
 }
 
-// gate is everything from which a wave is judged.
+// gate holds the inputs from which the health of a wave is evaluated.
 type gate struct {
 	version  uint64
 	plan     *wire.Rollout
 	progress *wire.Progress
-	sites    []api.PolicySite // of the waves that are open
+	sites    []api.PolicySite // sites of the open waves
 	nodes    []api.PolicyState
 	replies  map[string][]reconciler.Reply // by site
 	now      time.Time
 }
 
-// isExcused tells whether a site is left out of a measure; "" stands for any.
+// isExcused reports whether a site is excluded from a measure. An empty measure matches any.
 func (g *gate) isExcused(measure, site string) bool {
 	return slices.ContainsFunc(g.progress.Excused, func(r *wire.Reading) bool {
 		return (measure == "" || r.Measure == measure) && slices.Contains(r.Sites, site)
 	})
 }
 
-// isInLatestWave tells whether a site is of the wave that opened last.
+// isInLatestWave reports whether a site belongs to the most recently opened wave.
 func (g *gate) isInLatestWave(s api.PolicySite) bool { return s.Wave == len(g.progress.Passed)+1 }
 
-// vitals are those of a site's nodes that run the version.
+// vitals returns the vitals of the site's nodes that run the version.
 func (g *gate) vitals(site string) (list []reconciler.Vitals) {
 	for _, r := range g.replies[site] {
 		if r.Vitals.Version == g.version {
@@ -79,7 +79,8 @@ func (g *gate) vitals(site string) (list []reconciler.Vitals) {
 	return list
 }
 
-// read takes all measures. The wave may pass when it is ripe and none of them fails.
+// read computes all measures. The wave may pass if it is ready, meaning that it waits for no site, and no measure
+// fails.
 func (g *gate) read() (readings []*wire.Reading, ready bool) {
 	readings = []*wire.Reading{
 		g.alertRate(),
@@ -119,8 +120,9 @@ func (g *gate) maxIncrease(measure string, of func(*wire.Usual) float64) *wire.R
 	return r
 }
 
-// alertRate sets what came against what is usual in a whole watch, so that a flood fails at once and a burst in the first second does not. It sums over the
-// sites: that one of a hundred is attacked says nothing about the version.
+// alertRate compares the alerts so far with the baseline for a whole watch period, so that a flood fails at once but a
+// burst in the first second does not. It sums over the sites, because an attack on one site of a hundred says nothing
+// about the version.
 func (g *gate) alertRate() *wire.Reading {
 	var allSeen, allUsual []float64
 	r := g.countSites(measureAlerts, func(s api.PolicySite) bool {
@@ -131,19 +133,20 @@ func (g *gate) alertRate() *wire.Reading {
 			usual += clampReading(v.Usual.GetAlerts()) * span.Seconds()
 			quiet = max(quiet, minBaselineAlerts*float64(span)/float64(g.plan.Watch))
 		}
-		if quiet > 0 { // it runs the version
+		if quiet > 0 { // the site runs the version
 			allSeen, allUsual = append(allSeen, seen), append(allUsual, max(usual, quiet))
 		}
 		return seen > g.plan.Limits[measureAlerts]*max(usual, quiet)
 	})
-	if len(allUsual) > 0 { // a site that is loud, or says that it is, must not hide a flood at the others
+	if len(allUsual) > 0 { // a site with a high baseline, real or claimed, must not hide a flood at the others
 		median := slices.Sorted(slices.Values(allUsual))[(len(allUsual)-1)/2]
 		r.Value = max(ratioToBaseline(allSeen, allUsual, math.Inf(1)), ratioToBaseline(allSeen, allUsual, maxSiteWeight*median))
 	}
 	return r
 }
 
-// ratioToBaseline divides the sums over all sites. One for which more than most is usual is scaled down to that.
+// ratioToBaseline returns the sum of seen divided by the sum of usual. A site whose baseline exceeds maxUsual is scaled
+// down to that.
 func ratioToBaseline(seen, usual []float64, maxUsual float64) float64 {
 	var sumSeen, sumUsual float64
 	for i := range usual {
@@ -153,7 +156,8 @@ func ratioToBaseline(seen, usual []float64, maxUsual float64) float64 {
 	return sumSeen / sumUsual
 }
 
-// isUnhealthy takes silence for illness in the latest wave alone: lines of sites that have passed are cut for other reasons.
+// isUnhealthy reports whether a site has a newly failing node. A missing reply counts only in the latest wave, because
+// sites that have already passed lose their links for other reasons.
 func (g *gate) isUnhealthy(s api.PolicySite) bool {
 	vitals, applied := g.vitals(s.Site), 0
 	for _, n := range g.nodes {
@@ -164,7 +168,8 @@ func (g *gate) isUnhealthy(s api.PolicySite) bool {
 	return g.isInLatestWave(s) && len(vitals) < applied || slices.ContainsFunc(vitals, func(v reconciler.Vitals) bool { return v.Now.GetFailing() && !v.Usual.GetFailing() })
 }
 
-// pendingSites names whom the latest wave waits for. A site that is away or holds is not waited for, unless then nobody would have tried the version.
+// pendingSites returns the sites for which the latest wave is still waiting. It does not wait for a site that is
+// offline or on hold, unless no site would then have tried the version.
 func (g *gate) pendingSites() *wire.Reading {
 	young := func(v reconciler.Vitals) bool { return v.For < time.Duration(g.plan.Watch) }
 	tried := len(g.progress.Passed)+1 == len(g.plan.Waves) || slices.ContainsFunc(g.sites, func(s api.PolicySite) bool {

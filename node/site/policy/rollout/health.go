@@ -15,12 +15,13 @@ func isExpired(d *wire.Document) bool {
 	return end != 0 && end <= time.Now().UnixNano()
 }
 
-// canReportPolicies tells whether a site can say now what it does with a policy, which takes a link and a commit.
+// canReportPolicies reports whether a site can currently report the state of a policy, which needs a link and the
+// ability to commit.
 func canReportPolicies(s api.TopologySite) bool {
 	return isReachable(s) && s.Health.State != api.SiteStuck
 }
 
-// addHealth adds what a site's health says about its state with a document.
+// addHealth adds a site's health to its state for a policy, and uses it to explain that state.
 func addHealth(out *api.PolicySite, site api.TopologySite, d *wire.Document) {
 	h := site.Health
 	out.Health = h.State

@@ -27,7 +27,7 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// Service works on the policies of one site. All fields are required.
+// Service manages the policies of one site. All fields are required.
 type Service struct {
 	Site       identity.Site
 	Tree       *topology.Lineage
@@ -40,10 +40,11 @@ type Service struct {
 
 	Topology      func(context.Context) (api.TopologySite, error)
 	Departed      func() (func(site, node string) bool, error)
-	Editable      func(kind, name string) error // refuses what the program issues itself
+	Editable      func(kind, name string) error // returns an error for policies that only the program itself may issue
 	IsLeader      func() bool
 	LeaderChanged func() <-chan struct{}
-	// Committed is given the outcome of every proposal. It waits until this node can read what was written, or words the error for a caller of the API.
+	// Committed is called with the result of every proposal. It waits until this node can read the write, or converts
+	// the error for an API caller.
 	Committed func(context.Context, error) error
 }
 
@@ -51,7 +52,8 @@ func badRequestf(format string, args ...any) error {
 	return api.Problemf(api.CodeBadRequest, "", format, args...)
 }
 
-// Issue signs and commits a document, unless sites would lose it by oversight, this node would refuse it, or it costs too much.
+// Issue signs and commits a policy. Unless the request overrides these checks, it fails if the policy would go out of
+// force at some sites, if this node would refuse it, or if it is too expensive.
 func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Policy, err error) {
 	draft, _, err := svc.buildDraft(ctx, r)
 	if err != nil {
@@ -74,7 +76,7 @@ func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Po
 	return svc.publish(ctx, draft)
 }
 
-// Vet refuses a document that this node would refuse, or that costs too much.
+// Vet returns an error for a policy that this node would refuse, or that is too expensive to evaluate.
 func (svc *Service) Vet(ctx context.Context, r api.PolicyRequest) error {
 	switch local, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false); {
 	case err != nil:
@@ -92,7 +94,8 @@ func (svc *Service) Vet(ctx context.Context, r api.PolicyRequest) error {
 	return nil
 }
 
-// mayApplyElsewhere tells whether another site could take a document that this node refuses, so that forcing it is of use.
+// mayApplyElsewhere reports whether another site might accept a policy that this node refuses, so that --force could be
+// useful.
 func (svc *Service) mayApplyElsewhere(ctx context.Context, r api.PolicyRequest) bool {
 	text, textErr := policy.Text(r.Body)
 	_, sites, err := svc.buildDraft(ctx, r)
@@ -100,13 +103,14 @@ func (svc *Service) mayApplyElsewhere(ctx context.Context, r api.PolicyRequest) 
 		return false
 	}
 	switch r.Kind {
-	case policy.KindBlocklist, policy.KindRuleset, policy.KindSigma: // protected addresses, variables and placeholders are each site's own
+	case policy.KindBlocklist, policy.KindRuleset, policy.KindSigma: // protected addresses, variables and placeholders differ between sites
 		return widePunctuationHint(r) == ""
 	}
 	return svc.Reconciler.AcceptsAlone(svc.key(r.Kind, r.Name), []byte(text))
 }
 
-// widePunctuationHint names a full-width mark in a YAML document, of which the parser only sees the effects.
+// widePunctuationHint returns a hint that locates a full-width punctuation mark in a YAML policy, or "". The parser's
+// error shows only the consequences of such a mark.
 func widePunctuationHint(r api.PolicyRequest) string {
 	if slices.Contains([]string{policy.KindPlan, policy.KindWebsites, policy.KindPacks, policy.KindSigma, policy.KindScenario, policy.KindBusiness}, r.Kind) {
 		for _, file := range sigma.Unbundle(r.Name, r.Body) {
@@ -130,7 +134,8 @@ func (svc *Service) key(kind, name string) issue.Key {
 	return issue.Key{Issuer: svc.Site, Kind: kind, Name: name}
 }
 
-// OwnPolicy returns a document that people of this site have issued. A version other than 0 must be its newest.
+// OwnPolicy returns the version history of a policy that this site's users have issued. If version is not 0, it must be
+// the newest version.
 func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.DocumentInfo, error) {
 	if err := svc.Editable(kind, name); err != nil {
 		return nil, err
@@ -140,7 +145,7 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 	case err != nil:
 		return nil, err
 	case history.Newest() == nil && svc.isKnownOnlyBelow(kind, name):
-		_, err = svc.find(svc.Site.String(), kind, name) // words it
+		_, err = svc.find(svc.Site.String(), kind, name) // called only for its error message
 		return nil, cmp.Or(err, badRequestf("%s %s has just been issued: try again", kind, name))
 	case history.Newest() == nil:
 		return nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list; one from above can only be held", "%s has issued no policy %s/%s", svc.Site, kind, name)
@@ -150,7 +155,8 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 	return history, nil
 }
 
-// isKnownOnlyBelow tells that sites below hold a document of this site of which it has no version, as after a restore.
+// isKnownOnlyBelow reports whether sites below hold a policy of this site that this site itself has no version of, as
+// after a restore.
 func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
 	history, err := svc.Shelf.DocumentInfo(svc.key(kind, name))
 	if err != nil || history.Newest() != nil {
@@ -160,7 +166,7 @@ func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
 	return err == nil && highest > 0
 }
 
-// Act does one of pause, resume, withdraw, hold and release.
+// Act performs an action on a policy. verb is pause, resume, withdraw, hold or release.
 func (svc *Service) Act(ctx context.Context, verb, kind, name string, r api.PolicyAct) (none api.Policy, err error) {
 	if verb == "hold" || verb == "release" {
 		return svc.setHold(ctx, verb == "hold", kind, name, r)
@@ -188,7 +194,8 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, r api.Poli
 	return PolicyOf(history.Newest()), err
 }
 
-// Restore issues an earlier version as the next one, for all its sites at once. Without one it withdraws the document.
+// Restore reissues an earlier version as the next one, to all its sites at once. If earlier is nil, it withdraws the
+// policy.
 func (svc *Service) Restore(ctx context.Context, history *issue.DocumentInfo, earlier *wire.StoredDocument) (none api.Policy, err error) {
 	newest := history.Newest()
 	body, err := svc.Shelf.Body(earlier)
@@ -204,7 +211,7 @@ func (svc *Service) Restore(ctx context.Context, history *issue.DocumentInfo, ea
 		draft.Terms.Rollout = nil
 		draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
 	}
-	if err := svc.checkNeeds(issue.KeyOf(newest), draft.Terms); err != nil && !issue.Unfinished(newest, history.Progress) { // nothing bars the way back from a roll-out
+	if err := svc.checkNeeds(issue.KeyOf(newest), draft.Terms); err != nil && !issue.Unfinished(newest, history.Progress) { // rolling back an unfinished roll-out is always allowed
 		return none, err
 	}
 	draft.Replaces = newest.Version
@@ -233,7 +240,7 @@ func (svc *Service) setHold(ctx context.Context, on bool, kind, name string, r a
 	return out, svc.committedOrRefused(ctx, svc.Shelf.SetHold(ctx, key, hold))
 }
 
-// committedOrRefused is Committed for a command that the table may refuse.
+// committedOrRefused is like Committed, for a command that the ledger may refuse.
 func (svc *Service) committedOrRefused(ctx context.Context, err error) error {
 	if refusal := new(ledger.Refusal); errors.As(err, &refusal) {
 		return api.Problemf(api.CodeRefused, "", "%s", refusal.Text)
@@ -241,7 +248,7 @@ func (svc *Service) committedOrRefused(ctx context.Context, err error) error {
 	return svc.Committed(ctx, err)
 }
 
-// Labels lists the labels that this site has given.
+// Labels lists the labels that this site has assigned to sites.
 func (svc *Service) Labels() ([]api.PolicyLabel, error) {
 	labels, err := svc.Shelf.Labels()
 	list := []api.PolicyLabel{}
@@ -251,7 +258,7 @@ func (svc *Service) Labels() ([]api.PolicyLabel, error) {
 	return list, err
 }
 
-// SetLabel gives a label to these sites and no others. Documents that are signed already keep their sites.
+// SetLabel assigns a label to exactly the given sites. Policies that are already signed keep their sites.
 func (svc *Service) SetLabel(ctx context.Context, l api.PolicyLabel) error {
 	isInvalid := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' }
 	if strings.IndexFunc(l.Label, unicode.IsLetter) != 0 || strings.ContainsFunc(l.Label, isInvalid) {
@@ -267,7 +274,7 @@ func (svc *Service) SetLabel(ctx context.Context, l api.PolicyLabel) error {
 
 func distinct(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 
-// parseSubtreeSite reads the code of a site under this one's command.
+// parseSubtreeSite parses a site code, which must be in this site's subtree.
 func (svc *Service) parseSubtreeSite(fieldName, code string) (identity.Site, error) {
 	site, err := identity.ParseSite(code)
 	if err != nil {

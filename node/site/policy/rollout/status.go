@@ -26,7 +26,7 @@ func timeOf(ns int64) time.Time {
 
 func stateName(s wire.State) string { return strings.ToLower(strings.TrimPrefix(s.String(), "STATE_")) }
 
-// PolicyOf is a version as the API shows it.
+// PolicyOf converts a version of a policy to its API form.
 func PolicyOf(d *wire.Document) api.Policy {
 	t := issue.TermsOf(d)
 	out := api.Policy{
@@ -50,7 +50,7 @@ func PolicyOf(d *wire.Document) api.Policy {
 	return out
 }
 
-// subtreeSites lists this site and all below it, each before its children.
+// subtreeSites lists this site and all sites below it, each before its children.
 func (svc *Service) subtreeSites(ctx context.Context) (list []api.TopologySite, err error) {
 	var walk func(api.TopologySite)
 	walk = func(s api.TopologySite) {
@@ -66,10 +66,10 @@ func (svc *Service) subtreeSites(ctx context.Context) (list []api.TopologySite, 
 
 func isReachable(s api.TopologySite) bool { return s.Link == "online" || s.Link == "self" }
 
-// Online tells which sites can be reached now.
+// Online returns which sites are currently reachable.
 func (svc *Service) Online(ctx context.Context) map[string]bool {
 	online := map[string]bool{}
-	all, _ := svc.subtreeSites(ctx) // none, while the tree cannot be read
+	all, _ := svc.subtreeSites(ctx) // on error, no site counts as online
 	for _, s := range all {
 		online[s.Site] = isReachable(s)
 	}
@@ -82,7 +82,7 @@ func (svc *Service) targetSites(doc *wire.Document, all []api.TopologySite) []ap
 	})
 }
 
-// find returns the one document meant.
+// find returns the version history of the one policy that matches. issuer may be empty.
 func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error) {
 	docs, err := svc.Shelf.Documents()
 	if err != nil {
@@ -105,7 +105,7 @@ func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error)
 	return nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list", "no policy %s/%s at this site", kind, name)
 }
 
-// Policy returns one document with its body.
+// Policy returns one policy with its body.
 func (svc *Service) Policy(issuer, kind, name string) (out api.Policy, err error) {
 	history, err := svc.find(issuer, kind, name)
 	if err == nil {
@@ -115,7 +115,7 @@ func (svc *Service) Policy(issuer, kind, name string) (out api.Policy, err error
 	return out, err
 }
 
-// Status returns what every site and node did with a document.
+// Status returns the state of a policy at every site and node.
 func (svc *Service) Status(ctx context.Context, issuer, kind, name string) (none api.PolicyStatus, err error) {
 	history, err := svc.find(issuer, kind, name)
 	if err != nil {
@@ -128,7 +128,7 @@ func (svc *Service) Status(ctx context.Context, issuer, kind, name string) (none
 	return s.status(history)
 }
 
-// Policies lists the newest version of every document.
+// Policies lists the newest version of every policy.
 func (svc *Service) Policies(ctx context.Context) ([]api.Policy, error) {
 	s, err := svc.statusReader(ctx)
 	if err != nil {
@@ -139,15 +139,15 @@ func (svc *Service) Policies(ctx context.Context) ([]api.Policy, error) {
 	return list, err
 }
 
-// statusReader is a desk with the tree as it is now.
+// statusReader computes the status of policies from a snapshot of the tree of sites.
 type statusReader struct {
 	*Service
 	all        []api.TopologySite
 	isDeparted func(site, node string) bool
 
-	// There may be a document for each site, so the status of one does not look at all sites.
-	nonReporting map[string]bool         // sites that report no policies
-	below        map[identity.Site][]int // by code, the positions in all of those that may be below it
+	// These indexes avoid scanning all sites for each policy, because there may be one policy per site.
+	nonReporting map[string]bool         // sites that cannot currently report policy states
+	below        map[identity.Site][]int // for each code, the indexes in all of the sites that may be below it
 }
 
 func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error) {
@@ -159,7 +159,7 @@ func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error
 	return s.withSites(all), err
 }
 
-// withSites is the survey of some sites.
+// withSites returns a copy of s that covers only the given sites.
 func (s statusReader) withSites(sites []api.TopologySite) statusReader {
 	s.all, s.nonReporting, s.below = sites, map[string]bool{}, map[identity.Site][]int{}
 	topo := s.Tree.Document()
@@ -172,7 +172,7 @@ func (s statusReader) withSites(sites []api.TopologySite) statusReader {
 	return s
 }
 
-// candidates lists, in the order of all, the sites that a document's targets may include.
+// candidates lists the sites that a policy's targets may include, in the order of s.all.
 func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 	if len(doc.GetTargets()) == 0 {
 		return s.all
@@ -226,7 +226,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 		reports[st.Site] = append(reports[st.Site], st)
 	}
 	for _, st := range states {
-		if st.Node == "" && len(reports[st.Site]) > 1 || s.isDeparted(st.Site, st.Node) { // a site's own line only says that it has the document
+		if st.Node == "" && len(reports[st.Site]) > 1 || s.isDeparted(st.Site, st.Node) { // a site-level state says only that the site has received the policy
 			continue
 		}
 		word := stateName(st.State)
@@ -234,7 +234,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 			word = "unknown"
 		}
 		out.Nodes = append(out.Nodes, api.PolicyState{Site: st.Site, Node: st.Node, Version: st.Version, State: word, Reason: st.Reason, At: timeOf(st.At)})
-		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) { // it has moved since, and reports on this document no more
+		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) { // the site has moved since, and no longer reports on this policy
 			word = stateName(wire.StateEnded)
 		}
 		out.Policy.States[[]string{"pending", word, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
@@ -253,7 +253,7 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 	return out, err
 }
 
-// siteState makes one state of what the nodes of a site have told: that of the living node which is furthest behind.
+// siteState combines the reports of a site's nodes into one state: that of the live node that is furthest behind.
 func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentState) api.PolicySite {
 	out := api.PolicySite{Site: site.Site, Name: site.Name, State: "issued"}
 	order := []wire.State{wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied}
@@ -263,7 +263,7 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 		if isReachable(site) && slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
 			continue
 		}
-		if out.Holds = max(out.Holds, s.InForce); s.State == wire.StateApplied { // platforms and older releases tell no more than this
+		if out.Holds = max(out.Holds, s.InForce); s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
 			out.Holds = max(out.Holds, s.Version)
 		}
 		switch {
@@ -290,12 +290,13 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 	return out
 }
 
-// isPending tells that a site's last word on a version is still to come.
+// isPending reports whether a site has yet to report its final state for a version.
 func isPending(state string) bool {
 	return state == "issued" || state == "received" || state == "waiting"
 }
 
-// aheadNotice says when others hold versions that this site does not know. They keep those until a newer one comes.
+// aheadNotice returns a notice if other nodes hold versions that this site does not know, or "". They keep those
+// versions until a newer one arrives.
 func aheadNotice(s api.PolicyStatus, site string) string {
 	n := s.Policy.States["ahead"]
 	if n == 0 {
@@ -312,7 +313,8 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 	return fmt.Sprintf("%d of these hold a version up to %d that this site does not know, as after restoring a backup: %s", n, highest, advice)
 }
 
-// rolloutOf is the roll-out of the newest version, or the one that the newest version has cut short; nil when there is neither.
+// rolloutOf returns the roll-out of the newest version, or the roll-out that the newest version interrupted. It returns
+// nil if there is neither.
 func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 	rolled := d
 	if issue.TermsOf(d.Newest()).Rollout == nil {
