@@ -129,11 +129,11 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			PrintSkipped(e, out.Changes.Skipped)
 			if *f.JSON {
 				f.Rows("sites")
-				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.Objection(out))
+				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.CheckError(out))
 			}
 			err = rollouttext.Check(e.Stdout, out, *dryRun)
 			printConversionSummary(e, out.Changes.Account, out.Table)
-			return errors.Join(err, rollouttext.Objection(out))
+			return errors.Join(err, rollouttext.CheckError(out))
 		},
 	}
 }
@@ -157,7 +157,7 @@ roll-out was stopped, a site has refused, or no site is targeted.
 			var s api.PolicyStatus
 			if err := command.Poll(ctx, e, *wait, func() (_ string, err error) {
 				s, err = c.PolicyStatus(ctx, *issuer, f.Args[0], f.Args[1])
-				return rollouttext.Awaited(s), err
+				return rollouttext.Pending(s), err
 			}); err != nil {
 				return err
 			}

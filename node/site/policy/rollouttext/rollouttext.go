@@ -28,20 +28,20 @@ func translator(w io.Writer) i18n.Printer {
 }
 
 // Terms says where and when a document is in force; "" for everywhere and always.
-func Terms(say i18n.Printer, p api.Policy) string {
+func Terms(printer i18n.Printer, p api.Policy) string {
 	if p.Withdrawn {
-		return say.T("withdrawn")
+		return printer.T("withdrawn")
 	}
 	var parts []string
 	add := func(word string, values ...string) {
 		if joined := strings.Join(values, " "); joined != "" && joined != "-" {
-			parts = append(parts, say.T(word)+joined)
+			parts = append(parts, printer.T(word)+joined)
 		}
 	}
 	add("", p.Targets...)
 	add("tier ", p.Terms.Tiers...)
 	add("label ", p.Terms.Labels...)
-	add("", say.T(p.Terms.Binding))
+	add("", printer.T(p.Terms.Binding))
 	add("from ", command.FormatTime(p.Terms.From))
 	add("until ", command.FormatTime(p.Terms.Until))
 	add("needs ", p.Terms.Needs...)
@@ -50,25 +50,25 @@ func Terms(say i18n.Printer, p api.Policy) string {
 
 // Heading prints what a status says of the document as a whole.
 func Heading(w io.Writer, s api.PolicyStatus) {
-	p, say := s.Policy, translator(w)
-	fmt.Fprint(w, say.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version, p.Issuer, command.FormatTime(p.Created)))
-	for _, line := range []string{Terms(say, p), say.Message(s.Notice)} {
+	p, printer := s.Policy, translator(w)
+	fmt.Fprint(w, printer.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version, p.Issuer, command.FormatTime(p.Created)))
+	for _, line := range []string{Terms(printer, p), printer.Message(s.Notice)} {
 		if line != "" {
 			fmt.Fprintln(w, line)
 		}
 	}
 	if len(s.Sites) == 0 {
-		fmt.Fprintln(w, say.T("it is meant for no site here or below"))
+		fmt.Fprintln(w, printer.T("it is meant for no site here or below"))
 	}
 	if r := p.Rollout; r != nil {
-		fmt.Fprint(w, say.Sprintf("roll-out of version %d: %s\n", r.Version, say.Message(stage(r))))
-		for _, failure := range failed(say, r) {
-			fmt.Fprintln(w, say.T("the gate failed:"), failure)
+		fmt.Fprint(w, printer.Sprintf("roll-out of version %d: %s\n", r.Version, printer.Message(describeStage(r))))
+		for _, failure := range gateFailures(printer, r) {
+			fmt.Fprintln(w, printer.T("the gate failed:"), failure)
 		}
 	}
 }
 
-func stage(r *api.Rollout) string {
+func describeStage(r *api.Rollout) string {
 	open := slices.IndexFunc(r.Waves, func(w api.RolloutWave) bool { return w.Passed.IsZero() })
 	if open < 0 {
 		return r.State
@@ -76,18 +76,18 @@ func stage(r *api.Rollout) string {
 	return fmt.Sprintf("%s in wave %d of %d", strings.ReplaceAll(r.State, "-", " "), open+1, len(r.Waves))
 }
 
-func failed(say i18n.Printer, r *api.Rollout) (list []string) {
+func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
 	units := map[string]string{"alerts": " times the usual", "drops": " points more", "cpu": " points more"}
 	for _, g := range r.Gate {
 		if g.Value > g.Limit {
-			list = append(list, terminal.Clean(say.Sprintf("%s %g%s, limit %g, at %s", g.Measure, math.Round(g.Value*100)/100, say.T(units[g.Measure]), g.Limit, strings.Join(g.Sites, " "))))
+			list = append(list, terminal.Clean(printer.Sprintf("%s %g%s, limit %g, at %s", g.Measure, math.Round(g.Value*100)/100, printer.T(units[g.Measure]), g.Limit, strings.Join(g.Sites, " "))))
 		}
 	}
 	return list
 }
 
-// goesBack tells that the gate has failed in a way that takes the version back by itself.
-func goesBack(r *api.Rollout) bool {
+// triggersRollback tells that the gate has failed in a way that takes the version back by itself.
+func triggersRollback(r *api.Rollout) bool {
 	return r.OnFailure == "rollback" && slices.ContainsFunc(r.Gate, func(g api.GateReading) bool { return g.Value > g.Limit && g.Measure != "stalled" })
 }
 
@@ -115,10 +115,10 @@ func reason(w io.Writer, state, text string) string {
 	return translator(w).Message(text)
 }
 
-// Awaited says what is still under way; "" when nothing is.
-func Awaited(s api.PolicyStatus) string {
-	if r := s.Policy.Rollout; r != nil && (r.State == "running" || r.State == "paused" && goesBack(r)) {
-		return fmt.Sprintf("%s, applied at %d of %d sites", stage(r), s.Policy.Sites["applied"], len(s.Sites))
+// Pending says what is still under way; "" when nothing is.
+func Pending(s api.PolicyStatus) string {
+	if r := s.Policy.Rollout; r != nil && (r.State == "running" || r.State == "paused" && triggersRollback(r)) {
+		return fmt.Sprintf("%s, applied at %d of %d sites", describeStage(r), s.Policy.Sites["applied"], len(s.Sites))
 	}
 	if n := s.Policy.Sites["issued"] + s.Policy.Sites["received"]; n > 0 {
 		return fmt.Sprintf("%d of %d sites to go", n, len(s.Sites))
@@ -129,8 +129,8 @@ func Awaited(s api.PolicyStatus) string {
 // Failure says why a document has not gone where it should; nil when it has.
 func Failure(s api.PolicyStatus) error {
 	r := s.Policy.Rollout
-	if r != nil && (r.State == "paused" || r.State == "rolled-back" && goesBack(r)) {
-		return fmt.Errorf("the roll-out of version %d was %s", r.Version, stage(r))
+	if r != nil && (r.State == "paused" || r.State == "rolled-back" && triggersRollback(r)) {
+		return fmt.Errorf("the roll-out of version %d was %s", r.Version, describeStage(r))
 	}
 	if n := s.Policy.Sites["refused"]; n > 0 {
 		return fmt.Errorf("%d of %d sites have refused it", n, len(s.Sites))
@@ -143,15 +143,15 @@ func Failure(s api.PolicyStatus) error {
 
 // Check prints what would come of a draft.
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
-	d, say := c.Changes, translator(w)
+	d, printer := c.Changes, translator(w)
 	if d.Refusal == "" {
-		fmt.Fprint(w, say.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", d.After, d.Before, d.Added, d.Changed, d.Removed))
+		fmt.Fprint(w, printer.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", d.After, d.Before, d.Added, d.Changed, d.Removed))
 	}
 	if d.Shrinks {
-		fmt.Fprintln(w, say.T("it shrinks by half or more"))
+		fmt.Fprintln(w, printer.T("it shrinks by half or more"))
 	}
 	if len(d.Leaves) > 0 {
-		fmt.Fprintln(w, say.T("it goes out of force at"), terminal.Clean(strings.Join(d.Leaves, " ")))
+		fmt.Fprintln(w, printer.T("it goes out of force at"), terminal.Clean(strings.Join(d.Leaves, " ")))
 	}
 	header := []string{"site", "wave>", "verdict", "cost>"}
 	if dryRun {
@@ -181,8 +181,8 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	return t.Print(w)
 }
 
-// Objection says why a draft should not be issued as it is; nil when nothing speaks against it.
-func Objection(c api.PolicyCheck) error {
+// CheckError says why a draft should not be issued as it is; nil when nothing speaks against it.
+func CheckError(c api.PolicyCheck) error {
 	if c.Changes.Refusal != "" {
 		return fmt.Errorf("every site would refuse it: %s", terminal.Clean(c.Changes.Refusal))
 	}
