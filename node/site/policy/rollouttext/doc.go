@@ -1,2 +1,3 @@
-// Package rollouttext words checks, states and roll-outs of policies for a terminal. It asks no node and reads no flag.
+// Package rollouttext formats the checks, states and roll-outs of policies for a terminal. It contacts no node and
+// reads no flags.
 package rollouttext

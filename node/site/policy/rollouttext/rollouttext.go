@@ -22,12 +22,12 @@ func orDash[T int | uint64](n T) any {
 	return n
 }
 
-// translator has the words of the policy commands in the language of w's reader.
+// translator returns the printer for the policy commands, in the language of w.
 func translator(w io.Writer) i18n.Printer {
 	return i18n.Printer{Language: terminal.PrinterOf(w).Language, Context: "policy"}
 }
 
-// Terms says where and when a document is in force; "" for everywhere and always.
+// Terms describes where and when a policy is in force. It returns "" for everywhere and always.
 func Terms(printer i18n.Printer, p api.Policy) string {
 	if p.Withdrawn {
 		return printer.T("withdrawn")
@@ -48,7 +48,7 @@ func Terms(printer i18n.Printer, p api.Policy) string {
 	return terminal.Clean(strings.Join(parts, ", "))
 }
 
-// Heading prints what a status says of the document as a whole.
+// Heading prints the summary of a policy's status.
 func Heading(w io.Writer, s api.PolicyStatus) {
 	p, printer := s.Policy, translator(w)
 	fmt.Fprint(w, printer.Sprintf("%s version %d issued by %s at %s\n", terminal.Clean(p.Kind+" "+p.Name), p.Version, p.Issuer, command.FormatTime(p.Created)))
@@ -86,12 +86,12 @@ func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
 	return list
 }
 
-// triggersRollback tells that the gate has failed in a way that takes the version back by itself.
+// triggersRollback reports whether the gate has failed in a way that rolls the version back automatically.
 func triggersRollback(r *api.Rollout) bool {
 	return r.OnFailure == "rollback" && slices.ContainsFunc(r.Gate, func(g api.GateReading) bool { return g.Value > g.Limit && g.Measure != "stalled" })
 }
 
-// Status prints one line a site, or a node.
+// Status prints one line per site or, if nodes is set, per node.
 func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	if nodes {
 		t := terminal.NewTable("site", "node", "version>", "state", "at", "reason…")
@@ -107,7 +107,7 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	return t.Print(w)
 }
 
-// reason translates what a node says. The reason for a hold is a user's text.
+// reason translates a reason reported by a node. The reason for a hold is a user's text, and is not translated.
 func reason(w io.Writer, state, text string) string {
 	if state == "held" || state == "holds" {
 		return text
@@ -115,7 +115,7 @@ func reason(w io.Writer, state, text string) string {
 	return translator(w).Message(text)
 }
 
-// Pending says what is still under way; "" when nothing is.
+// Pending describes the work that is still in progress, or returns "" if there is none.
 func Pending(s api.PolicyStatus) string {
 	if r := s.Policy.Rollout; r != nil && (r.State == "running" || r.State == "paused" && triggersRollback(r)) {
 		return fmt.Sprintf("%s, applied at %d of %d sites", describeStage(r), s.Policy.Sites["applied"], len(s.Sites))
@@ -126,7 +126,7 @@ func Pending(s api.PolicyStatus) string {
 	return ""
 }
 
-// Failure says why a document has not gone where it should; nil when it has.
+// Failure returns an error if a policy has failed to reach its targets.
 func Failure(s api.PolicyStatus) error {
 	r := s.Policy.Rollout
 	if r != nil && (r.State == "paused" || r.State == "rolled-back" && triggersRollback(r)) {
@@ -141,7 +141,7 @@ func Failure(s api.PolicyStatus) error {
 	return nil
 }
 
-// Check prints what would come of a draft.
+// Check prints the result of checking a draft.
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	d, printer := c.Changes, translator(w)
 	if d.Refusal == "" {
@@ -181,7 +181,7 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	return t.Print(w)
 }
 
-// CheckError says why a draft should not be issued as it is; nil when nothing speaks against it.
+// CheckError returns an error if the check shows that a draft should not be issued as it is.
 func CheckError(c api.PolicyCheck) error {
 	if c.Changes.Refusal != "" {
 		return fmt.Errorf("every site would refuse it: %s", terminal.Clean(c.Changes.Refusal))
