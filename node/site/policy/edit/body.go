@@ -98,7 +98,7 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 	}
 	read, err := format.Read(files, r.Columns)
 	out.Account, out.Table = read.Account, read.Table
-	switch isOffice := func(f rulefile.File) bool { return rulefile.IsOffice(f.Content) }; {
+	switch isOffice := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }; {
 	case err != nil && r.Force && !slices.ContainsFunc(files, isOffice): // forced: sign it unconverted, and let the sites accept or refuse it
 		inputs := make([]rulefile.Input, len(files))
 		for i, f := range files {

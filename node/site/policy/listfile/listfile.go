@@ -71,7 +71,7 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 	r := &Reading{Format: f, Columns: columns}
 	for _, file := range files {
 		s := Source{Name: file.Name, Content: file.Content}
-		if !rulefile.IsOffice(file.Content) {
+		if !rulefile.IsOOXMLOrODF(file.Content) {
 			text, _, err := document.Decode(file.Content)
 			if err != nil {
 				return Result{}, fmt.Errorf("%s: %w", file.Name, err)

@@ -82,7 +82,7 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	}
 	files, err := rulefile.Files(r.Kind, inputs) // the node converts them, as it does for the console
 	for _, file := range files {
-		if len(file.Content) > policyBytesMax/len(files) && !rulefile.IsOffice(file.Content) {
+		if len(file.Content) > policyBytesMax/len(files) && !rulefile.IsOOXMLOrODF(file.Content) {
 			file.Content = Gzip(file.Content)
 		}
 		r.Files = append(r.Files, api.PolicyFile{Name: fmt.Sprintf("%.255s", file.Name), Content: file.Content})

@@ -41,8 +41,8 @@ func isTar(b []byte) bool {
 	return len(b) >= 263 && (string(b[257:263]) == "ustar\x00" || string(b[257:263]) == "ustar ")
 }
 
-// IsOffice tells whether content is a workbook or another office document: a zip that is one file.
-func IsOffice(content []byte) bool {
+// IsOOXMLOrODF tells whether content is a workbook or another office document: a zip that is one file.
+func IsOOXMLOrODF(content []byte) bool {
 	if !isZip(content) {
 		return false
 	}
@@ -63,14 +63,14 @@ func IsArchive(content []byte) bool {
 		n, _ := io.ReadFull(z, head) // what is shorter is no archive
 		return isTar(head[:n])
 	}
-	return isZip(content) && !IsOffice(content) || isTar(content)
+	return isZip(content) && !IsOOXMLOrODF(content) || isTar(content)
 }
 
-// budget is what has been unpacked so far.
-type budget struct{ bytes, files int }
+// unpackBudget is what has been unpacked so far.
+type unpackBudget struct{ bytes, files int }
 
 // read reads one file to its end. Its errors follow the name of the archive.
-func (b *budget) read(r io.Reader) ([]byte, error) {
+func (b *unpackBudget) read(r io.Reader) ([]byte, error) {
 	content, err := io.ReadAll(io.LimitReader(r, int64(BytesMax-b.bytes)+1))
 	if b.bytes += len(content); b.bytes > BytesMax {
 		return nil, fmt.Errorf("unpacks to more than %d MiB", BytesMax>>20)
@@ -78,7 +78,7 @@ func (b *budget) read(r io.Reader) ([]byte, error) {
 	return content, damaged(err)
 }
 
-func (b *budget) count() error {
+func (b *unpackBudget) countFile() error {
 	if b.files++; b.files > FilesMax {
 		return fmt.Errorf("holds more than %d files", FilesMax)
 	}
@@ -93,9 +93,9 @@ func damaged(err error) error {
 }
 
 // Unpack lists the files of an archive, sorted by their paths. Any other file is returned alone, without its gzip, and packed is false.
-func Unpack(f File) (files []File, packed bool, err error) { return new(budget).unpack(f) }
+func Unpack(f File) (files []File, packed bool, err error) { return new(unpackBudget).unpack(f) }
 
-func (b *budget) unpack(f File) (files []File, packed bool, err error) {
+func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
 	var r io.Reader = bytes.NewReader(f.Content)
 	name := f.Name
 	if isGzip(f.Content) {
@@ -128,7 +128,7 @@ func (b *budget) unpack(f File) (files []File, packed bool, err error) {
 	return files, packed, nil
 }
 
-func (b *budget) untar(r io.Reader) (files []File, err error) {
+func (b *unpackBudget) untar(r io.Reader) (files []File, err error) {
 	for archive := tar.NewReader(r); ; {
 		h, err := archive.Next()
 		if errors.Is(err, io.EOF) {
@@ -138,7 +138,7 @@ func (b *budget) untar(r io.Reader) (files []File, err error) {
 		if err != nil {
 			return nil, damaged(err)
 		}
-		if err := b.count(); err != nil {
+		if err := b.countFile(); err != nil {
 			return nil, err
 		}
 		content, err := b.read(archive)
@@ -151,13 +151,13 @@ func (b *budget) untar(r io.Reader) (files []File, err error) {
 	}
 }
 
-func (b *budget) unzip(content []byte) (files []File, err error) {
+func (b *unpackBudget) unzip(content []byte) (files []File, err error) {
 	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
 	if err != nil {
 		return nil, damaged(err)
 	}
 	for _, f := range archive.File {
-		if err := b.count(); err != nil {
+		if err := b.countFile(); err != nil {
 			return nil, err
 		}
 		if !f.Mode().IsRegular() {

@@ -32,41 +32,41 @@ type Input struct {
 // part is one file of a document.
 type part struct {
 	File
-	within string // the archive or folder
+	container string // the archive or folder
 }
 
-func (p part) fullName() string { return strings.TrimPrefix(p.within+":"+p.Name, ":") }
+func (p part) fullName() string { return strings.TrimPrefix(p.container+":"+p.Name, ":") }
 
-// Wanted tells whether a file of an archive or folder belongs into a policy of that kind. Of a kind without a usual ending every file does.
-func Wanted(kind, name string) bool {
-	ending := strings.ToLower(path.Ext(name))
+// IsWanted tells whether a file of an archive or folder belongs into a policy of that kind. Of a kind without a usual ending every file does.
+func IsWanted(kind, name string) bool {
+	ext := strings.ToLower(path.Ext(name))
 	switch kind {
 	case policy.KindRuleset:
-		return ending == ".rules" || override.ConfKind(name) == override.Class
+		return ext == ".rules" || override.ConfKind(name) == override.Class
 	case policy.KindOverrides:
-		return ending == ".overrides" || override.ConfKind(name) != ""
+		return ext == ".overrides" || override.ConfKind(name) != ""
 	case policy.KindSigma, policy.KindScenario, policy.KindBusiness, policy.KindPacks:
-		return ending == ".yml" || ending == ".yaml"
+		return ext == ".yml" || ext == ".yaml"
 	}
 	return !strings.HasPrefix(path.Base(name), ".") && !strings.HasPrefix(path.Base(name), "~$") // the lock of a workbook that is open
 }
 
-func parts(kind string, inputs []Input) (all []part, err error) {
-	b := &budget{}
+func collectParts(kind string, inputs []Input) (all []part, err error) {
+	b := &unpackBudget{}
 	for _, in := range inputs {
-		files, several := in.Folder, in.Folder != nil
-		if !several {
-			if files, several, err = b.unpack(in.File); err != nil {
+		files, isContainer := in.Folder, in.Folder != nil
+		if !isContainer {
+			if files, isContainer, err = b.unpack(in.File); err != nil {
 				return nil, err
 			}
 		}
-		if !several {
+		if !isContainer {
 			all = append(all, part{File: files[0]})
 			continue
 		}
 		before := len(all)
 		for _, f := range files {
-			if Wanted(kind, f.Name) {
+			if IsWanted(kind, f.Name) {
 				all = append(all, part{f, in.Name})
 			}
 		}
@@ -80,7 +80,7 @@ func parts(kind string, inputs []Input) (all []part, err error) {
 
 // Join makes the body of a policy. One plain file of rules stays as it is.
 func Join(kind string, inputs []Input) ([]byte, error) {
-	all, err := parts(kind, inputs)
+	all, err := collectParts(kind, inputs)
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +136,7 @@ func decode(content []byte) (string, error) {
 
 // Files lists the files of the inputs that belong into a policy of that kind, with archives and gzip opened.
 func Files(kind string, inputs []Input) (files []File, err error) {
-	all, err := parts(kind, inputs)
+	all, err := collectParts(kind, inputs)
 	for _, p := range all {
 		files = append(files, File{p.fullName(), p.Content})
 	}
@@ -149,7 +149,7 @@ var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url
 func Indicators(f File) ([]byte, error) {
 	isTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`", f.Name)
 	text, _, err := document.Decode(f.Content)
-	if err != nil && IsOffice(f.Content) {
+	if err != nil && IsOOXMLOrODF(f.Content) {
 		return nil, isTable
 	} else if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.Name, err)
@@ -191,7 +191,7 @@ func joinRules(all []part) (body []byte, err error) {
 			if err != nil {
 				return nil, err
 			}
-			if p.within == "" {
+			if p.container == "" {
 				classes[1] += lines
 			} else {
 				classes[0] += lines
@@ -199,7 +199,7 @@ func joinRules(all []part) (body []byte, err error) {
 			continue
 		case kind != "" && !strings.HasSuffix(p.Name, ".rules"):
 			return nil, fmt.Errorf("%s holds overrides, not rules: issue it as a policy of the kind overrides, or run `fengsui override import`", p.Name)
-		case len(all) > 1 || p.within != "":
+		case len(all) > 1 || p.container != "":
 			body = append(endLine(body), override.FileLine(p.fullName())...)
 		}
 		text, err := Rules(File{p.fullName(), p.Content})
@@ -240,7 +240,7 @@ func RuleText(content []byte) []byte {
 	}
 	var out []byte
 	for line := range bytes.Lines(content) {
-		if !utf8.Valid(line) && (bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) || utf8.Valid(wordOptions.ReplaceAll(line, nil))) {
+		if !utf8.Valid(line) && (bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) || utf8.Valid(textOptions.ReplaceAll(line, nil))) {
 			if text, err := decode(line); err == nil {
 				line = []byte(text)
 			}
@@ -250,12 +250,12 @@ func RuleText(content []byte) []byte {
 	return out
 }
 
-// wordOptions finds the options of a rule that hold words for people or names, and no bytes to be matched.
-var wordOptions = regexp.MustCompile(`(?:^|[(;])\s*(?:msg|metadata|reference|classtype|iprep|dataset|datarep)\s*:(?:\\;|[^;])*`)
+// textOptions finds the options of a rule that hold words for people or names, and no bytes to be matched.
+var textOptions = regexp.MustCompile(`(?:^|[(;])\s*(?:msg|metadata|reference|classtype|iprep|dataset|datarep)\s*:(?:\\;|[^;])*`)
 
 // Overrides reads lists of overrides, suricata-update's files and classification.config, in the order in which suricata-update applies them.
 func Overrides(inputs []Input) ([]override.Change, error) {
-	all, err := parts(policy.KindOverrides, inputs)
+	all, err := collectParts(policy.KindOverrides, inputs)
 	if err != nil {
 		return nil, err
 	}

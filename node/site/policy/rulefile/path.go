@@ -11,7 +11,7 @@ import (
 
 // ReadPath reads a file, or of a folder the files that belong into a policy of that kind.
 func ReadPath(kind, name string) (Input, error) {
-	b, in := &budget{}, Input{File: File{Name: filepath.Base(name)}}
+	b, in := &unpackBudget{}, Input{File: File{Name: filepath.Base(name)}}
 	info, err := os.Stat(name)
 	if err != nil {
 		return in, fmt.Errorf("read %s: %w", name, errors.Unwrap(err))
@@ -22,10 +22,10 @@ func ReadPath(kind, name string) (Input, error) {
 	}
 	in.Folder = []File{}
 	err = fs.WalkDir(os.DirFS(name), ".", func(inner string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !Wanted(kind, inner) {
+		if err != nil || d.IsDir() || !IsWanted(kind, inner) {
 			return err
 		}
-		if err := b.count(); err != nil {
+		if err := b.countFile(); err != nil {
 			return fmt.Errorf("%s %w", name, err)
 		}
 		content, err := b.readFile(filepath.Join(name, inner))
@@ -35,7 +35,7 @@ func ReadPath(kind, name string) (Input, error) {
 	return in, err
 }
 
-func (b *budget) readFile(name string) ([]byte, error) {
+func (b *unpackBudget) readFile(name string) ([]byte, error) {
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, errors.Unwrap(err))

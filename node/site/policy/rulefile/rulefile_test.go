@@ -105,7 +105,7 @@ func TestWrongFilesAreNamed(t *testing.T) {
 
 func TestUnpackingIsBounded(t *testing.T) {
 	for _, content := range [][]byte{tarGz(t, "a", "12345", "b", "12345"), zipped(t, "a", "12345", "b", "12345")} {
-		for want, spent := range map[string]budget{"more than 256 MiB": {bytes: BytesMax - 9}, "more than 20000 files": {files: FilesMax - 1}} {
+		for want, spent := range map[string]unpackBudget{"more than 256 MiB": {bytes: BytesMax - 9}, "more than 20000 files": {files: FilesMax - 1}} {
 			if _, _, err := spent.unpack(File{"x", content}); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("%v, want %q", err, want)
 			}
