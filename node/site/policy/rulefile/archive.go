@@ -1,7 +1,7 @@
-// Package rulefile makes the body of a policy of files as people have them: single files, folders, and .tar.gz, .tar and .zip archives. The command line,
-// the API and rule updates all read through it, so they take the same files.
+// Package rulefile builds the body of a policy from users' files: single files, folders, and .tar.gz, .tar and .zip
+// archives. The command line, the API and rule updates all use it, so they accept the same files.
 //
-// An archive is known by its content, and unpacked in memory: its names never reach a file system.
+// An archive is recognised by its content and unpacked in memory, so the names in it never reach a file system.
 package rulefile
 
 import (
@@ -17,13 +17,13 @@ import (
 	"strings"
 )
 
-// Limits of all files that are read together.
+// These limits apply to the total of all files that are read together.
 const (
 	BytesMax = 256 << 20 // unpacked
 	FilesMax = 20_000
 )
 
-// ErrDamaged is the error of an archive that is cut off or corrupt.
+// ErrDamaged means that an archive is truncated or corrupt.
 var ErrDamaged = errors.New("is cut off or damaged")
 
 // File is a file with its content.
@@ -41,7 +41,8 @@ func isTar(b []byte) bool {
 	return len(b) >= 263 && (string(b[257:263]) == "ustar\x00" || string(b[257:263]) == "ustar ")
 }
 
-// IsOOXMLOrODF tells whether content is a workbook or another office document: a zip that is one file.
+// IsOOXMLOrODF reports whether content is a workbook or another zip-based office document, which is treated as one file
+// and not as an archive.
 func IsOOXMLOrODF(content []byte) bool {
 	if !isZip(content) {
 		return false
@@ -52,7 +53,7 @@ func IsOOXMLOrODF(content []byte) bool {
 	})
 }
 
-// IsArchive tells whether content holds several files.
+// IsArchive reports whether content is a tar, tar.gz or zip archive.
 func IsArchive(content []byte) bool {
 	if isGzip(content) {
 		z, err := gzip.NewReader(bytes.NewReader(content))
@@ -60,16 +61,16 @@ func IsArchive(content []byte) bool {
 			return false
 		}
 		head := make([]byte, 512)
-		n, _ := io.ReadFull(z, head) // what is shorter is no archive
+		n, _ := io.ReadFull(z, head) // a short read means that it is not an archive
 		return isTar(head[:n])
 	}
 	return isZip(content) && !IsOOXMLOrODF(content) || isTar(content)
 }
 
-// unpackBudget is what has been unpacked so far.
+// unpackBudget counts the bytes and files unpacked so far, to enforce the limits.
 type unpackBudget struct{ bytes, files int }
 
-// read reads one file to its end. Its errors follow the name of the archive.
+// read reads one file to its end. Its error messages are worded to follow the archive's name.
 func (b *unpackBudget) read(r io.Reader) ([]byte, error) {
 	content, err := io.ReadAll(io.LimitReader(r, int64(BytesMax-b.bytes)+1))
 	if b.bytes += len(content); b.bytes > BytesMax {
@@ -92,7 +93,8 @@ func damaged(err error) error {
 	return fmt.Errorf("%w: %w", ErrDamaged, err)
 }
 
-// Unpack lists the files of an archive, sorted by their paths. Any other file is returned alone, without its gzip, and packed is false.
+// Unpack returns the files of an archive, sorted by path. Any other file is returned alone, decompressed if it is
+// gzipped, and packed is false.
 func Unpack(f File) (files []File, packed bool, err error) { return new(unpackBudget).unpack(f) }
 
 func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
@@ -122,7 +124,7 @@ func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
 		return nil, packed, fmt.Errorf("%s %w", f.Name, err)
 	}
 	if packed {
-		files = slices.DeleteFunc(files, func(f File) bool { return strings.HasPrefix(path.Base(f.Name), "._") }) // macOS adds one to every file
+		files = slices.DeleteFunc(files, func(f File) bool { return strings.HasPrefix(path.Base(f.Name), "._") }) // macOS adds such a metadata file for every file
 		slices.SortStableFunc(files, func(x, y File) int { return strings.Compare(x.Name, y.Name) })
 	}
 	return files, packed, nil
@@ -132,7 +134,7 @@ func (b *unpackBudget) untar(r io.Reader) (files []File, err error) {
 	for archive := tar.NewReader(r); ; {
 		h, err := archive.Next()
 		if errors.Is(err, io.EOF) {
-			_, err = b.read(r) // gzip's checksum stands at the very end
+			_, err = b.read(r) // read to the end, where gzip verifies its checksum
 			return files, err
 		}
 		if err != nil {

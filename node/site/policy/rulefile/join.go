@@ -20,24 +20,25 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// ErrEmpty is the error of an archive or a folder without a file of the wanted kind.
+// ErrEmpty means that an archive or a folder has no file of the wanted kind.
 var ErrEmpty = errors.New("holds no")
 
 // Input is a file or an archive, or a folder with its files.
 type Input struct {
 	File
-	Folder []File // by their paths in it; nil for a file
+	Folder []File // named by their paths in the folder; nil for a file
 }
 
-// part is one file of a document.
+// part is one input file of a policy.
 type part struct {
 	File
-	container string // the archive or folder
+	container string // name of the archive or folder
 }
 
 func (p part) fullName() string { return strings.TrimPrefix(p.container+":"+p.Name, ":") }
 
-// IsWanted tells whether a file of an archive or folder belongs into a policy of that kind. Of a kind without a usual ending every file does.
+// IsWanted reports whether a file in an archive or folder belongs in a policy of the given kind. For a kind without a
+// usual extension, every file does, except hidden and lock files.
 func IsWanted(kind, name string) bool {
 	ext := strings.ToLower(path.Ext(name))
 	switch kind {
@@ -48,7 +49,7 @@ func IsWanted(kind, name string) bool {
 	case policy.KindSigma, policy.KindScenario, policy.KindBusiness, policy.KindPacks:
 		return ext == ".yml" || ext == ".yaml"
 	}
-	return !strings.HasPrefix(path.Base(name), ".") && !strings.HasPrefix(path.Base(name), "~$") // the lock of a workbook that is open
+	return !strings.HasPrefix(path.Base(name), ".") && !strings.HasPrefix(path.Base(name), "~$") // "~$" marks the lock file of an open workbook
 }
 
 func collectParts(kind string, inputs []Input) (all []part, err error) {
@@ -78,7 +79,7 @@ func collectParts(kind string, inputs []Input) (all []part, err error) {
 	return all, nil
 }
 
-// Join makes the body of a policy. One plain file of rules stays as it is.
+// Join builds the body of a policy. A single plain file of rules is left unchanged.
 func Join(kind string, inputs []Input) ([]byte, error) {
 	all, err := collectParts(kind, inputs)
 	if err != nil {
@@ -134,7 +135,7 @@ func decode(content []byte) (string, error) {
 	return string(text), err
 }
 
-// Files lists the files of the inputs that belong into a policy of that kind, with archives and gzip opened.
+// Files lists the input files that belong in a policy of the given kind, with archives unpacked and gzip decompressed.
 func Files(kind string, inputs []Input) (files []File, err error) {
 	all, err := collectParts(kind, inputs)
 	for _, p := range all {
@@ -145,7 +146,8 @@ func Files(kind string, inputs []Input) (files []File, err error) {
 
 var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url|ja3|ja4)\t\S*[.:\d])`)
 
-// Indicators decodes a list of indicators. A table is refused: it may carry sharing marks and dates, which only an import of intelligence honours.
+// Indicators decodes a list of indicators. It refuses a table, which may carry sharing markings and dates that only an
+// intelligence import honours.
 func Indicators(f File) ([]byte, error) {
 	isTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`", f.Name)
 	text, _, err := document.Decode(f.Content)
@@ -169,7 +171,7 @@ func Indicators(f File) ([]byte, error) {
 	return text, nil
 }
 
-// ClassLines makes lines of a rule set of a classification.config.
+// ClassLines converts a classification.config to lines of a rule set.
 func ClassLines(f File) (string, error) {
 	text, err := decode(f.Content)
 	if err != nil {
@@ -183,7 +185,7 @@ func ClassLines(f File) (string, error) {
 }
 
 func joinRules(all []part) (body []byte, err error) {
-	var classes [2]string // one that is given by itself wins over that of an archive
+	var classes [2]string // [0] from archives, [1] from files given directly, which take precedence
 	for _, p := range all {
 		switch kind := override.ConfKind(p.Name); {
 		case kind == override.Class:
@@ -214,7 +216,7 @@ func joinRules(all []part) (body []byte, err error) {
 	return body, nil
 }
 
-// Rules is RuleText, with an error for a file that is no text at all.
+// Rules is like RuleText, but returns an error for a file that is not text.
 func Rules(f File) ([]byte, error) {
 	text := RuleText(f.Content)
 	if bytes.IndexByte(text[:min(len(text), 512)], 0) >= 0 {
@@ -225,7 +227,8 @@ func Rules(f File) ([]byte, error) {
 	return text, nil
 }
 
-// RuleText makes UTF-8 of a file of rules, but for a rule with other bytes in a pattern: converted, it would match something else.
+// RuleText converts a file of rules to UTF-8. A rule with non-UTF-8 bytes in a pattern is left unchanged, because
+// conversion would change what it matches.
 func RuleText(content []byte) []byte {
 	if bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff")) || bytes.IndexByte(content[:min(len(content), 512)], 0) >= 0 {
 		if text, err := decode(content); err == nil {
@@ -250,7 +253,7 @@ func RuleText(content []byte) []byte {
 	return out
 }
 
-// textOptions finds the options of a rule that hold words for people or names, and no bytes to be matched.
+// textOptions matches the rule options that hold human-readable text or names, and not bytes to be matched.
 var textOptions = regexp.MustCompile(`(?:^|[(;])\s*(?:msg|metadata|reference|classtype|iprep|dataset|datarep)\s*:(?:\\;|[^;])*`)
 
 // Overrides reads lists of overrides, suricata-update's files and classification.config, in the order in which suricata-update applies them.
@@ -287,7 +290,7 @@ func overridesOf(all []part) (changes []override.Change, err error) {
 
 func joinOverrides(all []part) (body []byte, err error) {
 	changes, err := overridesOf(all)
-	if err == nil && len(all) == 1 && override.ConfKind(all[0].Name) == "" { // with its comments
+	if err == nil && len(all) == 1 && override.ConfKind(all[0].Name) == "" { // keep the file as it is, with its comments
 		text, err := decode(all[0].Content)
 		return []byte(text), err
 	}

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-// ReadPath reads a file, or of a folder the files that belong into a policy of that kind.
+// ReadPath reads a file or, from a folder, the files that belong in a policy of the given kind.
 func ReadPath(kind, name string) (Input, error) {
 	b, in := &unpackBudget{}, Input{File: File{Name: filepath.Base(name)}}
 	info, err := os.Stat(name)
@@ -40,7 +40,7 @@ func (b *unpackBudget) readFile(name string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, errors.Unwrap(err))
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only file
 	content, err := io.ReadAll(io.LimitReader(f, int64(BytesMax-b.bytes)+1))
 	if b.bytes += len(content); b.bytes > BytesMax {
 		return nil, fmt.Errorf("read %s: more than %d MiB", name, BytesMax>>20)
