@@ -45,7 +45,7 @@ func moveTo(city *simNode) topology.Order {
 func (d *delta) order(o topology.Order) {
 	d.t.Helper()
 	d.until("the order to be taken", func() error {
-		_, err := d.province.node.tree.Planner.Steer(d.t.Context(), o)
+		_, err := d.province.node.tree.Planner.ApplyOrder(d.t.Context(), o)
 		return err
 	})
 }
@@ -145,7 +145,7 @@ func TestAMovedCountyWorksThroughItsNewCity(t *testing.T) {
 		d.notes(d.province, ids["1"], triage.Note)
 		d.command(d.home, "old", "ip 192.0.2.1\n")
 
-		_, err := d.other.node.tree.Planner.Steer(ctx, moveTo(d.other))
+		_, err := d.other.node.tree.Planner.ApplyOrder(ctx, moveTo(d.other))
 		d.refused(err, "the topmost site")
 		grab := &topology.Document{Version: 9, Top: "440000", Places: map[identity.Site]topology.Place{"440106": {Parent: "440300"}}}
 		d.refused(d.county.node.tree.Register.CommitTopology(ctx, sure(register.SignTopology(grab, d.other.node.Signer()))), "not by the topmost site")
@@ -157,7 +157,7 @@ func TestAMovedCountyWorksThroughItsNewCity(t *testing.T) {
 		d.other.cfg.Adopt = false
 		d.other.on()
 		s.pass(10 * time.Second)
-		_, err = d.province.node.tree.Planner.Steer(ctx, moveTo(d.other))
+		_, err = d.province.node.tree.Planner.ApplyOrder(ctx, moveTo(d.other))
 		d.refused(err, "440300 refuses 440106")
 		d.other.off()
 		d.other.cfg.Adopt = true
@@ -276,7 +276,7 @@ func TestACityThatIsGoneAndAProvinceThatForgot(t *testing.T) {
 		d.cut(d.other, anew, false)
 		d.province = anew
 		anew.shows("440300", "ahead", func(s api.TopologySite) bool { return s.TopologyVersion > 0 })
-		d.refused(anew.node.tree.Planner.Fault(), "topology import")
+		d.refused(anew.node.tree.Planner.Check(), "topology import")
 		sure(anew.node.tree.Planner.Import(ctx, sure(d.other.node.tree.Planner.Export())))
 		d.below(d.other)
 		d.delivers(d.province)

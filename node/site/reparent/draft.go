@@ -22,18 +22,18 @@ const addrsMax = 7
 // draft is the next chart while it is drawn, with what the sites have reported.
 type draft struct {
 	topology.Document
-	held    uint64 // version of the chart before
-	reports map[identity.Site][]register.Report
-	notes   []string // what has changed
-	now     time.Time
+	baseVersion uint64 // version of the chart before
+	reports     map[identity.Site][]register.Report
+	notes       []string // what has changed
+	now         time.Time
 }
 
-func newDraft(held *topology.Document, self *wire.SiteState, reports []register.Report, now time.Time) *draft {
-	d := &draft{held: held.Number(), reports: map[identity.Site][]register.Report{}, now: now.UTC()}
-	d.Version, d.Top, d.Places = d.held+1, identity.Site(self.Site), map[identity.Site]topology.Place{}
-	if held != nil {
-		maps.Copy(d.Places, held.Places)
-		d.Stations = held.Stations
+func newDraft(current *topology.Document, self *wire.SiteState, reports []register.Report, now time.Time) *draft {
+	d := &draft{baseVersion: current.Number(), reports: map[identity.Site][]register.Report{}, now: now.UTC()}
+	d.Version, d.Top, d.Places = d.baseVersion+1, identity.Site(self.Site), map[identity.Site]topology.Place{}
+	if current != nil {
+		maps.Copy(d.Places, current.Places)
+		d.Stations = current.Stations
 	}
 	for _, r := range append(reports, register.Report{SiteState: self, Live: true}) {
 		d.reports[identity.Site(r.Site)] = append(d.reports[identity.Site(r.Site)], r)
@@ -45,8 +45,8 @@ func (d *draft) notef(format string, args ...any) {
 	d.notes = append(d.notes, fmt.Sprintf(format, args...))
 }
 
-// at is what one parent reports of a site; empty when nothing.
-func (d *draft) at(site, parent identity.Site) register.Report {
+// reportFrom is what one parent reports of a site; empty when nothing.
+func (d *draft) reportFrom(site, parent identity.Site) register.Report {
 	for _, r := range d.reports[site] {
 		if r.Parent == string(parent) {
 			return r
@@ -55,8 +55,8 @@ func (d *draft) at(site, parent identity.Site) register.Report {
 	return register.Report{}
 }
 
-// of is the freshest report of a site; empty when there is none.
-func (d *draft) of(site identity.Site) (best register.Report) {
+// bestReport is the freshest report of a site; empty when there is none.
+func (d *draft) bestReport(site identity.Site) (best register.Report) {
 	for _, r := range d.reports[site] {
 		if best.SiteState == nil || r.Live && !best.Live {
 			best = r
@@ -67,52 +67,52 @@ func (d *draft) of(site identity.Site) (best register.Report) {
 
 // parentOf is the parent by the chart, else as reported.
 func (d *draft) parentOf(site identity.Site) identity.Site {
-	return cmp.Or(d.Places[site].Parent, identity.Site(d.of(site).GetParent()))
+	return cmp.Or(d.Places[site].Parent, identity.Site(d.bestReport(site).GetParent()))
 }
 
 func (d *draft) children(site identity.Site) []identity.Site {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.reports)), func(s identity.Site) bool { return d.parentOf(s) != site || d.Places[s].Retired })
 }
 
-// knows tells whether a site has reported by the chart that is held.
-func (d *draft) knows(site identity.Site) bool {
-	return site == d.Top || d.of(site).GetChart() == d.held
+// hasCurrentTopology tells whether a site has reported by the chart that is held.
+func (d *draft) hasCurrentTopology(site identity.Site) bool {
+	return site == d.Top || d.bestReport(site).GetChart() == d.baseVersion
 }
 
-// ahead names a site that goes by a later chart than the one held, as after the topmost site was restored from a backup.
-func (d *draft) ahead() error {
+// checkNoneAhead names a site that goes by a later chart than the one held, as after the topmost site was restored from a backup.
+func (d *draft) checkNoneAhead() error {
 	for _, site := range d.children(d.Top) {
-		if v := d.of(site).GetChart(); v > d.held {
+		if v := d.bestReport(site).GetChart(); v > d.baseVersion {
 			return wire.Refuse(wire.CodeConflict, "%s goes by chart %d and this site by %d, as after a restored backup: fengsui topology export there, "+
-				"topology import here; or give any order with --force, which undoes what was ordered since", site, v, d.held)
+				"topology import here; or give any order with --force, which undoes what was ordered since", site, v, d.baseVersion)
 		}
 	}
 	return nil
 }
 
 // advance takes the steps that the reports allow, and follows the keys that parents have on record. It tells whether a move got further.
-func (d *draft) advance() (further bool) {
+func (d *draft) advance() (progressed bool) {
 	for _, site := range d.Sites() {
 		p := d.Places[site]
-		if key := d.at(site, p.Parent).GetKey(); d.knows(p.Parent) && !p.Pinned && !bytes.Equal(key, p.Key) && (len(key) > 0 || !p.Retired) {
+		if key := d.reportFrom(site, p.Parent).GetKey(); d.hasCurrentTopology(p.Parent) && !p.Pinned && !bytes.Equal(key, p.Key) && (len(key) > 0 || !p.Retired) {
 			p.Key, p.Retired = key, false
 			d.notef("%s has another key of %s on record, or none", p.Parent, site)
 		}
 		switch {
-		case p.Next != "" && len(p.Key) > 0 && d.knows(p.Next) && d.at(site, p.Next).Live:
-			p.Former, further = p.Parent, true
-			d.arrive(&p, p.Next)
+		case p.Next != "" && len(p.Key) > 0 && d.hasCurrentTopology(p.Next) && d.reportFrom(site, p.Next).Live:
+			p.Former, progressed = p.Parent, true
+			d.setParent(&p, p.Next)
 			d.notef("%s has moved from %s to %s", site, p.Former, p.Parent)
-		case p.Former != "" && d.knows(p.Parent) && d.knows(p.Former) && !slices.Contains(d.of(p.Former).GetOwes(), string(site)):
+		case p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former) && !slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
 			d.notef("%s has handed over all of %s", p.Former, site)
-			p.Former, further = "", true
+			p.Former, progressed = "", true
 		}
 		d.Places[site] = p
 	}
-	return further
+	return progressed
 }
 
-func (d *draft) arrive(p *topology.Place, parent identity.Site) {
+func (d *draft) setParent(p *topology.Place, parent identity.Site) {
 	p.Parent, p.Next, p.Pinned, p.Direct = parent, "", false, p.Direct && parent != d.Top
 	if p.Backup == parent {
 		p.Backup = ""
@@ -135,7 +135,7 @@ func (d *draft) finish() *topology.Document {
 }
 
 func (d *draft) station(site identity.Site) topology.Station {
-	r := d.at(site, d.parentOf(site))
+	r := d.reportFrom(site, d.parentOf(site))
 	if len(r.GetNodes()) == 0 {
 		return d.Stations[site]
 	}

@@ -10,21 +10,21 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// obey draws an order into the draft. After an error the draft is thrown away, so an order about many sites holds for all or none.
-func (d *draft) obey(o topology.Order) error {
+// applyOrder draws an order into the draft. After an error the draft is thrown away, so an order about many sites holds for all or none.
+func (d *draft) applyOrder(o topology.Order) error {
 	if o.Verb == topology.BackUp && o.Children {
 		children := d.children(o.Site)
 		if len(children) == 0 {
 			return wire.Refuse(wire.CodeNotFound, "%s has no children that are known here", o.Site)
 		}
 		o.Children = false
-		return d.each(children, o)
+		return d.applyToEach(children, o)
 	}
-	p, err := d.place(o)
+	p, err := d.placeFor(o)
 	if err != nil {
 		return err
 	}
-	had := p.Carriers()
+	oldCarriers := p.Carriers()
 	switch o.Verb {
 	case topology.Move:
 		err = d.move(&p, o)
@@ -40,23 +40,23 @@ func (d *draft) obey(o topology.Order) error {
 	default:
 		err = wire.Refuse(wire.CodeMalformed, "%.20q is no order", o.Verb)
 	}
-	p.Past, p.Since = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Past, had, p.Carriers())))), d.now
+	p.Past, p.Since = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Past, oldCarriers, p.Carriers())))), d.now
 	d.Places[o.Site] = p
 	return err
 }
 
-func (d *draft) each(sites []identity.Site, o topology.Order) error {
+func (d *draft) applyToEach(sites []identity.Site, o topology.Order) error {
 	for _, o.Site = range sites {
-		if err := d.obey(o); err != nil {
+		if err := d.applyOrder(o); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// place is that of the site which an order is about; a new one where the chart has none.
-func (d *draft) place(o topology.Order) (topology.Place, error) {
-	p, r := d.Places[o.Site], d.of(o.Site)
+// placeFor is that of the site which an order is about; a new one where the chart has none.
+func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
+	p, r := d.Places[o.Site], d.bestReport(o.Site)
 	switch {
 	case o.Site == d.Top:
 		return p, wire.Refuse(wire.CodeForbidden, "%s is the topmost site: it has no place to change", o.Site)
@@ -72,9 +72,9 @@ func (d *draft) place(o topology.Order) (topology.Place, error) {
 	return topology.Place{Name: r.Name, Key: r.Key, Parent: identity.Site(r.Parent)}, nil
 }
 
-// takes says why a site cannot carry another.
-func (d *draft) takes(to, site identity.Site, p *topology.Place) error {
-	switch r, own := d.of(to), d.of(site); {
+// checkCanCarry says why a site cannot carry another.
+func (d *draft) checkCanCarry(to, site identity.Site, p *topology.Place) error {
+	switch r, own := d.bestReport(to), d.bestReport(site); {
 	case to == "":
 		return wire.Refuse(wire.CodeMalformed, "say where %s is to go: --to SITE", site)
 	case r.SiteState == nil || d.Places[to].Retired:
@@ -90,16 +90,16 @@ func (d *draft) takes(to, site identity.Site, p *topology.Place) error {
 	case !r.Live:
 		return wire.Refuse(wire.CodeConflict, "%s cannot be reached now, and would not hear of %s", to, site)
 	case r.Certified == 0:
-		return silent(to)
+		return noTopologySupportError(to)
 	case !p.Pinned && own.SiteState != nil && own.Certified == 0:
-		return silent(site)
+		return noTopologySupportError(site)
 	case len(p.Key) == 0:
 		return wire.Refuse(wire.CodeConflict, "%s vouches for no key of %s: it is revoked there, or that site runs an older release", p.Parent, site)
 	}
 	return nil
 }
 
-func silent(site identity.Site) error {
+func noTopologySupportError(site identity.Site) error {
 	return wire.Refuse(wire.CodeConflict, "%s has not said that it follows charts: it has not reported yet, runs an older release, or is another maker's platform", site)
 }
 
@@ -112,14 +112,14 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 		p.Key, p.Pinned = key, true
 	}
 	if o.To != p.Parent {
-		if err := d.takes(o.To, o.Site, p); err != nil {
+		if err := d.checkCanCarry(o.To, o.Site, p); err != nil {
 			return err
 		}
 	}
 	switch {
 	case o.Force:
 		p.Former = ""
-		d.arrive(p, o.To)
+		d.setParent(p, o.To)
 		d.notef("%s is below %s, by force", o.Site, o.To)
 	case o.To == p.Parent && p.Next != "":
 		d.notef("%s stays below %s", o.Site, o.To)
@@ -139,7 +139,7 @@ func (d *draft) backUp(p *topology.Place, o topology.Order) error {
 		return wire.Refuse(wire.CodeConflict, "%s is the parent of %s already", p.Parent, o.Site)
 	}
 	if o.To != "" || o.Direct {
-		if err := d.takes(cmp.Or(o.To, d.Top), o.Site, p); err != nil {
+		if err := d.checkCanCarry(cmp.Or(o.To, d.Top), o.Site, p); err != nil {
 			return err
 		}
 	}
@@ -159,13 +159,13 @@ func (d *draft) drain(p *topology.Place, o topology.Order) error {
 	}
 	p.Drained = true
 	d.notef("%s is drained", o.Site)
-	d.relieve(o)
+	d.removeReferences(o)
 	staying := slices.DeleteFunc(d.children(o.Site), func(s identity.Site) bool { return d.Places[s].Next != "" && !o.Force })
-	return d.each(staying, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
+	return d.applyToEach(staying, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
 }
 
-// relieve sends nobody to a site any more.
-func (d *draft) relieve(o topology.Order) {
+// removeReferences sends nobody to a site any more.
+func (d *draft) removeReferences(o topology.Order) {
 	for site, p := range d.Places {
 		if p.Backup == o.Site {
 			p.Backup = ""
@@ -181,7 +181,7 @@ func (d *draft) relieve(o topology.Order) {
 }
 
 func (d *draft) retire(p *topology.Place, o topology.Order) error {
-	switch r, children := d.of(o.Site), d.children(o.Site); {
+	switch r, children := d.bestReport(o.Site), d.children(o.Site); {
 	case p.Retired:
 		return nil
 	case len(children) > 0:
@@ -193,10 +193,10 @@ func (d *draft) retire(p *topology.Place, o topology.Order) error {
 		return wire.Refuse(wire.CodeConflict, "%s is at work: fengsui topology drain %s", o.Site, o.Site)
 	case !r.Live:
 		return wire.Refuse(wire.CodeConflict, "%s cannot be reached, so what it still holds is not known: wait, or give that up with --force", o.Site)
-	case !d.knows(o.Site) || r.Backlog > 0:
+	case !d.hasCurrentTopology(o.Site) || r.Backlog > 0:
 		return wire.Refuse(wire.CodeConflict, "%s has not said yet that all is delivered (%d records wait): wait, or give them up with --force", o.Site, r.Backlog)
 	}
-	d.relieve(o)
+	d.removeReferences(o)
 	*p = topology.Place{Name: p.Name, Key: p.Key, Parent: p.Parent, Past: p.Past, Retired: true}
 	d.notef("%s is retired", o.Site)
 	return nil

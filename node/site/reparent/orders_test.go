@@ -38,10 +38,10 @@ func TestOrdersThatAreRefused(t *testing.T) {
 		"7 records wait":                       {Verb: topology.Retire, Site: "440600"},
 	} {
 		d := draftOf(nil, heard("440100", "440000"), heard("440106", "440100"), closed, dark, old, drained)
-		if err := d.obey(topology.Order{Verb: topology.Drain, Site: "440600"}); err != nil {
+		if err := d.applyOrder(topology.Order{Verb: topology.Drain, Site: "440600"}); err != nil {
 			t.Fatal(err)
 		}
-		if err := d.obey(o); err == nil || !strings.Contains(err.Error(), want) {
+		if err := d.applyOrder(o); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %q", o, err, want)
 		}
 	}
@@ -51,7 +51,7 @@ func TestAMoveWaitsForEachWord(t *testing.T) {
 	from, to := heard("440100", "440000"), heard("440300", "440000")
 	before, after := heard("440106", "440100"), heard("440106", "440300")
 	d := draftOf(nil, from, to, before)
-	if err := d.obey(topology.Order{Verb: topology.Move, Site: "440106", To: "440300"}); err != nil {
+	if err := d.applyOrder(topology.Order{Verb: topology.Move, Site: "440106", To: "440300"}); err != nil {
 		t.Fatal(err)
 	}
 	chart := d.finish()

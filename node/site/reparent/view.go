@@ -20,7 +20,7 @@ import (
 const OffsetMax = 5 * time.Second
 
 // View makes a tree of what sites told. Each site is used once, so that a circle in what a child tells ends.
-func View(root string, sites []*wire.SiteState, chart *topology.Document) api.TopologySite {
+func View(root string, sites []*wire.SiteState, doc *topology.Document) api.TopologySite {
 	below := map[string][]*wire.SiteState{}
 	self := &wire.SiteState{Site: root}
 	for _, s := range sites {
@@ -33,7 +33,7 @@ func View(root string, sites []*wire.SiteState, chart *topology.Document) api.To
 	used := map[string]bool{root: true}
 	var build func(s *wire.SiteState, above *api.TopologySite) api.TopologySite
 	build = func(s *wire.SiteState, above *api.TopologySite) api.TopologySite {
-		out := describe(s, chart)
+		out := describe(s, doc)
 		switch {
 		case above == nil:
 			out.Link = "self"
@@ -57,16 +57,16 @@ func View(root string, sites []*wire.SiteState, chart *topology.Document) api.To
 	return build(self, nil)
 }
 
-func describe(s *wire.SiteState, chart *topology.Document) api.TopologySite {
+func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	site := identity.Site(s.GetSite())
-	p := chart.Place(site)
+	p := doc.Place(site)
 	out := api.TopologySite{
 		Site: s.GetSite(), Name: s.GetName(), Parent: s.GetParent(), Link: "offline", Nodes: []api.TopologyNode{}, Children: []api.TopologySite{},
 		ThirdParty: thirdparty.Foreign(s), Version: s.GetVersion(), Key: hex.EncodeToString(s.GetKey()), Offset: (*time.Duration)(s.Offset),
 		Backlog: s.GetBacklog(), TopologyVersion: s.GetChart(), Probe: s.GetProbe(), MoveError: s.GetTrouble(), TooOld: register.TooOld(s),
 	}
 	if p.Parent != "" {
-		out.Place, out.Role = &p, chart.RoleOf(identity.Site(s.GetParent()), site)
+		out.Place, out.Role = &p, doc.RoleOf(identity.Site(s.GetParent()), site)
 	}
 	if s.GetSince() != 0 {
 		out.Since = time.Unix(0, s.GetSince())
@@ -98,8 +98,8 @@ func ClocksOff(tree api.TopologySite) (text string, count int) {
 	return strings.Join(named, ", "), count
 }
 
-// Ahead adds up the offsets on the way to each site: how far its clock is ahead of that at the top of the tree. Sites whose clock is right are left out.
-func Ahead(tree api.TopologySite) map[identity.Site]time.Duration {
+// ClockOffsets adds up the offsets on the way to each site: how far its clock is ahead of that at the top of the tree. Sites whose clock is right are left out.
+func ClockOffsets(tree api.TopologySite) map[identity.Site]time.Duration {
 	ahead := map[identity.Site]time.Duration{}
 	for s := range tree.All() {
 		if s.Offset == nil || s.Site == tree.Site {

@@ -25,12 +25,12 @@ func (t *Tree) openSteering() {
 	log := t.Log.With("part", "topology")
 	t.Planner = &reparent.Planner{
 		Site: t.Site, Top: t.Cred.Root().Site(), Ledger: t.Table(schema.TableRegister), Register: t.Register, Signer: t.Signer(), Roots: t.Cred.Trust.Present(),
-		Self: t.self, Leads: t.Cluster.IsLeader, Heard: t.toldBelow, Settle: t.Settle, Logger: log,
+		Self: t.self, IsLeader: t.Cluster.IsLeader, ChildrenReported: t.toldBelow, Settle: t.Settle, Logger: log,
 	}
 	t.selector = &reparent.ParentSelector{
-		Site: t.Site, Tree: &t.Lineage, Knock: t.knock, Logger: log,
-		Home:  func() identity.Site { return identity.Site(t.Enrolment().GetSite()) },
-		Heard: func() time.Time { return t.Up.heartbeat().Last },
+		Site: t.Site, Tree: &t.Lineage, Probe: t.knock, Logger: log,
+		EnrolledParent: func() identity.Site { return identity.Site(t.Enrolment().GetSite()) },
+		LastHeartbeat:  func() time.Time { return t.Up.heartbeat().Last },
 	}
 	t.Serve(link.KindTopology, t.Register.ServeTopology)
 	t.Health.Add("topology", t.check)
@@ -138,7 +138,7 @@ func (t *Tree) clocksOff() (string, int) {
 }
 
 func (t *Tree) check(context.Context) (telemetry.State, string) {
-	if err := t.Planner.Fault(); err != nil {
+	if err := t.Planner.Check(); err != nil {
 		return telemetry.Degraded, err.Error()
 	}
 	if way := t.selector.Way(); t.Cluster.IsLeader() && (way.Role == topology.Backup || way.Role == topology.Direct) {
@@ -161,7 +161,7 @@ type Steering struct{ *reparent.Planner }
 
 // Steer commits an order.
 func (p Steering) Steer(ctx context.Context, o topology.Order) (topology.Document, error) {
-	c, err := p.Planner.Steer(ctx, o)
+	c, err := p.Planner.ApplyOrder(ctx, o)
 	return c, api.LedgerProblem(err)
 }
 

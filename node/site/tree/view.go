@@ -170,7 +170,7 @@ func (t *Tree) self() *wire.SiteState {
 	key := certificate.PublicKey().Fingerprint()
 	s := &wire.SiteState{
 		Site: t.Site.String(), Name: t.SiteName(), Version: t.Version, Since: t.Started.UnixNano(), Key: key[:], Certified: certificate.NotBefore().Unix(),
-		Chart: chart.Number(), Probe: t.Config.Probe, Refuses: t.refusal(), Trouble: t.selector.Trouble(), Health: t.health.site.Load().read().encoded,
+		Chart: chart.Number(), Probe: t.Config.Probe, Refuses: t.refusal(), Trouble: t.selector.MoveError(), Health: t.health.site.Load().read().encoded,
 	}
 	leader, _ := t.Cluster.Leader()
 	for _, srv := range t.Cluster.Servers() {

@@ -87,7 +87,7 @@ func treeRoutes(s *api.Router, tree tree.Steering) {
 	const tag = "sites"
 	api.Handle(s, tag, api.Operation{
 		Method: "GET", Path: RouteChart, ID: "chart", Need: user.RightLook, Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
-	}, func(context.Context, *api.NoInput) (topology.Document, error) { return tree.Chart() })
+	}, func(context.Context, *api.NoInput) (topology.Document, error) { return tree.Document() })
 	api.Handle(s, tag, api.Operation{
 		Method: "POST", Path: RouteTreeOrders, ID: "steer", Need: user.RightSites, Approval: user.ApproveSites,
 		Summary: "Move, drain or retire a site, or name its backup parent, at the topmost site",

@@ -23,7 +23,7 @@ import (
 
 func (m *Module) clocks() triage.Clocks {
 	view, _ := m.tree.View() // as above
-	return reparent.Ahead(view)
+	return reparent.ClockOffsets(view)
 }
 
 // systemsAt looks business systems up in a site's directory. While that cannot be read, which its own service reports, none is known.
