@@ -1,11 +1,14 @@
-// Package reparent changes the shape of the tree while it runs.
+// Package reparent changes the shape of the tree of sites while it runs.
 //
-// The [Helm] belongs to the topmost site. It turns a person's order into the next chart, and carries a move on by what the sites report:
+// The [Planner] runs at the top site. It turns an operator's order into the next topology document, and advances a move
+// based on the reports of the sites:
 //
-//	ordered ──the site is heard at its next parent──▶ handing over ──both parents know, the old one owes nothing──▶ settled
+//	ordered ──the site connects to its next parent──▶ handing over ──both parents know, the old one has forwarded everything──▶ settled
 //
-// The [Pilot] belongs to every other site. It holds the line at the best way of the chart that answers, and leaves a way only for one that has.
+// The [ParentSelector] runs at every other site. It keeps the uplink connected to the most preferred parent in the
+// topology document that answers, and switches only to a parent that has answered.
 //
-// Neither keeps anything: the chart in the ledger is all the state there is, so any node may be killed at any step. Records need no care here, for a lane is
-// recognised by its heads whichever way it comes (cascade/journal). [View] is the outcome as people see it.
+// Neither has persistent state of its own. The topology document in the ledger is the only state, so any node may be
+// killed at any step. Records need no special handling, because a stream is recognised by its chain heads regardless of
+// its path (cascade/journal). [View] presents the resulting tree to users.
 package reparent

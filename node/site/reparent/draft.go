@@ -16,15 +16,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// addrsMax is how many addresses of one site a chart lists: a site has seven nodes at most.
+// addrsMax is the maximum number of addresses listed for one site. A site has at most seven nodes.
 const addrsMax = 7
 
-// draft is the next chart while it is drawn, with what the sites have reported.
+// draft is the next topology document under construction, together with the reports of the sites.
 type draft struct {
 	topology.Document
-	baseVersion uint64 // version of the chart before
+	baseVersion uint64 // version of the current document
 	reports     map[identity.Site][]register.Report
-	notes       []string // what has changed
+	notes       []string // descriptions of the changes
 	now         time.Time
 }
 
@@ -45,7 +45,7 @@ func (d *draft) notef(format string, args ...any) {
 	d.notes = append(d.notes, fmt.Sprintf(format, args...))
 }
 
-// reportFrom is what one parent reports of a site; empty when nothing.
+// reportFrom returns one parent's report of a site, or the zero value if there is none.
 func (d *draft) reportFrom(site, parent identity.Site) register.Report {
 	for _, r := range d.reports[site] {
 		if r.Parent == string(parent) {
@@ -55,7 +55,7 @@ func (d *draft) reportFrom(site, parent identity.Site) register.Report {
 	return register.Report{}
 }
 
-// bestReport is the freshest report of a site; empty when there is none.
+// bestReport returns a report of a site, preferring a live one. It returns the zero value if there is none.
 func (d *draft) bestReport(site identity.Site) (best register.Report) {
 	for _, r := range d.reports[site] {
 		if best.SiteState == nil || r.Live && !best.Live {
@@ -65,7 +65,7 @@ func (d *draft) bestReport(site identity.Site) (best register.Report) {
 	return best
 }
 
-// parentOf is the parent by the chart, else as reported.
+// parentOf returns a site's parent according to the topology document or, failing that, the reports.
 func (d *draft) parentOf(site identity.Site) identity.Site {
 	return cmp.Or(d.Places[site].Parent, identity.Site(d.bestReport(site).GetParent()))
 }
@@ -74,12 +74,13 @@ func (d *draft) children(site identity.Site) []identity.Site {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.reports)), func(s identity.Site) bool { return d.parentOf(s) != site || d.Places[s].Retired })
 }
 
-// hasCurrentTopology tells whether a site has reported by the chart that is held.
+// hasCurrentTopology reports whether a site has reported that it uses the current topology document.
 func (d *draft) hasCurrentTopology(site identity.Site) bool {
 	return site == d.Top || d.bestReport(site).GetChart() == d.baseVersion
 }
 
-// checkNoneAhead names a site that goes by a later chart than the one held, as after the topmost site was restored from a backup.
+// checkNoneAhead returns an error if a child uses a later topology document than this site, as happens after the top
+// site is restored from a backup.
 func (d *draft) checkNoneAhead() error {
 	for _, site := range d.children(d.Top) {
 		if v := d.bestReport(site).GetChart(); v > d.baseVersion {
@@ -90,7 +91,8 @@ func (d *draft) checkNoneAhead() error {
 	return nil
 }
 
-// advance takes the steps that the reports allow, and follows the keys that parents have on record. It tells whether a move got further.
+// advance performs the steps of moves that the reports allow, and updates site keys to those that their parents have on
+// record. It reports whether any move progressed.
 func (d *draft) advance() (progressed bool) {
 	for _, site := range d.Sites() {
 		p := d.Places[site]
@@ -119,7 +121,8 @@ func (d *draft) setParent(p *topology.Place, parent identity.Site) {
 	}
 }
 
-// finish lists where the sites are found to which the chart sends others, and returns the chart; nil when nothing has changed.
+// finish fills in the addresses and keys of all sites that the document directs others to, and returns the document. It
+// returns nil if nothing has changed.
 func (d *draft) finish() *topology.Document {
 	stations := map[identity.Site]topology.Station{}
 	for site := range d.Places {

@@ -10,7 +10,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// applyOrder draws an order into the draft. After an error the draft is thrown away, so an order about many sites holds for all or none.
+// applyOrder applies an order to the draft. After an error the draft is discarded, so an order about many sites is
+// atomic.
 func (d *draft) applyOrder(o topology.Order) error {
 	if o.Verb == topology.BackUp && o.Children {
 		children := d.children(o.Site)
@@ -54,7 +55,7 @@ func (d *draft) applyToEach(sites []identity.Site, o topology.Order) error {
 	return nil
 }
 
-// placeFor is that of the site which an order is about; a new one where the chart has none.
+// placeFor returns the Place of the site that an order concerns, or a new one if the document has none.
 func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 	p, r := d.Places[o.Site], d.bestReport(o.Site)
 	switch {
@@ -64,7 +65,7 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 		return p, wire.Refuse(wire.CodeConflict, "%s is retired", o.Site)
 	case p.Parent != "":
 		return p, nil
-	case r.SiteState == nil && o.Verb == topology.Move && o.Key != "" && o.Force: // its parent is gone, or keeps silent about it
+	case r.SiteState == nil && o.Verb == topology.Move && o.Key != "" && o.Force: // its parent is gone, or does not report it
 		return topology.Place{Parent: d.Top}, nil
 	case r.SiteState == nil:
 		return p, wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", o.Site)
@@ -72,7 +73,7 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 	return topology.Place{Name: r.Name, Key: r.Key, Parent: identity.Site(r.Parent)}, nil
 }
 
-// checkCanCarry says why a site cannot carry another.
+// checkCanCarry returns an error if the site to cannot become a parent of site.
 func (d *draft) checkCanCarry(to, site identity.Site, p *topology.Place) error {
 	switch r, own := d.bestReport(to), d.bestReport(site); {
 	case to == "":
@@ -124,7 +125,7 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 	case o.To == p.Parent && p.Next != "":
 		d.notef("%s stays below %s", o.Site, o.To)
 		p.Next, p.Pinned = "", false
-	case o.To == p.Parent || o.To == p.Next && o.Key == "": // asked again
+	case o.To == p.Parent || o.To == p.Next && o.Key == "": // a repeated order
 	case p.Former != "" && p.Former != o.To:
 		return wire.Refuse(wire.CodeConflict, "%s has not handed over all of %s yet: wait, or add --force", p.Former, o.Site)
 	default:
@@ -164,7 +165,7 @@ func (d *draft) drain(p *topology.Place, o topology.Order) error {
 	return d.applyToEach(staying, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
 }
 
-// removeReferences sends nobody to a site any more.
+// removeReferences stops directing other sites to the order's site.
 func (d *draft) removeReferences(o topology.Order) {
 	for site, p := range d.Places {
 		if p.Backup == o.Site {

@@ -14,17 +14,17 @@ import (
 )
 
 const (
-	unreachableAfter = wire.HeartbeatLost + time.Second // without an answer; longer than an election up there takes
+	unreachableAfter = wire.HeartbeatLost + time.Second // without an answer; longer than a leader election at the parent
 	probeTimeout     = 4 * time.Second
-	minBackupStay    = 30 * time.Second // with one who stands in: every change costs a pass through the journal, and a parent that is back may go again
+	minBackupStay    = 30 * time.Second // every switch costs a pass through the journal, and a recovered parent may fail again
 )
 
-// ParentSelector chooses at which site the line upward is held. All fields are required.
+// ParentSelector chooses the site that the uplink connects to. All fields are required.
 type ParentSelector struct {
 	Site           identity.Site
 	Tree           *topology.Lineage
-	EnrolledParent func() identity.Site                              // where the site enrolled
-	Probe          func(ctx context.Context, at identity.Site) error // nil: it would take the line
+	EnrolledParent func() identity.Site
+	Probe          func(ctx context.Context, at identity.Site) error // returns nil if the site would accept the uplink
 	LastHeartbeat  func() time.Time                                  // when a heartbeat was last answered
 	Logger         *slog.Logger
 
@@ -40,7 +40,8 @@ func (p *ParentSelector) ways() []topology.Way {
 	return []topology.Way{{Site: p.EnrolledParent(), Role: topology.Parent}}
 }
 
-// Way is where the line belongs now: the way chosen last while the chart has it, else the parent.
+// Way returns the current target of the uplink: the one chosen last if the topology document still allows it, and
+// otherwise the parent.
 func (p *ParentSelector) Way() (way topology.Way) {
 	ways := p.ways()
 	p.mu.Lock()
@@ -57,14 +58,14 @@ func (p *ParentSelector) Way() (way topology.Way) {
 	return way
 }
 
-// MoveError says why the site has not gone to its next parent; empty when there is none.
+// MoveError explains why the site has not switched to its next parent. It is empty if there is no problem.
 func (p *ParentSelector) MoveError() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.moveError
 }
 
-// Watch returns when the line, which is held at a way, belongs elsewhere, or when ctx ends.
+// Watch blocks until the uplink should move from current to another target, or until ctx ends.
 func (p *ParentSelector) Watch(ctx context.Context, current topology.Way) {
 	for began := time.Now(); ; {
 		changed := p.Tree.Changed()
@@ -87,7 +88,8 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.Way) {
 	}
 }
 
-// candidates are the ways worth a knock: all others when the present one is dark, else the better ones.
+// candidates returns the targets worth probing: all others if the current one is unreachable, and otherwise the more
+// preferred ones.
 func candidates(ways []topology.Way, current identity.Site, unreachable, stayedLongEnough bool) (list []topology.Way) {
 	at := slices.IndexFunc(ways, func(w topology.Way) bool { return w.Site == current })
 	for i, w := range ways {
@@ -98,7 +100,7 @@ func candidates(ways []topology.Way, current identity.Site, unreachable, stayedL
 	return list
 }
 
-// selectFirstAvailable chooses the first of the ways that would take the line.
+// selectFirstAvailable chooses the first of the targets that would accept the uplink.
 func (p *ParentSelector) selectFirstAvailable(ctx context.Context, ways []topology.Way) {
 	site, moveError := p.Way().Site, ""
 	for _, w := range ways {

@@ -17,33 +17,35 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Planner draws the charts of a tree. Every node has one; orders are taken at those of the topmost site. All fields are required.
+// Planner creates the topology documents of a tree. Every node has one, but only those at the top site accept orders.
+// All fields are required.
 type Planner struct {
 	Site, Top        identity.Site
 	Ledger           *ledger.Handle // the register's table
 	Register         *register.Server
 	Signer           register.Signer
-	Roots            register.Trust // believes earlier roots too
+	Roots            register.Trust // also trusts earlier roots
 	Self             func() *wire.SiteState
 	IsLeader         func() bool
-	ChildrenReported func() (bool, error)      // whether the children have had time to report since this node started
-	Settle           func(ctx context.Context) // returns when this replica holds what is committed
+	ChildrenReported func() (bool, error)      // reports whether the children have had time to report since this node started
+	Settle           func(ctx context.Context) // waits until this node has applied committed writes
 	Logger           *slog.Logger
 
-	mu              sync.Mutex // one draft at a time; between nodes the version decides
-	budgetUsedUntil time.Time  // until when the charts that only follow keys and addresses have used up their share
+	mu              sync.Mutex // one draft at a time; conflicts between nodes are resolved by version
+	budgetUsedUntil time.Time  // leaky bucket for documents that only refresh keys and addresses
 }
 
-// Every chart costs every site a commit and its sessions. A city that keeps telling of other keys or addresses gets so many at once, then one in a while.
+// Every topology document costs every site a commit and a restart of its sessions. Documents that only refresh keys or
+// addresses are therefore rate-limited, in case a city keeps reporting new ones.
 const (
 	refreshBurst    = 10
 	refreshInterval = time.Minute
 )
 
-// pollInterval is how often the helm reads the reports, and the pilot looks at the line.
+// pollInterval is how often the Planner reads the reports, and the ParentSelector checks the uplink.
 const pollInterval = time.Second
 
-// Document is the one that this site holds; before the first, one of version 0.
+// Document returns this site's topology document, or one of version 0 if there is none yet.
 func (p *Planner) Document() (topology.Document, error) {
 	c, _, err := register.LoadTopology(p.Ledger)
 	if c == nil {
@@ -52,7 +54,8 @@ func (p *Planner) Document() (topology.Document, error) {
 	return *c, nil
 }
 
-// beginDraft begins the next chart. current says that the one held is signed with the present root.
+// beginDraft starts the next topology document. current reports whether the stored one is signed under the current
+// root.
 func (p *Planner) beginDraft() (d *draft, current bool, err error) {
 	held, signed, err := register.LoadTopology(p.Ledger)
 	if err != nil {
@@ -77,7 +80,7 @@ func (p *Planner) publish(ctx context.Context, c *topology.Document) error {
 	return err
 }
 
-// ApplyOrder commits an order and returns the chart with it. A move has only begun then.
+// ApplyOrder commits an order and returns the resulting topology document. A move has only started at that point.
 func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Document, error) {
 	if p.Site != p.Top {
 		return topology.Document{}, wire.Refuse(wire.CodeForbidden, "the tree is changed at %s, the topmost site: ask a node there", p.Top)
@@ -101,7 +104,7 @@ func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Do
 	return p.Document()
 }
 
-// Check says why the topmost site cannot go on with the chart that it holds.
+// Check returns an error if the top site cannot continue from the topology document that it holds.
 func (p *Planner) Check() error {
 	if p.Site != p.Top {
 		return nil
@@ -113,7 +116,8 @@ func (p *Planner) Check() error {
 	return d.checkNoneAhead()
 }
 
-// Run carries moves on and keeps the chart true while this node leads the topmost site, until ctx ends, and then returns nil.
+// Run advances moves and keeps the topology document up to date while this node is the top site's leader. It returns
+// nil when ctx ends.
 func (p *Planner) Run(ctx context.Context) error {
 	if p.Site != p.Top {
 		<-ctx.Done()
@@ -136,7 +140,7 @@ func (p *Planner) step(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !current { // signed by the new root it outranks all others, so it must be the newest
+	if !current { // a document signed under the new root overrides all others, so it must be the newest
 		if heard, err := p.ChildrenReported(); !heard || d.checkNoneAhead() != nil {
 			return err
 		}
@@ -154,7 +158,7 @@ func (p *Planner) step(ctx context.Context) error {
 	return p.publish(ctx, next)
 }
 
-// Export writes the signed chart as text, to be carried to a site that no line reaches.
+// Export returns the signed topology document as text, for manual transfer to a site that has no link.
 func (p *Planner) Export() (string, error) {
 	_, signed, err := register.LoadTopology(p.Ledger)
 	if err != nil {
@@ -166,7 +170,8 @@ func (p *Planner) Export() (string, error) {
 	return register.FormatTopology(signed)
 }
 
-// Import takes what Export wrote elsewhere. The topmost site, on this word of a person, also takes a chart of its earlier root, and signs it anew.
+// Import installs a document that Export produced at another site. Because an operator requests it, the top site also
+// accepts a document signed under its earlier root, and signs it again.
 func (p *Planner) Import(ctx context.Context, text string) (topology.Document, error) {
 	signed, err := register.ParseTopology(text)
 	if err != nil {

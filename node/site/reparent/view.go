@@ -16,10 +16,11 @@ import (
 	"fengsui/node/site/thirdparty"
 )
 
-// OffsetMax is how far the clocks at the two ends of a link may be apart before somebody is told.
+// OffsetMax is the largest clock difference between the two ends of a link that is not reported as a problem.
 const OffsetMax = 5 * time.Second
 
-// View makes a tree of what sites told. Each site is used once, so that a circle in what a child tells ends.
+// View builds a tree from the reports of the sites. Each site is used once, so a cycle in a child's report cannot cause
+// endless recursion.
 func View(root string, sites []*wire.SiteState, doc *topology.Document) api.TopologySite {
 	below := map[string][]*wire.SiteState{}
 	self := &wire.SiteState{Site: root}
@@ -37,7 +38,7 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 		switch {
 		case above == nil:
 			out.Link = "self"
-		case !above.IsReachable(): // it may be well: nobody can say since the way to it was lost
+		case !above.IsReachable(): // its state is unknown since the link to a site above it was lost
 			out.Link, out.Since = "unknown", above.Since
 		case s.GetSince() == 0:
 			out.Link = "never"
@@ -84,7 +85,8 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	return out
 }
 
-// ClocksOff names the first links below a site whose clocks are too far apart, and counts them all.
+// ClocksOff describes the first few links below a site whose clocks differ too much, and returns the number of all such
+// links.
 func ClocksOff(tree api.TopologySite) (text string, count int) {
 	const namedMax = 5
 	var named []string
@@ -98,7 +100,8 @@ func ClocksOff(tree api.TopologySite) (text string, count int) {
 	return strings.Join(named, ", "), count
 }
 
-// ClockOffsets adds up the offsets on the way to each site: how far its clock is ahead of that at the top of the tree. Sites whose clock is right are left out.
+// ClockOffsets returns how far each site's clock is ahead of that at the top of the tree, by summing the offsets along
+// the path. Sites whose clock is within OffsetMax are omitted.
 func ClockOffsets(tree api.TopologySite) map[identity.Site]time.Duration {
 	ahead := map[identity.Site]time.Duration{}
 	for s := range tree.All() {
