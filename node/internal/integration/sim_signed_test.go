@@ -155,7 +155,7 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 			body := fmt.Appendf(nil, `{"below":true,"id":%d}`, time.Now().AddDate(0, 0, 1-i).UnixNano())
 			sure(n.node.tree.Publisher.Issue(ctx, issue.Draft{Kind: "upgrade", Name: "program", Body: body}))
 			s.until("the upgrade order of "+n.cfg.Site, func() error {
-				if o := sure(orders.Standing()); o == nil || o.Issuer != n.cfg.Site {
+				if o := sure(orders.StoredOrder()); o == nil || o.Issuer != n.cfg.Site {
 					return errors.New("another counts")
 				}
 				return nil

@@ -12,23 +12,23 @@ import (
 //
 // Each node checks for itself too, but releases that are named by a commit cannot. A node that can, and runs a newer
 // version, is simply left out as long as there is another one to upgrade: a pilot site must not hold up the tree.
-func (d *Service) checkDirection(o Order, targets []string, subtree []Progress) error {
+func (svc *Service) checkDirection(o Order, targets []string, subtree []Progress) error {
 	if o.Older {
 		return nil
 	}
 	if len(targets) == 0 {
-		switch release.Compare(o.Version, d.Version) {
+		switch release.Compare(o.Version, svc.Version) {
 		case release.Older:
 			return refusef("%s is older than %s, which runs here; to go back on purpose add --older",
-				release.Describe(o.Version), release.Describe(d.Version))
+				release.Describe(o.Version), release.Describe(svc.Version))
 		case release.Unknown:
-			return refusef("%w", unknownOrderError(o.Version, d.Version, d.Site.String()+"/"+d.Node))
+			return refusef("%w", unknownOrderError(o.Version, svc.Version, svc.Site.String()+"/"+svc.Node))
 		}
 	}
 	var firstNewer error
 	hasOtherNodes := false
 	for _, p := range subtree {
-		if p.Version == "" || !d.isAddressed(o, targets, identity.Site(p.Site)) {
+		if p.Version == "" || !svc.isAddressed(o, targets, identity.Site(p.Site)) {
 			continue
 		}
 		node := p.Site + "/" + p.Node
@@ -55,12 +55,12 @@ func (d *Service) checkDirection(o Order, targets []string, subtree []Progress) 
 }
 
 // isAddressed reports whether an order that is about to be issued concerns a site at or below this one.
-func (d *Service) isAddressed(o Order, targets []string, site identity.Site) bool {
+func (svc *Service) isAddressed(o Order, targets []string, site identity.Site) bool {
 	if len(targets) == 0 {
-		return o.Below || site == d.Site
+		return o.Below || site == svc.Site
 	}
 	return slices.ContainsFunc(targets, func(target string) bool {
-		return d.Tree.Contains(identity.Site(target), site)
+		return svc.Tree.Contains(identity.Site(target), site)
 	})
 }
 

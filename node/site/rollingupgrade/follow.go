@@ -17,23 +17,23 @@ import (
 )
 
 const (
-	lookAgain  = 500 * time.Millisecond
-	lookMost   = time.Minute // a site may wait for a dead node for days
-	fetchAgain = 2 * time.Second
-	aheadMax   = 48 * time.Hour // an order dated further ahead was given by a wrong clock, or to bar all others
+	pollInterval    = 500 * time.Millisecond
+	maxPollInterval = time.Minute // a site may wait for a dead node for days
+	fetchRetryDelay = 2 * time.Second
+	maxClockSkew    = 48 * time.Hour // an order dated further ahead was given by a wrong clock, or to bar all others
 )
 
 // Site is the site as a node that is being upgraded needs it; a [Desk] is one.
 type Site interface {
-	// Standing is the order that counts; nil = none.
-	Standing() (*Standing, error)
+	// StoredOrder is the order that counts; nil = none.
+	StoredOrder() (*StoredOrder, error)
 	// OrderIDs returns the ID of each order in the ledger, by issuer.
 	OrderIDs() (map[string]int64, error)
-	// Changed is closed when Standing may answer otherwise.
+	// Changed is closed when StoredOrder may answer otherwise.
 	Changed() <-chan struct{}
 	// Nodes tells how far the site's own nodes are, by the word of its majority.
-	Nodes(ctx context.Context, o *Standing) ([]Progress, error)
-	Tell(ctx context.Context, o *Standing, stage, detail string) error
+	Nodes(ctx context.Context, o *StoredOrder) ([]Progress, error)
+	ReportStage(ctx context.Context, o *StoredOrder, stage, detail string) error
 	Fetch(ctx context.Context, ref blob.Ref) error
 	// Check hands use a bundle that this node trusts.
 	Check(ref blob.Ref, use func(*bundle.Bundle) error) error
@@ -63,7 +63,7 @@ type Follower struct {
 func (f *Follower) Run(ctx context.Context) error {
 	s, err := f.Dir.State()
 	if err == nil && s.Trial != nil {
-		err = f.judge(ctx, s.Trial)
+		err = f.superviseTrial(ctx, s.Trial)
 	}
 	if err != nil {
 		return err
@@ -76,7 +76,7 @@ func (f *Follower) Run(ctx context.Context) error {
 		}
 		if err != nil {
 			f.Logger.Debug("the upgrade waits", "error", err)
-			pause = lookAgain
+			pause = pollInterval
 		}
 		var again <-chan time.Time
 		if pause > 0 {
@@ -100,7 +100,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err := f.refreshInstallation(s); err != nil {
 		return 0, err
 	}
-	o, err := f.Site.Standing()
+	o, err := f.Site.StoredOrder()
 	if err != nil || o == nil {
 		return 0, err
 	}
@@ -109,49 +109,49 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	if overtaken {
-		return 0, f.Site.Tell(ctx, o, Done, overtakenDetail(f.Version))
+		return 0, f.Site.ReportStage(ctx, o, Done, overtakenDetail(f.Version))
 	}
-	if stage, detail := f.outcome(o, s); stage != "" {
-		return 0, f.Site.Tell(ctx, o, stage, detail)
+	if stage, detail := f.finalStage(o, s); stage != "" {
+		return 0, f.Site.ReportStage(ctx, o, stage, detail)
 	}
 	if f.stagedFor != o.ID {
-		return f.stage(ctx, o)
+		return f.stageBundle(ctx, o)
 	}
 	nodes, err := f.Site.Nodes(ctx, o)
 	if err != nil {
 		return 0, err
 	}
-	if now, err := f.Site.Standing(); err != nil || now == nil || now.ID != o.ID { // this replica had not heard yet that it was called off
-		return lookAgain, err
+	if current, err := f.Site.StoredOrder(); err != nil || current == nil || current.ID != o.ID { // this replica had not heard yet that it was called off
+		return pollInterval, err
 	}
-	if why := waits(f.Node, nodes); why != "" {
-		return min(max(time.Since(f.stagedAt)/50, lookAgain), lookMost), f.Site.Tell(ctx, o, Ready, why)
+	if reason := waitReason(f.Node, nodes); reason != "" {
+		return min(max(time.Since(f.stagedAt)/50, pollInterval), maxPollInterval), f.Site.ReportStage(ctx, o, Ready, reason)
 	}
 	coverage, err := f.Coverage(ctx)
 	if err != nil {
-		return fetchAgain, f.Site.Tell(ctx, o, Ready, "tries again after: "+err.Error())
+		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Ready, "tries again after: "+err.Error())
 	}
 	extension := max(upgrade.MinSettle-o.Settle, 0) // gives the supervisor time to compare
 	trial := upgrade.Trial{
 		Release: f.staged, Order: o.ID, Settle: o.Settle + extension, Within: o.Within + extension,
 		Before: map[string]int{}, Coverage: &coverage,
 	}
-	if err := f.Site.Tell(ctx, o, Trying, ""); err != nil {
+	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
 		return 0, err
 	}
 	for _, c := range f.Health(ctx) {
 		trial.Before[c.Name] = int(c.State)
 	}
 	if err := f.Dir.Begin(trial); err != nil {
-		return 0, f.Site.Tell(ctx, o, Failed, err.Error())
+		return 0, f.Site.ReportStage(ctx, o, Failed, err.Error())
 	}
 	f.Logger.Info("upgrading", "from", f.Version, "to", o.Version, "ordered_by", o.Issuer)
 	return 0, upgrade.ErrSwitch
 }
 
-// outcome is what has become of an order that needs no more work; "" = it does.
-func (f *Follower) outcome(o *Standing, s upgrade.State) (stage, detail string) {
-	_, fits := o.Bundles[runtime.GOARCH]
+// finalStage is what has become of an order that needs no more work; "" = it does.
+func (f *Follower) finalStage(o *StoredOrder, s upgrade.State) (stage, detail string) {
+	_, hasBundle := o.Bundles[runtime.GOARCH]
 	installed := f.installedVersion(s)
 	direction := release.Compare(o.Version, f.Version)
 	switch {
@@ -161,7 +161,7 @@ func (f *Follower) outcome(o *Standing, s upgrade.State) (stage, detail string) 
 		return Done, overtakenDetail(f.Version)
 	case o.ID == s.Order:
 		return Failed, fmt.Sprintf("back on %s: %s", f.Version, s.Failure)
-	case o.ID < s.Order && s.Order > o.outranked && time.Until(time.Unix(0, s.Order)) < aheadMax:
+	case o.ID < s.Order && s.Order > o.outranked && time.Until(time.Unix(0, s.Order)) < maxClockSkew:
 		return Failed, "a later order has been carried out here"
 	case !o.Older && direction == release.Older:
 		return Done, runsPrefix + f.Version + newerSuffix
@@ -169,7 +169,7 @@ func (f *Follower) outcome(o *Standing, s upgrade.State) (stage, detail string) 
 		return Failed, unknownOrderError(o.Version, f.Version, f.Node).Error()
 	case !o.own && release.Compare(o.Version, installed) == release.Older: // or a city that was taken could bring back every hole that was ever signed
 		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that", release.Describe(o.Version), release.Describe(installed))
-	case !fits:
+	case !hasBundle:
 		return Failed, "no bundle for " + runtime.GOARCH + " was given"
 	}
 	if err := o.check(); err != nil {
@@ -178,26 +178,26 @@ func (f *Follower) outcome(o *Standing, s upgrade.State) (stage, detail string) 
 	return "", ""
 }
 
-// stage brings the program onto the disk. What it refuses stays refused until the next order: a node must not restart days later, when a disk has room again.
-func (f *Follower) stage(ctx context.Context, o *Standing) (time.Duration, error) {
+// stageBundle brings the program onto the disk. What it refuses stays refused until the next order: a node must not restart days later, when a disk has room again.
+func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Duration, error) {
 	nodes, err := f.Site.Nodes(ctx, o)
 	i := slices.IndexFunc(nodes, func(p Progress) bool { return p.Node == f.Node })
 	switch {
 	case err != nil || i < 0:
-		return lookAgain, err
+		return pollInterval, err
 	case nodes[i].Stage == Failed:
 		return 0, nil
 	case nodes[i].Stage != Fetching:
-		if err := f.Site.Tell(ctx, o, Fetching, ""); err != nil {
+		if err := f.Site.ReportStage(ctx, o, Fetching, ""); err != nil {
 			return 0, err
 		}
 	}
 	ref := o.Bundles[runtime.GOARCH]
 	if err := f.Site.Fetch(ctx, ref); err != nil {
 		if nodes[i].Detail != "" { // once is enough: each telling is a commit at every site above
-			return fetchAgain, nil
+			return fetchRetryDelay, nil
 		}
-		return fetchAgain, f.Site.Tell(ctx, o, Fetching, "tries again after: "+err.Error())
+		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Fetching, "tries again after: "+err.Error())
 	}
 	err = f.Site.Check(ref, func(b *bundle.Bundle) (err error) {
 		if b.Version != o.Version {
@@ -208,24 +208,24 @@ func (f *Follower) stage(ctx context.Context, o *Standing) (time.Duration, error
 	})
 	if err != nil {
 		f.Logger.Error("a bundle is refused", "version", o.Version, "error", err)
-		return 0, f.Site.Tell(ctx, o, Failed, err.Error())
+		return 0, f.Site.ReportStage(ctx, o, Failed, err.Error())
 	}
 	f.stagedFor, f.stagedAt = o.ID, time.Now()
-	return lookAgain, nil
+	return pollInterval, nil
 }
 
-// judge watches this program's health until it may stay, or must go.
-func (f *Follower) judge(ctx context.Context, t *upgrade.Trial) error {
-	began, wellSince, why := time.Now(), time.Now(), "it was too slow"
+// superviseTrial watches this program's health until it may stay, or must go.
+func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
+	began, healthySince, reason := time.Now(), time.Now(), "it was too slow"
 	for time.Since(began) < t.Within {
 		for _, c := range f.Health(ctx) {
 			before, known := t.Before[c.Name]
 			if known && int(c.State) > before || !known && c.State == telemetry.Failing {
-				wellSince, why = time.Now(), c.Name+": "+c.Detail
+				healthySince, reason = time.Now(), c.Name+": "+c.Detail
 				break
 			}
 		}
-		if time.Since(wellSince) >= t.Settle {
+		if time.Since(healthySince) >= t.Settle {
 			f.Logger.Info("the new version is healthy and stays", "version", t.Version)
 			err := f.Dir.Confirm()
 			if err == nil {
@@ -236,11 +236,11 @@ func (f *Follower) judge(ctx context.Context, t *upgrade.Trial) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(lookAgain):
+		case <-time.After(pollInterval):
 		}
 	}
-	f.Logger.Error("the new version is not healthy: going back", "version", t.Version, "why", why)
-	if err := f.Dir.Fail(fmt.Sprintf("was not healthy within %s (%s)", t.Within, why)); err != nil {
+	f.Logger.Error("the new version is not healthy: going back", "version", t.Version, "why", reason)
+	if err := f.Dir.Fail(fmt.Sprintf("was not healthy within %s (%s)", t.Within, reason)); err != nil {
 		return err
 	}
 	return upgrade.ErrSwitch

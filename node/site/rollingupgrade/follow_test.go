@@ -23,7 +23,7 @@ import (
 
 // site is three nodes that run 1.0.0 and are ordered to run 2.0.0.
 type site struct {
-	order          Standing
+	order          StoredOrder
 	bundle         []byte
 	signer         string
 	ill, distrusts string // a node each
@@ -42,17 +42,17 @@ type member struct {
 	began time.Time
 }
 
-func (s *site) Standing() (*Standing, error)        { return &s.order, nil }
+func (s *site) StoredOrder() (*StoredOrder, error)  { return &s.order, nil }
 func (s *site) OrderIDs() (map[string]int64, error) { return s.knownOrders, nil }
 func (*site) Changed() <-chan struct{}              { return nil }
 
-func (s *site) Nodes(context.Context, *Standing) ([]Progress, error) {
+func (s *site) Nodes(context.Context, *StoredOrder) ([]Progress, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Clone(s.nodes), nil
 }
 
-func (m member) Tell(_ context.Context, _ *Standing, stage, detail string) error {
+func (m member) ReportStage(_ context.Context, _ *StoredOrder, stage, detail string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.nodes[m.i].Stage, m.nodes[m.i].Detail = stage, detail
@@ -182,9 +182,9 @@ func TestWhatASiteAboveCannotOrder(t *testing.T) {
 			"after a later order":         {"3.0.0", false, upgrade.State{Order: now + 1}, Failed},
 			"after one that is far ahead": {"3.0.0", false, upgrade.State{Order: 1<<63 - 1}, ""},
 		} {
-			o := &Standing{own: c.own}
+			o := &StoredOrder{own: c.own}
 			o.Order = Order{Terms{Older: true, Settle: time.Second, Within: time.Minute}, now, c.version, map[string]blob.Ref{runtime.GOARCH: {}}}
-			if stage, detail := (&Follower{Version: "2.0.0"}).outcome(o, c.state); stage != c.want {
+			if stage, detail := (&Follower{Version: "2.0.0"}).finalStage(o, c.state); stage != c.want {
 				t.Errorf("%s: %q (%s), want %q", name, stage, detail, c.want)
 			}
 		}

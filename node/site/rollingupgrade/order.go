@@ -67,9 +67,9 @@ type Progress struct {
 	Overtaken bool   `json:"overtaken,omitempty" doc:"with the stage done: the node keeps a program that was installed after the order"`
 }
 
-// waits says why it is not a node's turn among those of its site; "" = it is. Nobody goes before all have spoken of this order, so none of them is still
+// waitReason says why it is not a node's turn among those of its site; "" = it is. Nobody goes before all have spoken of this order, so none of them is still
 // in the trial of an earlier one.
-func waits(self string, site []Progress) string {
+func waitReason(self string, site []Progress) string {
 	if i := slices.IndexFunc(site, func(p Progress) bool { return p.Stage == Failed && p.Node != self }); i >= 0 {
 		return "stays as it is, since " + site[i].Node + " has failed"
 	}

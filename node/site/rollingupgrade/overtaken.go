@@ -22,7 +22,7 @@ func overtakenDetail(version string) string {
 
 // isOvertaken reports whether a node has finished with an order and yet runs another version than the ordered one.
 // It also reads the reports of earlier releases.
-func isOvertaken(o *Standing, p Progress) bool {
+func isOvertaken(o *StoredOrder, p Progress) bool {
 	running, ok := strings.CutPrefix(p.Detail, runsPrefix)
 	if !ok || p.Stage != Done || len(o.Bundles) == 0 || strings.HasSuffix(running, newerSuffix) {
 		return false
@@ -81,7 +81,7 @@ func (f *Follower) saveInstallation(record upgrade.Installation) error {
 
 // predatesInstallation reports whether an order was given before this machine got its program. A yes is remembered,
 // so that it outlasts a change of the clock.
-func (f *Follower) predatesInstallation(o *Standing) (bool, error) {
+func (f *Follower) predatesInstallation(o *StoredOrder) (bool, error) {
 	record := *f.installation
 	if id, ok := record.OldOrders[o.Issuer]; ok && id == o.ID {
 		return true, nil
@@ -112,7 +112,7 @@ func (f *Follower) correctInstallationTime() error {
 }
 
 // givenAt returns the earliest time that speaks for an order: its ID may have been raised above that of a misdated one.
-func (o *Standing) givenAt() time.Time {
+func (o *StoredOrder) givenAt() time.Time {
 	given := o.ID
 	for _, other := range []int64{o.header.GetCreated(), o.received} {
 		if other != 0 {
@@ -124,7 +124,7 @@ func (o *Standing) givenAt() time.Time {
 
 // isOrderOvertaken reports whether this node must leave an order alone because its program was installed later.
 // That holds for a new node too, since it cannot be told from a machine that was wiped and enrolled again.
-func (f *Follower) isOrderOvertaken(o *Standing) (bool, error) {
+func (f *Follower) isOrderOvertaken(o *StoredOrder) (bool, error) {
 	if len(o.Bundles) == 0 || release.Compare(o.Version, f.Version) == release.Same {
 		return false, nil
 	}

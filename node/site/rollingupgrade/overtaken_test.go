@@ -43,7 +43,7 @@ func TestOldOrderLeavesLaterInstallationAlone(t *testing.T) {
 						}
 					}
 					s := &site{nodes: []Progress{{Node: "n1", Alive: true}}, cutFor: time.Hour}
-					s.order = Standing{Issuer: "440100", own: true, Order: Order{
+					s.order = StoredOrder{Issuer: "440100", own: true, Order: Order{
 						Terms: Terms{Older: true, Settle: time.Second, Within: time.Minute},
 						ID:    now.Add(c.ordered).UnixNano(), Version: version, Bundles: map[string]blob.Ref{runtime.GOARCH: {}},
 					}}
@@ -69,7 +69,7 @@ func TestOldOrderLeavesLaterInstallationAlone(t *testing.T) {
 }
 
 func TestOvertakenIsReadFromReportsOfAnyRelease(t *testing.T) {
-	o := &Standing{Order: Order{Version: "e345e9c0", Bundles: map[string]blob.Ref{runtime.GOARCH: {}}}}
+	o := &StoredOrder{Order: Order{Version: "e345e9c0", Bundles: map[string]blob.Ref{runtime.GOARCH: {}}}}
 	for detail, want := range map[string]bool{
 		"runs 251b8763": true, "runs e345e9c0": false, "runs 0.2.0": false, "runs 0.4.0, which is newer": false,
 	} {

@@ -7,13 +7,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// choose returns the order that counts, of at most one for each issuer; nil = none. It is that of the highest site, unless a lower site gave its own knowing it.
-func choose(orders []*Standing) (found *Standing) {
-	slices.SortFunc(orders, func(a, b *Standing) int {
+// selectOrder returns the order that counts, of at most one for each issuer; nil = none. It is that of the highest site, unless a lower site gave its own knowing it.
+func selectOrder(orders []*StoredOrder) (found *StoredOrder) {
+	slices.SortFunc(orders, func(a, b *StoredOrder) int {
 		return cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix()))
 	})
 	for _, o := range orders {
-		if found == nil || o.follows(found) {
+		if found == nil || o.supersedes(found) {
 			found = o
 		} else {
 			found.outranked = max(found.outranked, o.ID)
@@ -22,8 +22,8 @@ func choose(orders []*Standing) (found *Standing) {
 	return found
 }
 
-// follows tells whether o was given after the order of a higher site. An earlier release does not say what it knew: its date counts, up to when the order came.
-func (o *Standing) follows(higher *Standing) bool {
+// supersedes tells whether o was given after the order of a higher site. An earlier release does not say what it knew: its date counts, up to when the order came.
+func (o *StoredOrder) supersedes(higher *StoredOrder) bool {
 	if o.after != nil {
 		id, known := o.after[higher.Issuer]
 		return known && id == higher.ID

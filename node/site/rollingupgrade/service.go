@@ -67,20 +67,20 @@ type Received struct {
 }
 
 // Receive takes a piece. With the last one the bundle is checked, and kept for other nodes to fetch.
-func (d *Service) Receive(p Piece) (Received, error) {
-	d.receiving.Lock()
-	defer d.receiving.Unlock()
-	if err := durable.EnsureDir(string(d.Dir), 0o700); err != nil {
+func (svc *Service) Receive(p Piece) (Received, error) {
+	svc.receiving.Lock()
+	defer svc.receiving.Unlock()
+	if err := durable.EnsureDir(string(svc.Dir), 0o700); err != nil {
 		return Received{}, err
 	}
-	if err := durable.CheckFreeSpace(string(d.Dir), bundle.BytesMax); err != nil {
+	if err := durable.CheckFreeSpace(string(svc.Dir), bundle.BytesMax); err != nil {
 		return Received{}, refusef("%w", err)
 	}
 	flags := os.O_CREATE | os.O_RDWR
 	if p.Offset == 0 {
 		flags |= os.O_TRUNC
 	}
-	f, err := os.OpenFile(d.Dir.Path("incoming"), flags, 0o600)
+	f, err := os.OpenFile(svc.Dir.Path("incoming"), flags, 0o600)
 	if err != nil {
 		return Received{}, err
 	}
@@ -93,29 +93,29 @@ func (d *Service) Receive(p Piece) (Received, error) {
 		return Received{}, err
 	}
 	defer func() { _ = os.Remove(f.Name()) }() // else the next one replaces it
-	if _, err := d.open(f, size); err != nil {
+	if _, err := svc.open(f, size); err != nil {
 		return Received{}, refusef("%w", err)
 	}
-	ref, err := d.Put(io.NewSectionReader(f, 0, size))
+	ref, err := svc.Put(io.NewSectionReader(f, 0, size))
 	return Received{ref.String()}, err
 }
 
-func (d *Service) open(r io.ReaderAt, size int64) (*bundle.Bundle, error) {
-	b, err := bundle.Open(r, size, d.Keys())
+func (svc *Service) open(r io.ReaderAt, size int64) (*bundle.Bundle, error) {
+	b, err := bundle.Open(r, size, svc.Keys())
 	if errors.Is(err, bundle.ErrSigner) {
-		err = fmt.Errorf("%w; if that is the key of your releases, list it in upgrade.keys of %s/%s and reload", err, d.Site, d.Node)
+		err = fmt.Errorf("%w; if that is the key of your releases, list it in upgrade.keys of %s/%s and reload", err, svc.Site, svc.Node)
 	}
 	return b, err
 }
 
 // Check hands use a bundle that is here, whole, and signed by a key of this node.
-func (d *Service) Check(ref blob.Ref, use func(*bundle.Bundle) error) error {
-	f, err := d.Open(ref)
+func (svc *Service) Check(ref blob.Ref, use func(*bundle.Bundle) error) error {
+	f, err := svc.Open(ref)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }() // only read
-	b, err := d.open(f, ref.Size)
+	b, err := svc.open(f, ref.Size)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ type Request struct {
 }
 
 // Order checks what can be known here, and issues the order.
-func (d *Service) Order(ctx context.Context, r Request) (Status, error) {
+func (svc *Service) Order(ctx context.Context, r Request) (Status, error) {
 	if err := r.check(); err != nil {
 		return Status{}, err
 	}
@@ -139,33 +139,33 @@ func (d *Service) Order(ctx context.Context, r Request) (Status, error) {
 	}
 	o := Order{Terms: r.Terms, Bundles: map[string]blob.Ref{}}
 	for _, name := range r.Bundles {
-		if err := d.include(&o, name); err != nil {
+		if err := svc.addBundle(&o, name); err != nil {
 			return Status{}, refusef("%w", err)
 		}
 	}
-	_, fits := o.Bundles[runtime.GOARCH]
+	_, hasBundle := o.Bundles[runtime.GOARCH]
 	switch {
 	case len(r.Targets) > 0: // each of their nodes speaks for itself
 		o.Below = true
-	case !fits:
+	case !hasBundle:
 		return Status{}, refusef("the bundle is for %s, this machine is %s", strings.Join(slices.Sorted(maps.Keys(o.Bundles)), ", "), runtime.GOARCH)
 	}
-	subtree, err := d.Subtree(ctx)
+	subtree, err := svc.Subtree(ctx)
 	if err != nil {
 		return Status{}, err
 	}
-	if err := d.checkDirection(o, r.Targets, subtree); err != nil {
+	if err := svc.checkDirection(o, r.Targets, subtree); err != nil {
 		return Status{}, err
 	}
-	return d.publish(ctx, o, r.Targets)
+	return svc.publish(ctx, o, r.Targets)
 }
 
-func (d *Service) include(o *Order, name string) error {
+func (svc *Service) addBundle(o *Order, name string) error {
 	ref, err := blob.ParseRef(name)
 	if err != nil {
 		return err
 	}
-	return d.Check(ref, func(b *bundle.Bundle) error {
+	return svc.Check(ref, func(b *bundle.Bundle) error {
 		if o.Version != "" && o.Version != b.Version {
 			return fmt.Errorf("the bundles are of two versions, %s and %s", o.Version, b.Version)
 		}
@@ -175,23 +175,23 @@ func (d *Service) include(o *Order, name string) error {
 }
 
 // Cancel calls off what is ordered for this site and those below. A node that has begun its trial finishes it.
-func (d *Service) Cancel(ctx context.Context) (Status, error) {
-	return d.publish(ctx, Order{Terms: Terms{Below: true}}, nil)
+func (svc *Service) Cancel(ctx context.Context) (Status, error) {
+	return svc.publish(ctx, Order{Terms: Terms{Below: true}}, nil)
 }
 
-func (d *Service) publish(ctx context.Context, o Order, targets []string) (Status, error) {
-	nodes, err := d.Subtree(ctx)
+func (svc *Service) publish(ctx context.Context, o Order, targets []string) (Status, error) {
+	nodes, err := svc.Subtree(ctx)
 	if err != nil {
 		return Status{}, err
 	}
 	draft := issue.Draft{Kind: documentKind, Name: documentName}
 	for _, site := range targets {
 		if !slices.ContainsFunc(nodes, func(p Progress) bool { return p.Site == site }) {
-			return Status{}, refusef("%q is no site at or below %s", site, d.Site)
+			return Status{}, refusef("%q is no site at or below %s", site, svc.Site)
 		}
 		draft.Targets = append(draft.Targets, identity.Site(site))
 	}
-	known, err := d.orders(func(*Standing) bool { return true })
+	known, err := svc.orders(func(*StoredOrder) bool { return true })
 	if err != nil {
 		return Status{}, err
 	}
@@ -205,11 +205,11 @@ func (d *Service) publish(ctx context.Context, o Order, targets []string) (Statu
 	if draft.Body, err = json.Marshal(document{o, after}); err != nil {
 		return Status{}, err
 	}
-	if _, err := d.Publisher.Issue(ctx, draft); err != nil {
+	if _, err := svc.Publisher.Issue(ctx, draft); err != nil {
 		return Status{}, err
 	}
-	if err := d.Catchup(ctx); err != nil {
+	if err := svc.Catchup(ctx); err != nil {
 		return Status{}, err
 	}
-	return d.Status(ctx)
+	return svc.Status(ctx)
 }

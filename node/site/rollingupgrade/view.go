@@ -21,8 +21,8 @@ const (
 	orderBytesMax = 4 << 10
 )
 
-// Standing is an order as the ledger holds it.
-type Standing struct {
+// StoredOrder is an order as the ledger holds it.
+type StoredOrder struct {
 	Order
 	Issuer string
 	own    bool // of this site
@@ -33,30 +33,30 @@ type Standing struct {
 	outranked int64            // the latest ID among the orders of lower sites that it goes before
 }
 
-func (d *Service) concerns(o *Standing, site identity.Site) bool {
-	return issue.AppliesTo(d.Tree, o.header, site) && (o.Below || o.Issuer == site.String())
+func (svc *Service) concerns(o *StoredOrder, site identity.Site) bool {
+	return issue.AppliesTo(svc.Tree, o.header, site) && (o.Below || o.Issuer == site.String())
 }
 
-// newest returns the one that counts of the orders that are wanted; nil = none.
-func (d *Service) newest(wanted func(*Standing) bool) (*Standing, error) {
-	list, err := d.orders(wanted)
-	return choose(list), err
+// effectiveOrder returns the one that counts of the orders that are wanted; nil = none.
+func (svc *Service) effectiveOrder(wanted func(*StoredOrder) bool) (*StoredOrder, error) {
+	list, err := svc.orders(wanted)
+	return selectOrder(list), err
 }
 
 // orders lists those that are wanted. That of a former parent counts for nothing, nor does its date.
-func (d *Service) orders(wanted func(*Standing) bool) (found []*Standing, err error) {
-	err = d.Ledger.View(func(b *bbolt.Bucket) error {
+func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder, err error) {
+	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
 		docs, err := issue.Documents(b)
 		for _, doc := range docs {
 			h := doc.GetHeader()
-			if h.GetKind() != documentKind || h.GetBodySize() > orderBytesMax || !d.Tree.Contains(identity.Site(h.GetIssuer()), d.Site) {
+			if h.GetKind() != documentKind || h.GetBodySize() > orderBytesMax || !svc.Tree.Contains(identity.Site(h.GetIssuer()), svc.Site) {
 				continue
 			}
-			body, err := issue.Body(b, d.Sealer, doc)
+			body, err := issue.Body(b, svc.Sealer, doc)
 			if err != nil {
 				return err
 			}
-			o := &Standing{Issuer: h.GetIssuer(), own: h.GetIssuer() == d.Site.String(), header: h, received: doc.GetReceived()}
+			o := &StoredOrder{Issuer: h.GetIssuer(), own: h.GetIssuer() == svc.Site.String(), header: h, received: doc.GetReceived()}
 			var read document
 			if json.Unmarshal(body, &read) != nil {
 				continue
@@ -70,14 +70,14 @@ func (d *Service) orders(wanted func(*Standing) bool) (found []*Standing, err er
 	return found, err
 }
 
-// Standing is the newest order that concerns this site.
-func (d *Service) Standing() (*Standing, error) {
-	return d.newest(func(o *Standing) bool { return d.concerns(o, d.Site) })
+// StoredOrder is the newest order that concerns this site.
+func (svc *Service) StoredOrder() (*StoredOrder, error) {
+	return svc.effectiveOrder(func(o *StoredOrder) bool { return svc.concerns(o, svc.Site) })
 }
 
 // OrderIDs returns the ID of each order in the ledger, by issuer.
-func (d *Service) OrderIDs() (map[string]int64, error) {
-	orders, err := d.orders(func(*Standing) bool { return true })
+func (svc *Service) OrderIDs() (map[string]int64, error) {
+	orders, err := svc.orders(func(*StoredOrder) bool { return true })
 	ids := map[string]int64{}
 	for _, o := range orders {
 		ids[o.Issuer] = o.ID
@@ -86,21 +86,21 @@ func (d *Service) OrderIDs() (map[string]int64, error) {
 }
 
 // Changed is closed with the next document.
-func (d *Service) Changed() <-chan struct{} { return d.Ledger.WatchTopic(issue.TopicDocuments) }
+func (svc *Service) Changed() <-chan struct{} { return svc.Ledger.WatchTopic(issue.TopicDocuments) }
 
-// progress fills in what nodes have told of an order. A document's state knows three stages, so its reason begins with ours.
-func (d *Service) progress(o *Standing, nodes []Progress) error {
-	return d.Ledger.View(func(b *bbolt.Bucket) error {
-		states, err := issue.States(b, d.Sealer, issue.KeyOf(o.header))
-		told := map[[2]string]string{}
+// fillProgress fills in what nodes have told of an order. A document's state knows three stages, so its reason begins with ours.
+func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
+	return svc.Ledger.View(func(b *bbolt.Bucket) error {
+		states, err := issue.States(b, svc.Sealer, issue.KeyOf(o.header))
+		reported := map[[2]string]string{}
 		for _, s := range states {
 			if s.GetVersion() == o.header.GetVersion() {
-				told[[2]string{s.GetSite(), s.GetNode()}] = s.GetReason()
+				reported[[2]string{s.GetSite(), s.GetNode()}] = s.GetReason()
 			}
 		}
 		for i := range nodes {
 			p := &nodes[i]
-			p.Stage, p.Detail, _ = strings.Cut(told[[2]string{p.Site, p.Node}], ": ")
+			p.Stage, p.Detail, _ = strings.Cut(reported[[2]string{p.Site, p.Node}], ": ")
 			if !slices.Contains([]string{Fetching, Ready, Trying, Done, Failed}, p.Stage) {
 				p.Stage = Unknown
 			}
@@ -111,18 +111,18 @@ func (d *Service) progress(o *Standing, nodes []Progress) error {
 }
 
 // Nodes tells how far this site's nodes are.
-func (d *Service) Nodes(ctx context.Context, o *Standing) ([]Progress, error) {
-	if err := d.Catchup(ctx); err != nil {
+func (svc *Service) Nodes(ctx context.Context, o *StoredOrder) ([]Progress, error) {
+	if err := svc.Catchup(ctx); err != nil {
 		return nil, err
 	}
-	nodes := d.Members()
-	return nodes, d.progress(o, nodes)
+	nodes := svc.Members()
+	return nodes, svc.fillProgress(o, nodes)
 }
 
-// Tell puts this node's stage into the ledger, unless it stands there.
-func (d *Service) Tell(ctx context.Context, o *Standing, stage, detail string) error {
-	reason, self := wire.Clip(stage+": "+detail), []Progress{{Site: d.Site.String(), Node: d.Node}}
-	if err := d.progress(o, self); err != nil || self[0].Stage+": "+self[0].Detail == reason {
+// ReportStage puts this node's stage into the ledger, unless it stands there.
+func (svc *Service) ReportStage(ctx context.Context, o *StoredOrder, stage, detail string) error {
+	reason, self := wire.Clip(stage+": "+detail), []Progress{{Site: svc.Site.String(), Node: svc.Node}}
+	if err := svc.fillProgress(o, self); err != nil || self[0].Stage+": "+self[0].Detail == reason {
 		return err
 	}
 	state := wire.StateReceived
@@ -132,7 +132,7 @@ func (d *Service) Tell(ctx context.Context, o *Standing, stage, detail string) e
 	case Failed:
 		state = wire.StateRefused
 	}
-	return d.Reporter.Report(ctx, issue.Report{Key: issue.KeyOf(o.header), Version: o.header.GetVersion(), State: state, Reason: reason, At: time.Now()})
+	return svc.Reporter.Report(ctx, issue.Report{Key: issue.KeyOf(o.header), Version: o.header.GetVersion(), State: state, Reason: reason, At: time.Now()})
 }
 
 // Status is how an upgrade stands.
@@ -153,15 +153,15 @@ func (s Status) Ended() bool {
 }
 
 // Status lists every node at and below this site that the newest order concerns.
-func (d *Service) Status(ctx context.Context) (Status, error) {
-	o, err := d.newest(func(o *Standing) bool { return o.Below || o.own })
+func (svc *Service) Status(ctx context.Context) (Status, error) {
+	o, err := svc.effectiveOrder(func(o *StoredOrder) bool { return o.Below || o.own })
 	if err != nil || o == nil {
 		return Status{Nodes: []Progress{}}, err
 	}
-	nodes, err := d.Subtree(ctx)
+	nodes, err := svc.Subtree(ctx)
 	if err != nil {
 		return Status{}, err
 	}
-	nodes = slices.DeleteFunc(nodes, func(p Progress) bool { return !d.concerns(o, identity.Site(p.Site)) })
-	return Status{Version: o.Version, Issuer: o.Issuer, Ordered: time.Unix(0, o.ID), Nodes: nodes}, d.progress(o, nodes)
+	nodes = slices.DeleteFunc(nodes, func(p Progress) bool { return !svc.concerns(o, identity.Site(p.Site)) })
+	return Status{Version: o.Version, Issuer: o.Issuer, Ordered: time.Unix(0, o.ID), Nodes: nodes}, svc.fillProgress(o, nodes)
 }
