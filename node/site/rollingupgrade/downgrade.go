@@ -8,10 +8,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// checkDirection refuses an order without Older that would, or might, take a node back.
+// checkDirection refuses an order without Older that would, or might, downgrade a node.
 //
-// Each node checks for itself too, but releases that are named by a commit cannot. A node that can, and runs a newer
-// version, is simply left out as long as there is another one to upgrade: a pilot site must not hold up the tree.
+// Each node also checks this itself, but releases that are named by a commit cannot. A node that can, and that runs a
+// newer version, is skipped as long as there is another node to upgrade, so that a pilot site does not hold up the
+// tree.
 func (svc *Service) checkDirection(o Order, targets []string, subtree []Progress) error {
 	if o.Older {
 		return nil

@@ -20,22 +20,22 @@ const (
 	pollInterval    = 500 * time.Millisecond
 	maxPollInterval = time.Minute // a site may wait for a dead node for days
 	fetchRetryDelay = 2 * time.Second
-	maxClockSkew    = 48 * time.Hour // an order dated further ahead was given by a wrong clock, or to bar all others
+	maxClockSkew    = 48 * time.Hour // an order dated further ahead comes from a wrong clock, or is meant to block all others
 )
 
-// Site is the site as a node that is being upgraded needs it; a [Desk] is one.
+// Site is the interface to the site that a Follower needs. [Service] implements it.
 type Site interface {
-	// StoredOrder is the order that counts; nil = none.
+	// StoredOrder returns the order that applies, or nil if there is none.
 	StoredOrder() (*StoredOrder, error)
 	// OrderIDs returns the ID of each order in the ledger, by issuer.
 	OrderIDs() (map[string]int64, error)
-	// Changed is closed when StoredOrder may answer otherwise.
+	// Changed returns a channel that is closed when the result of CurrentOrder may have changed.
 	Changed() <-chan struct{}
-	// Nodes tells how far the site's own nodes are, by the word of its majority.
+	// Nodes returns the progress of the site's own nodes, as committed by its quorum.
 	Nodes(ctx context.Context, o *StoredOrder) ([]Progress, error)
 	ReportStage(ctx context.Context, o *StoredOrder, stage, detail string) error
 	Fetch(ctx context.Context, ref blob.Ref) error
-	// Check hands use a bundle that this node trusts.
+	// Check verifies a bundle with this node's keys, and passes it to use.
 	Check(ref blob.Ref, use func(*bundle.Bundle) error) error
 }
 
@@ -46,20 +46,20 @@ type Follower struct {
 	Site          Site
 	Health        func(context.Context) []telemetry.Finding
 	Coverage      func(context.Context) (upgrade.Coverage, error)
-	Confirmed     func() // the trial has ended well
+	Confirmed     func() // called when the trial has succeeded
 	Logger        *slog.Logger
 
-	Started    time.Time // of this process
+	Started    time.Time // start time of this process
 	FirstStart bool      // the node was just created or restored
 
 	installation *upgrade.Installation // nil until it is loaded
 
 	staged    upgrade.Release
-	stagedFor int64 // order
+	stagedFor int64 // ID of the order that staged belongs to
 	stagedAt  time.Time
 }
 
-// Run follows orders until ctx ends, or until another program is to run: upgrade.ErrSwitch.
+// Run carries out orders until ctx ends. It returns upgrade.ErrSwitch when another program must be started.
 func (f *Follower) Run(ctx context.Context) error {
 	s, err := f.Dir.State()
 	if err == nil && s.Trial != nil {
@@ -91,7 +91,7 @@ func (f *Follower) Run(ctx context.Context) error {
 	return nil
 }
 
-// step does the next thing, and says when to look again; 0 = with the next order.
+// step performs the next action, and returns the delay before the next step. 0 means to wait for the next order.
 func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	s, err := f.Dir.State()
 	if err != nil {
@@ -121,7 +121,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	if current, err := f.Site.StoredOrder(); err != nil || current == nil || current.ID != o.ID { // this replica had not heard yet that it was called off
+	if current, err := f.Site.StoredOrder(); err != nil || current == nil || current.ID != o.ID { // this replica had not yet seen the cancellation
 		return pollInterval, err
 	}
 	if reason := waitReason(f.Node, nodes); reason != "" {
@@ -149,7 +149,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	return 0, upgrade.ErrSwitch
 }
 
-// finalStage is what has become of an order that needs no more work; "" = it does.
+// finalStage returns the final stage of an order that needs no more work, or "" if work remains.
 func (f *Follower) finalStage(o *StoredOrder, s upgrade.State) (stage, detail string) {
 	_, hasBundle := o.Bundles[runtime.GOARCH]
 	installed := f.installedVersion(s)
@@ -167,7 +167,7 @@ func (f *Follower) finalStage(o *StoredOrder, s upgrade.State) (stage, detail st
 		return Done, runsPrefix + f.Version + newerSuffix
 	case !o.Older && direction == release.Unknown:
 		return Failed, unknownOrderError(o.Version, f.Version, f.Node).Error()
-	case !o.own && release.Compare(o.Version, installed) == release.Older: // or a city that was taken could bring back every hole that was ever signed
+	case !o.own && release.Compare(o.Version, installed) == release.Older: // otherwise a compromised city could reinstall any vulnerable release that was ever signed
 		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that", release.Describe(o.Version), release.Describe(installed))
 	case !hasBundle:
 		return Failed, "no bundle for " + runtime.GOARCH + " was given"
@@ -178,7 +178,8 @@ func (f *Follower) finalStage(o *StoredOrder, s upgrade.State) (stage, detail st
 	return "", ""
 }
 
-// stageBundle brings the program onto the disk. What it refuses stays refused until the next order: a node must not restart days later, when a disk has room again.
+// stageBundle fetches, verifies and unpacks the program. A failure is final until the next order, so that a node does
+// not restart days later, when a disk has space again.
 func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Duration, error) {
 	nodes, err := f.Site.Nodes(ctx, o)
 	i := slices.IndexFunc(nodes, func(p Progress) bool { return p.Node == f.Node })
@@ -194,7 +195,7 @@ func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Durati
 	}
 	ref := o.Bundles[runtime.GOARCH]
 	if err := f.Site.Fetch(ctx, ref); err != nil {
-		if nodes[i].Detail != "" { // once is enough: each telling is a commit at every site above
+		if nodes[i].Detail != "" { // report only once, because each report costs a commit at every site above
 			return fetchRetryDelay, nil
 		}
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Fetching, "tries again after: "+err.Error())
@@ -214,7 +215,7 @@ func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Durati
 	return pollInterval, nil
 }
 
-// superviseTrial watches this program's health until it may stay, or must go.
+// superviseTrial monitors the health of this program until it is either confirmed or rolled back.
 func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 	began, healthySince, reason := time.Now(), time.Now(), "it was too slow"
 	for time.Since(began) < t.Within {

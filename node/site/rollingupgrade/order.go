@@ -11,7 +11,7 @@ import (
 
 // Stages of a node.
 const (
-	Unknown  = "unknown" // it has not said anything
+	Unknown  = "unknown" // the node has not reported yet
 	Fetching = "fetching"
 	Ready    = "ready"
 	Trying   = "trying"
@@ -24,14 +24,14 @@ const (
 	bundlesMax = 4
 )
 
-// ErrRequest marks what whoever asked must mend.
+// ErrRequest marks errors that the caller must fix in the request.
 var ErrRequest = errors.New("refused")
 
 func refusef(format string, args ...any) error {
 	return fmt.Errorf("%w: %w", ErrRequest, fmt.Errorf(format, args...))
 }
 
-// Terms say where and how an upgrade is carried out.
+// Terms define where and how an upgrade is carried out.
 type Terms struct {
 	Below  bool          `json:"below,omitempty" doc:"also the sites below"`
 	Older  bool          `json:"older,omitempty" doc:"also on nodes that run a newer version, or one that cannot be compared"`
@@ -46,16 +46,17 @@ func (t Terms) check() error {
 	return nil
 }
 
-// Order is the body of the document. One without bundles calls the earlier ones off.
+// Order is the body of an upgrade document. An order without bundles cancels the earlier ones.
 type Order struct {
 	Terms
-	// ID is the time it was given, and above that of all orders known then. The document's version will not do: that rises when it is signed anew.
+	// ID is the time of issue, raised above the IDs of all orders known at that time. The document's version cannot
+	// serve as the ID, because it increases when the document is signed again.
 	ID      int64               `json:"id"`
 	Version string              `json:"version"`
-	Bundles map[string]blob.Ref `json:"bundles"` // by processor
+	Bundles map[string]blob.Ref `json:"bundles"` // by processor architecture
 }
 
-// Progress is how far one node is.
+// Progress is the upgrade state of one node.
 type Progress struct {
 	Site   string `json:"site"`
 	Node   string `json:"node"`
@@ -67,8 +68,8 @@ type Progress struct {
 	Overtaken bool   `json:"overtaken,omitempty" doc:"with the stage done: the node keeps a program that was installed after the order"`
 }
 
-// waitReason says why it is not a node's turn among those of its site; "" = it is. Nobody goes before all have spoken of this order, so none of them is still
-// in the trial of an earlier one.
+// waitReason returns why a node must wait for the others of its site, or "" if it is its turn. No node starts before
+// all have reported on this order, which ensures that none is still in the trial of an earlier one.
 func waitReason(self string, site []Progress) string {
 	if i := slices.IndexFunc(site, func(p Progress) bool { return p.Stage == Failed && p.Node != self }); i >= 0 {
 		return "stays as it is, since " + site[i].Node + " has failed"

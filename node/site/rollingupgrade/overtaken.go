@@ -9,8 +9,8 @@ import (
 	"fengsui/deploy/upgrade"
 )
 
-// A node reports an overtaken order as done, because earlier releases would wait for ever at a stage they do not know.
-// Its detail begins with the version that runs, as in every release.
+// A node reports an overtaken order as done, because earlier releases would wait forever on a stage that they do not
+// know. Its detail begins with the running version, as in every release.
 const (
 	runsPrefix  = "runs "
 	newerSuffix = ", which is newer"
@@ -31,7 +31,8 @@ func isOvertaken(o *StoredOrder, p Progress) bool {
 	return release.Compare(running, o.Version) != release.Same
 }
 
-// installedVersion returns the version of the machine's own program, which may be the supervisor of this one.
+// installedVersion returns the version of the program installed on the machine, which may be the supervisor of this
+// one.
 func (f *Follower) installedVersion(s upgrade.State) string {
 	if s.Running() != nil {
 		return s.Installed
@@ -61,7 +62,7 @@ func (f *Follower) loadInstallation(s upgrade.State) error {
 		f.installation = &record
 		return nil
 	case record.Program == "" && s.Running() != nil:
-		// A bundle has brought the first release that keeps a record. Nobody has touched the machine.
+		// A bundle has brought the first release that keeps a record, so the machine was not reinstalled.
 		return f.saveInstallation(upgrade.Installation{Program: installed})
 	}
 	known, err := f.Site.OrderIDs()
@@ -79,8 +80,8 @@ func (f *Follower) saveInstallation(record upgrade.Installation) error {
 	return nil
 }
 
-// predatesInstallation reports whether an order was given before this machine got its program. A yes is remembered,
-// so that it outlasts a change of the clock.
+// predatesInstallation reports whether an order was issued before this machine's program was installed. A true result
+// is stored, so that it survives a change of the clock.
 func (f *Follower) predatesInstallation(o *StoredOrder) (bool, error) {
 	record := *f.installation
 	if id, ok := record.OldOrders[o.Issuer]; ok && id == o.ID {
@@ -96,8 +97,8 @@ func (f *Follower) predatesInstallation(o *StoredOrder) (bool, error) {
 	return true, f.saveInstallation(record)
 }
 
-// correctInstallationTime moves a time of installation that lies in the future to the present. Otherwise a machine
-// that was set up with its clock a year ahead would take no order for a year.
+// correctInstallationTime moves an installation time in the future back to the present. Otherwise a machine that was
+// set up with its clock a year ahead would accept no order for a year.
 func (f *Follower) correctInstallationTime() error {
 	record := *f.installation
 	now := time.Now()
@@ -111,7 +112,8 @@ func (f *Follower) correctInstallationTime() error {
 	return f.saveInstallation(record)
 }
 
-// givenAt returns the earliest time that speaks for an order: its ID may have been raised above that of a misdated one.
+// givenAt returns the earliest known timestamp of an order. Its ID alone is unreliable, because it may have been raised
+// above that of a misdated order.
 func (o *StoredOrder) givenAt() time.Time {
 	given := o.ID
 	for _, other := range []int64{o.header.GetCreated(), o.received} {
@@ -122,8 +124,8 @@ func (o *StoredOrder) givenAt() time.Time {
 	return time.Unix(0, given)
 }
 
-// isOrderOvertaken reports whether this node must leave an order alone because its program was installed later.
-// That holds for a new node too, since it cannot be told from a machine that was wiped and enrolled again.
+// isOrderOvertaken reports whether this node must ignore an order because its program was installed later. That also
+// applies to a new node, which cannot be distinguished from a machine that was wiped and enrolled again.
 func (f *Follower) isOrderOvertaken(o *StoredOrder) (bool, error) {
 	if len(o.Bundles) == 0 || release.Compare(o.Version, f.Version) == release.Same {
 		return false, nil

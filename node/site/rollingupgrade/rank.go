@@ -7,7 +7,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// selectOrder returns the order that counts, of at most one for each issuer; nil = none. It is that of the highest site, unless a lower site gave its own knowing it.
+// selectOrder returns the order that applies, given at most one per issuer, or nil if there is none. That is the order
+// of the highest site, unless a lower site issued its own while knowing of it.
 func selectOrder(orders []*StoredOrder) (found *StoredOrder) {
 	slices.SortFunc(orders, func(a, b *StoredOrder) int {
 		return cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix()))
@@ -22,7 +23,8 @@ func selectOrder(orders []*StoredOrder) (found *StoredOrder) {
 	return found
 }
 
-// supersedes tells whether o was given after the order of a higher site. An earlier release does not say what it knew: its date counts, up to when the order came.
+// supersedes reports whether o was issued after the order of a higher site. Earlier releases do not record which orders
+// they knew, so the date of their order is used, capped at the time it was received.
 func (o *StoredOrder) supersedes(higher *StoredOrder) bool {
 	if o.after != nil {
 		id, known := o.after[higher.Issuer]

@@ -24,49 +24,49 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Blobs keeps bundles, and gets them from other nodes.
+// Blobs stores bundles, and fetches them from other nodes.
 type Blobs interface {
 	Put(r io.Reader) (blob.Ref, error)
 	Fetch(ctx context.Context, ref blob.Ref) error
 	Open(ref blob.Ref) (*blob.File, error)
 }
 
-// Service takes bundles and orders from people, and tells what has become of them. All fields are required.
+// Service accepts bundles and orders from operators, and reports the progress of upgrades. All fields are required.
 type Service struct {
 	Blobs
 	Site          identity.Site
 	Node, Version string
 	Dir           upgrade.Dir
-	Keys          func() []string // fingerprints of who may sign a bundle
+	Keys          func() []string // fingerprints of the keys that may sign a bundle
 
 	Tree      *topology.Lineage
-	Ledger    *ledger.Handle // of documents
+	Ledger    *ledger.Handle // the table of issued documents
 	Sealer    issue.Sealer
 	Publisher *issue.Publisher
 	Reporter  *issue.Reporter
 	Catchup   func(context.Context) error
 	Members   func() []Progress                         // the nodes of this site, without a stage
-	Subtree   func(context.Context) ([]Progress, error) // … and with them those below
+	Subtree   func(context.Context) ([]Progress, error) // the nodes of this site and of the sites below
 
 	receiving sync.Mutex
 }
 
-// PieceBytes is how much of a bundle one call carries.
+// PieceBytes is the part of a bundle that one call uploads.
 const PieceBytes = 2 << 20
 
-// Piece is a part of a bundle. A node takes one bundle at a time; offset 0 begins another.
+// Piece is a part of a bundle. A node receives one bundle at a time; offset 0 starts a new one.
 type Piece struct {
 	Offset int64  `json:"offset" minimum:"0"`
 	Data   []byte `json:"data"`
 	Last   bool   `json:"last,omitempty"`
 }
 
-// Received answers a piece.
+// Received is the response to a Piece.
 type Received struct {
 	Bundle string `json:"bundle,omitempty" doc:"after the last piece: its name in an order"`
 }
 
-// Receive takes a piece. With the last one the bundle is checked, and kept for other nodes to fetch.
+// Receive stores a piece. After the last one, the bundle is verified and stored for other nodes to fetch.
 func (svc *Service) Receive(p Piece) (Received, error) {
 	svc.receiving.Lock()
 	defer svc.receiving.Unlock()
@@ -84,7 +84,7 @@ func (svc *Service) Receive(p Piece) (Received, error) {
 	if err != nil {
 		return Received{}, err
 	}
-	defer func() { _ = f.Close() }() // what did not reach the file fails the check
+	defer func() { _ = f.Close() }() // a lost write makes the verification fail
 	size := p.Offset + int64(len(p.Data))
 	if have, err := f.Seek(0, io.SeekEnd); err != nil || have != p.Offset || size > bundle.BytesMax {
 		return Received{}, refusef("a piece at %d does not follow the %d bytes that have come, or the bundle is too large", p.Offset, have)
@@ -92,7 +92,7 @@ func (svc *Service) Receive(p Piece) (Received, error) {
 	if _, err := f.Write(p.Data); err != nil || !p.Last {
 		return Received{}, err
 	}
-	defer func() { _ = os.Remove(f.Name()) }() // else the next one replaces it
+	defer func() { _ = os.Remove(f.Name()) }() // on failure, the next upload replaces the file
 	if _, err := svc.open(f, size); err != nil {
 		return Received{}, refusef("%w", err)
 	}
@@ -108,13 +108,14 @@ func (svc *Service) open(r io.ReaderAt, size int64) (*bundle.Bundle, error) {
 	return b, err
 }
 
-// Check hands use a bundle that is here, whole, and signed by a key of this node.
+// Check verifies that a bundle is stored locally, complete, and signed by a key that this node trusts. It then passes
+// the bundle to use.
 func (svc *Service) Check(ref blob.Ref, use func(*bundle.Bundle) error) error {
 	f, err := svc.Open(ref)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // the file is read-only
 	b, err := svc.open(f, ref.Size)
 	if err != nil {
 		return err
@@ -129,7 +130,7 @@ type Request struct {
 	Targets []string `json:"targets,omitempty" maxItems:"1024" doc:"only these sites and those below them"`
 }
 
-// Order checks what can be known here, and issues the order.
+// Order validates a request as far as this site can, and issues the order.
 func (svc *Service) Order(ctx context.Context, r Request) (Status, error) {
 	if err := r.check(); err != nil {
 		return Status{}, err
@@ -145,7 +146,7 @@ func (svc *Service) Order(ctx context.Context, r Request) (Status, error) {
 	}
 	_, hasBundle := o.Bundles[runtime.GOARCH]
 	switch {
-	case len(r.Targets) > 0: // each of their nodes speaks for itself
+	case len(r.Targets) > 0: // each target's nodes check their own architecture
 		o.Below = true
 	case !hasBundle:
 		return Status{}, refusef("the bundle is for %s, this machine is %s", strings.Join(slices.Sorted(maps.Keys(o.Bundles)), ", "), runtime.GOARCH)
@@ -174,7 +175,7 @@ func (svc *Service) addBundle(o *Order, name string) error {
 	})
 }
 
-// Cancel calls off what is ordered for this site and those below. A node that has begun its trial finishes it.
+// Cancel cancels the upgrades ordered for this site and those below. A node that has begun its trial finishes it.
 func (svc *Service) Cancel(ctx context.Context) (Status, error) {
 	return svc.publish(ctx, Order{Terms: Terms{Below: true}}, nil)
 }

@@ -14,36 +14,36 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The document that carries a site's order.
+// These constants identify and limit the document that carries a site's order.
 const (
 	documentKind  = "upgrade"
 	documentName  = "program"
 	orderBytesMax = 4 << 10
 )
 
-// StoredOrder is an order as the ledger holds it.
+// StoredOrder is an order as stored in the ledger.
 type StoredOrder struct {
 	Order
 	Issuer string
-	own    bool // of this site
+	own    bool // issued by this site
 	header *wire.Document
 
-	after     map[string]int64 // see document; nil: of an earlier release
-	received  int64            // by this site
-	outranked int64            // the latest ID among the orders of lower sites that it goes before
+	after     map[string]int64 // see document; nil: issued by an earlier release
+	received  int64            // when this site received it
+	outranked int64            // highest ID among the lower sites' orders that it overrides
 }
 
 func (svc *Service) concerns(o *StoredOrder, site identity.Site) bool {
 	return issue.AppliesTo(svc.Tree, o.header, site) && (o.Below || o.Issuer == site.String())
 }
 
-// effectiveOrder returns the one that counts of the orders that are wanted; nil = none.
+// effectiveOrder returns the order that applies among those that wanted accepts, or nil if there is none.
 func (svc *Service) effectiveOrder(wanted func(*StoredOrder) bool) (*StoredOrder, error) {
 	list, err := svc.orders(wanted)
 	return selectOrder(list), err
 }
 
-// orders lists those that are wanted. That of a former parent counts for nothing, nor does its date.
+// orders lists the orders that wanted accepts. An order of a former parent is ignored entirely, including its date.
 func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder, err error) {
 	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
 		docs, err := issue.Documents(b)
@@ -70,7 +70,7 @@ func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder
 	return found, err
 }
 
-// StoredOrder is the newest order that concerns this site.
+// StoredOrder returns the order that applies to this site, or nil if there is none.
 func (svc *Service) StoredOrder() (*StoredOrder, error) {
 	return svc.effectiveOrder(func(o *StoredOrder) bool { return svc.concerns(o, svc.Site) })
 }
@@ -85,10 +85,11 @@ func (svc *Service) OrderIDs() (map[string]int64, error) {
 	return ids, err
 }
 
-// Changed is closed with the next document.
+// Changed returns a channel that is closed when the next document is committed.
 func (svc *Service) Changed() <-chan struct{} { return svc.Ledger.WatchTopic(issue.TopicDocuments) }
 
-// fillProgress fills in what nodes have told of an order. A document's state knows three stages, so its reason begins with ours.
+// fillProgress fills in the stages that nodes have reported for an order. A document's state has only three values, so
+// the upgrade stage is stored as a prefix of its reason.
 func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
 	return svc.Ledger.View(func(b *bbolt.Bucket) error {
 		states, err := issue.States(b, svc.Sealer, issue.KeyOf(o.header))
@@ -110,7 +111,7 @@ func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
 	})
 }
 
-// Nodes tells how far this site's nodes are.
+// Nodes returns the progress of this site's nodes.
 func (svc *Service) Nodes(ctx context.Context, o *StoredOrder) ([]Progress, error) {
 	if err := svc.Catchup(ctx); err != nil {
 		return nil, err
@@ -119,7 +120,7 @@ func (svc *Service) Nodes(ctx context.Context, o *StoredOrder) ([]Progress, erro
 	return nodes, svc.fillProgress(o, nodes)
 }
 
-// ReportStage puts this node's stage into the ledger, unless it stands there.
+// ReportStage writes this node's stage to the ledger, unless it is already stored there.
 func (svc *Service) ReportStage(ctx context.Context, o *StoredOrder, stage, detail string) error {
 	reason, self := wire.Clip(stage+": "+detail), []Progress{{Site: svc.Site.String(), Node: svc.Node}}
 	if err := svc.fillProgress(o, self); err != nil || self[0].Stage+": "+self[0].Detail == reason {
@@ -135,7 +136,7 @@ func (svc *Service) ReportStage(ctx context.Context, o *StoredOrder, stage, deta
 	return svc.Reporter.Report(ctx, issue.Report{Key: issue.KeyOf(o.header), Version: o.header.GetVersion(), State: state, Reason: reason, At: time.Now()})
 }
 
-// Status is how an upgrade stands.
+// Status is the state of an upgrade.
 type Status struct {
 	Version string     `json:"version" doc:"empty: none is ordered"`
 	Issuer  string     `json:"issuer,omitempty"`
@@ -143,7 +144,7 @@ type Status struct {
 	Nodes   []Progress `json:"nodes"`
 }
 
-// Ended tells whether every site is done, or has stopped at a failure.
+// Ended reports whether every site is done, or has stopped at a failure.
 func (s Status) Ended() bool {
 	halted := map[string]bool{}
 	for _, p := range s.Nodes {
