@@ -99,7 +99,7 @@ func upgradeStatusCommand() command.Command {
 An order is overtaken on a node that was installed, reinstalled or restored after it was given; that node stays as it is.
 
     fengsui upgrade status --wait` + command.NodeFlagsHelp,
-		Run: askUpgrade(UpgradeStatus),
+		Run: runUpgradeCall(UpgradeStatus),
 	}
 }
 
@@ -109,11 +109,11 @@ func upgradeCancelCommand() command.Command {
 		Help: `Nodes that have not begun stay as they are, whoever ordered it. Those that are done keep the new version.
 
     fengsui upgrade cancel` + command.NodeFlagsHelp,
-		Run: askUpgrade(CancelUpgrade),
+		Run: runUpgradeCall(CancelUpgrade),
 	}
 }
 
-func askUpgrade(ask func(context.Context, *api.Client) (rollingupgrade.Status, error)) func(context.Context, command.Env, []string) error {
+func runUpgradeCall(call func(context.Context, *api.Client) (rollingupgrade.Status, error)) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
 		show := upgradePrinter(f, false)
@@ -121,7 +121,7 @@ func askUpgrade(ask func(context.Context, *api.Client) (rollingupgrade.Status, e
 		if err != nil {
 			return err
 		}
-		s, err := ask(ctx, c)
+		s, err := call(ctx, c)
 		if err != nil {
 			return err
 		}
