@@ -8,7 +8,7 @@ import (
 	"fengsui/node/site/rollingupgrade"
 )
 
-// SendBundle hands a bundle to the node, and returns its name in an order.
+// SendBundle uploads a bundle to the node, and returns the name by which an order refers to it.
 func SendBundle(ctx context.Context, c *api.Client, data []byte) (string, error) {
 	for at := 0; ; at += rollingupgrade.PieceBytes {
 		end := min(at+rollingupgrade.PieceBytes, len(data))
@@ -24,12 +24,12 @@ func Upgrade(ctx context.Context, c *api.Client, r rollingupgrade.Request) (roll
 	return api.Post[rollingupgrade.Status](ctx, c, RouteUpgrade, r)
 }
 
-// UpgradeStatus tells how far it is.
+// UpgradeStatus returns the progress of the current upgrade.
 func UpgradeStatus(ctx context.Context, c *api.Client) (rollingupgrade.Status, error) {
 	return api.Get[rollingupgrade.Status](ctx, c, RouteUpgrade, nil)
 }
 
-// CancelUpgrade calls it off.
+// CancelUpgrade cancels the current upgrade.
 func CancelUpgrade(ctx context.Context, c *api.Client) (rollingupgrade.Status, error) {
 	return api.Call[rollingupgrade.Status](ctx, c, http.MethodDelete, RouteUpgrade, nil, nil)
 }

@@ -129,8 +129,8 @@ func runUpgradeCall(call func(context.Context, *api.Client) (rollingupgrade.Stat
 	}
 }
 
-// upgradePrinter adds the flags of waiting, and returns what waits by them and prints the outcome. A new order that is overtaken has not done
-// what was asked for, which is an error.
+// upgradePrinter adds the flags for waiting, and returns a function that waits accordingly and prints the outcome. For
+// a new order, being overtaken is an error, because the requested upgrade did not happen.
 func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *api.Client, rollingupgrade.Status) error {
 	wait, timeout := f.Bool("wait", false, "follow it to its end"), f.Duration("timeout", time.Hour, "of waiting")
 	return func(ctx context.Context, c *api.Client, s rollingupgrade.Status) error {
@@ -161,7 +161,7 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 		case <-time.After(500 * time.Millisecond):
 		}
 		next, err := UpgradeStatus(ctx, c)
-		if err != nil { // the node that is asked has its own turn
+		if err != nil { // the queried node restarts during its own turn
 			continue
 		}
 		for i, p := range next.Nodes {

@@ -14,7 +14,7 @@ var ruleKinds = []string{
 	policy.KindRuleset, policy.KindSigma, policy.KindScenario, policy.KindOverrides, policy.KindBuiltin,
 }
 
-// The node that is asked may be of any release, so these types hold only the fields that are needed.
+// The queried node may run any release, so these types hold only the fields that are needed.
 type (
 	sourceStatus struct {
 		Name  string `json:"name"`
@@ -82,7 +82,7 @@ func summarizeCoverage(status nodeStatus, issued []policyStatus) upgrade.Coverag
 	for _, document := range detection.Documents {
 		switch {
 		case document.State != "applied", !slices.Contains(ruleKinds, document.Kind):
-		case document.Kind == policy.KindBuiltin && detection.Builtin != api.BuiltinOn: // it brings no rules
+		case document.Kind == policy.KindBuiltin && detection.Builtin != api.BuiltinOn: // disabled built-in content adds no rules
 		default:
 			coverage.Applied = append(coverage.Applied, document.key())
 		}

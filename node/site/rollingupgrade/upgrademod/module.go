@@ -78,7 +78,7 @@ func (m *Module) openReleases() error {
 		},
 		Subtree: func(ctx context.Context) ([]rollingupgrade.Progress, error) {
 			tree, err := m.tree.Topology(ctx)
-			if err == nil && len(tree.Nodes) == 0 { // an upgrade would seem to be over
+			if err == nil && len(tree.Nodes) == 0 { // an empty list would make an upgrade seem finished
 				err = api.Problemf(api.CodeUnavailable, "ask again", "this node has just started and does not know its site yet")
 			}
 			return nodesToUpgrade(tree), err
@@ -102,7 +102,8 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 	return list
 }
 
-// trialHealth is what a new version is judged by: it keeps up with its site, and passes the checks that depend on the program.
+// trialHealth returns the checks that decide the trial of a new version: it must keep up with its site, and pass the
+// health checks that depend on the program.
 func (m *Module) trialHealth(ctx context.Context) []telemetry.Finding {
 	checks := slices.DeleteFunc(m.Health.Report(ctx).Findings, func(f telemetry.Finding) bool {
 		return slices.Contains([]string{"backup", "clock", "clock jump", "topology", "sites", "keys", "block lists", "signatures", "copies", "evidence"}, f.Name)
