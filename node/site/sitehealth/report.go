@@ -29,10 +29,10 @@ const (
 
 // rank orders levels, the worst first. One of a later release counts as degraded.
 func rank(level string) int {
-	return slices.Index([]string{api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown, api.SiteWarning}, known(level))
+	return slices.Index([]string{api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown, api.SiteWarning}, normalizeLevel(level))
 }
 
-func known(level string) string {
+func normalizeLevel(level string) string {
 	switch level {
 	case api.SiteStuck, api.SiteBlind, api.SiteUnknown, api.SiteWarning:
 		return level
@@ -50,8 +50,8 @@ func Problem(id, level, node, detail string) *wire.SiteProblem {
 
 func keyOf(p *wire.SiteProblem) string { return p.Level + " " + p.Id }
 
-// worst sorts problems, and keeps the first of each kind, as many as may travel.
-func worst(list []*wire.SiteProblem) []*wire.SiteProblem {
+// worstProblems sorts problems, and keeps the first of each kind, as many as may travel.
+func worstProblems(list []*wire.SiteProblem) []*wire.SiteProblem {
 	slices.SortStableFunc(list, func(a, b *wire.SiteProblem) int {
 		return cmp.Or(cmp.Compare(rank(a.Level), rank(b.Level)), cmp.Compare(a.Id, b.Id))
 	})
@@ -71,11 +71,11 @@ func Merge(nodes ...*wire.SiteHealth) *wire.SiteHealth {
 		}
 		out.Problems = append(out.Problems, n.Problems...)
 	}
-	out.Problems = worst(out.Problems)
+	out.Problems = worstProblems(out.Problems)
 	return out
 }
 
-// Only is a report of one problem and no figures.
-func Only(id, level, node string) *wire.SiteHealth {
+// SingleProblem is a report of one problem and no figures.
+func SingleProblem(id, level, node string) *wire.SiteHealth {
 	return &wire.SiteHealth{Problems: []*wire.SiteProblem{Problem(id, level, node, "")}}
 }

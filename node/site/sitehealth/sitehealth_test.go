@@ -21,11 +21,11 @@ func TestOnlyASiteThatIsHeardAndReportsIsWell(t *testing.T) {
 		"older release":      {nil, true, api.SiteUnknown},
 		"no figures":         {&wire.SiteHealth{Rules: 3}, true, api.SiteUnknown},
 		"offline":            {well(), false, api.SiteUnknown},
-		"offline and stuck":  {Merge(well(), Only(Ledger, api.SiteStuck, "n1")), false, api.SiteStuck},
-		"one older node":     {Merge(well(), Only(NodeSilent, api.SiteUnknown, "n2")), true, api.SiteUnknown},
-		"a warning":          {Merge(well(), Only("nobody_on_duty", api.SiteWarning, "")), true, api.SiteOK},
-		"a level of a later": {Merge(well(), Only("new", "dire", "")), true, api.SiteDegraded},
-		"the worst decides":  {Merge(Only("disk", api.SiteDegraded, ""), well(), Only("no_rules", api.SiteBlind, "")), true, api.SiteBlind},
+		"offline and stuck":  {Merge(well(), SingleProblem(Ledger, api.SiteStuck, "n1")), false, api.SiteStuck},
+		"one older node":     {Merge(well(), SingleProblem(NodeSilent, api.SiteUnknown, "n2")), true, api.SiteUnknown},
+		"a warning":          {Merge(well(), SingleProblem("nobody_on_duty", api.SiteWarning, "")), true, api.SiteOK},
+		"a level of a later": {Merge(well(), SingleProblem("new", "dire", "")), true, api.SiteDegraded},
+		"the worst decides":  {Merge(SingleProblem("disk", api.SiteDegraded, ""), well(), SingleProblem("no_rules", api.SiteBlind, "")), true, api.SiteBlind},
 	} {
 		if got := View(c.report, c.reached).State; got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
@@ -53,7 +53,7 @@ func TestAProblemThatComesAndGoesStaysReported(t *testing.T) {
 	}
 	next(well())
 	for i := range 100 {
-		if got := next([]*wire.SiteHealth{Merge(well(), Only(Ledger, api.SiteStuck, "n1")), well()}[i%2]); got != api.SiteStuck {
+		if got := next([]*wire.SiteHealth{Merge(well(), SingleProblem(Ledger, api.SiteStuck, "n1")), well()}[i%2]); got != api.SiteStuck {
 			t.Fatalf("look %d: %s", i, got)
 		}
 	}
@@ -64,7 +64,7 @@ func TestAProblemThatComesAndGoesStaysReported(t *testing.T) {
 }
 
 func TestTheDetailOfAProblemIsTranslated(t *testing.T) {
-	report := Only(BlockLists, api.SiteDegraded, "n1")
+	report := SingleProblem(BlockLists, api.SiteDegraded, "n1")
 	report.Problems[0].Detail = "block list urgent of 440000 is refused: enforcement is off at 440111/n1; set enforce.mode to nftables"
 	got := Describe(View(report, true), AtLevel(api.SiteDegraded))
 	if !strings.HasPrefix(got.ZH, "无法执行封禁名单：440000 下发的封禁名单 urgent 未执行：") || strings.Contains(got.ZH, "enforcement") {

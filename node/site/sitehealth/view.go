@@ -68,8 +68,8 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	if slices.Contains([]string{EnforcementOn, EnforcementOff, EnforcementFailing}, h.GetEnforcement()) {
 		out.Enforcement = h.GetEnforcement()
 	}
-	for _, p := range worst(slices.Clone(h.GetProblems())) {
-		out.Problems = append(out.Problems, api.SiteProblem{ID: p.Id, Level: known(p.Level), Node: p.Node, Title: Title(p.Id), Detail: p.Detail})
+	for _, p := range worstProblems(slices.Clone(h.GetProblems())) {
+		out.Problems = append(out.Problems, api.SiteProblem{ID: p.Id, Level: normalizeLevel(p.Level), Node: p.Node, Title: Title(p.Id), Detail: p.Detail})
 	}
 	if len(out.Problems) > 0 && out.Problems[0].Level != api.SiteWarning {
 		out.State = out.Problems[0].Level
@@ -80,8 +80,8 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	return out
 }
 
-// Has tells whether a site has one of these problems now.
-func Has(h api.SiteHealth, ids ...string) bool {
+// HasProblem tells whether a site has one of these problems now.
+func HasProblem(h api.SiteHealth, ids ...string) bool {
 	return !h.Stale && slices.ContainsFunc(h.Problems, func(p api.SiteProblem) bool { return slices.Contains(ids, p.ID) })
 }
 
@@ -126,8 +126,8 @@ func Survey(tree api.TopologySite) (b Below) {
 		for list, is := range map[*[]api.TopologySite]bool{
 			&b.Stuck:       h.State == api.SiteStuck,
 			&b.Blind:       !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)),
-			&b.CannotBlock: Has(h, BlockLists, Firewall),
-			&b.KeysWait:    Has(h, Keys),
+			&b.CannotBlock: HasProblem(h, BlockLists, Firewall),
+			&b.KeysWait:    HasProblem(h, Keys),
 			&b.Unknown:     h.State == api.SiteUnknown,
 		} {
 			if is {
@@ -151,8 +151,8 @@ func Name(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.Wordi
 	for _, s := range sites[:min(len(sites), namedMax)] {
 		name := api.Wording{ZH: s.Site, EN: s.Site}
 		if wanted != nil {
-			why := Describe(s.Health, wanted)
-			name = api.Wording{ZH: s.Site + "（" + why.ZH + "）", EN: s.Site + " (" + why.EN + ")"}
+			problems := Describe(s.Health, wanted)
+			name = api.Wording{ZH: s.Site + "（" + problems.ZH + "）", EN: s.Site + " (" + problems.EN + ")"}
 		}
 		zh, en = append(zh, name.ZH), append(en, name.EN)
 	}

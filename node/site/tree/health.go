@@ -89,10 +89,10 @@ func (t *Tree) healthOfFellows(ctx context.Context) []*wire.SiteHealth {
 	var asking task.Group
 	for i, node := range nodes {
 		if !t.mesh.Alive(node) {
-			list[i] = sitehealth.Only(sitehealth.NodeDown, api.SiteDegraded, node)
+			list[i] = sitehealth.SingleProblem(sitehealth.NodeDown, api.SiteDegraded, node)
 			continue
 		}
-		list[i] = sitehealth.Only(sitehealth.NodeSilent, api.SiteUnknown, node)
+		list[i] = sitehealth.SingleProblem(sitehealth.NodeSilent, api.SiteUnknown, node)
 		asking.Go(func() {
 			conn, err := t.mesh.OpenNode(ctx, node, link.KindMember)
 			if err != nil {
@@ -130,7 +130,7 @@ func (t *Tree) addHealth(sum *wire.Summary) {
 	}
 	for _, s := range sum.Sites[1:] {
 		if s.Parent == sum.Site && t.keyRefused(s.Site, s.Online, time.Unix(0, s.Since)) {
-			s.Health = register.EncodeHealth(sitehealth.Only(sitehealth.KeyRefused, api.SiteStuck, ""))
+			s.Health = register.EncodeHealth(sitehealth.SingleProblem(sitehealth.KeyRefused, api.SiteStuck, ""))
 		}
 	}
 }
