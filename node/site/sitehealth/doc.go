@@ -1,4 +1,5 @@
-// Package sitehealth makes one report of the health of a site's nodes, paces its changes for the heartbeat, and words the reports of other sites.
+// Package sitehealth merges the health of a site's nodes into one report, rate-limits its changes for the heartbeat,
+// and formats the reports of other sites for display.
 //
-// A site that reports nothing, or cannot be heard, is unknown and never well. The package does no I/O.
+// A site that reports nothing, or cannot be reached, is unknown and never healthy. The package does no I/O.
 package sitehealth

@@ -10,15 +10,16 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Every change of a report costs each site above a commit, and a parent of an older release does not pace them itself.
+// Every change of a report costs each site above a commit, and a parent of an older release does not rate-limit changes
+// itself.
 const (
-	problemLinger  = 10 * time.Second // a problem is reported for so long after it was last seen
+	problemLinger  = 10 * time.Second // a problem stays in the report this long after it was last seen
 	statsInterval  = 10 * time.Second
-	changeInterval = 20 * time.Second // of the set of problems, after changesBurst at once
+	changeInterval = 20 * time.Second // between changes of the set of problems, after a burst of changesBurst
 	changesBurst   = 3
 )
 
-// Pacer decides which report is sent. The zero value is ready; it belongs to one goroutine.
+// Pacer decides which report is sent. The zero value is ready to use. It is not safe for concurrent use.
 type Pacer struct {
 	seen    map[string]seenProblem
 	changes *rate.Limiter
@@ -31,7 +32,8 @@ type seenProblem struct {
 	at      time.Time
 }
 
-// Next takes the present report and returns the one to send. A new problem goes at once, and one that comes and goes stays reported.
+// Next takes the current report and returns the one to send. A new problem is sent immediately, and a flapping one
+// stays reported.
 func (p *Pacer) Next(now time.Time, current *wire.SiteHealth) *wire.SiteHealth {
 	if p.seen == nil {
 		p.seen, p.changes = map[string]seenProblem{}, rate.NewLimiter(rate.Every(changeInterval), changesBurst)

@@ -9,7 +9,8 @@ import (
 	"fengsui/node/api"
 )
 
-// IDs of problems that are looked for, or made here. The others are the names of health checks and blind spots.
+// These problem IDs are checked for or created by this package. Other IDs are the names of health checks and blind
+// spots.
 const (
 	Ledger     = "ledger"
 	BlockLists = "block lists"
@@ -27,7 +28,7 @@ const (
 	EnforcementFailing = "failing"
 )
 
-// rank orders levels, the worst first. One of a later release counts as degraded.
+// rank orders levels, worst first. An unknown level from a later release counts as degraded.
 func rank(level string) int {
 	return slices.Index([]string{api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown, api.SiteWarning}, normalizeLevel(level))
 }
@@ -40,7 +41,7 @@ func normalizeLevel(level string) string {
 	return api.SiteDegraded
 }
 
-// Problem makes a problem that fits the wire.
+// Problem returns a problem whose detail is truncated to the wire limit.
 func Problem(id, level, node, detail string) *wire.SiteProblem {
 	if detail = wire.Clip(detail); len(detail) > wire.ProblemDetailBytesMax {
 		detail = strings.ToValidUTF8(detail[:wire.ProblemDetailBytesMax-len("…")], "") + "…"
@@ -50,7 +51,7 @@ func Problem(id, level, node, detail string) *wire.SiteProblem {
 
 func keyOf(p *wire.SiteProblem) string { return p.Level + " " + p.Id }
 
-// worstProblems sorts problems, and keeps the first of each kind, as many as may travel.
+// worstProblems sorts problems, worst first, removes duplicates, and truncates the list to the wire limit.
 func worstProblems(list []*wire.SiteProblem) []*wire.SiteProblem {
 	slices.SortStableFunc(list, func(a, b *wire.SiteProblem) int {
 		return cmp.Or(cmp.Compare(rank(a.Level), rank(b.Level)), cmp.Compare(a.Id, b.Id))
@@ -59,7 +60,8 @@ func worstProblems(list []*wire.SiteProblem) []*wire.SiteProblem {
 	return list[:min(len(list), wire.HealthProblemsMax)]
 }
 
-// Merge makes a new report of those of several nodes. A site blocks if any of its nodes does, and none fails to.
+// Merge combines the reports of several nodes into a new one. A site enforces block lists if any of its nodes does and
+// none fails to.
 func Merge(nodes ...*wire.SiteHealth) *wire.SiteHealth {
 	order := []string{EnforcementOff, EnforcementOn, EnforcementFailing}
 	out := &wire.SiteHealth{}
@@ -75,7 +77,7 @@ func Merge(nodes ...*wire.SiteHealth) *wire.SiteHealth {
 	return out
 }
 
-// SingleProblem is a report of one problem and no figures.
+// SingleProblem returns a report with one problem and no statistics.
 func SingleProblem(id, level, node string) *wire.SiteHealth {
 	return &wire.SiteHealth{Problems: []*wire.SiteProblem{Problem(id, level, node, "")}}
 }

@@ -56,10 +56,11 @@ var titles = map[string]api.Wording{
 	"midstream":        {ZH: "会话缺少握手", EN: "sessions without a handshake"},
 }
 
-// Title names a problem or a health check.
+// Title returns the display name of a problem or a health check.
 func Title(id string) api.Wording { return cmp.Or(titles[id], api.Wording{ZH: id, EN: id}) }
 
-// View is a report, which may be nil, as the API shows it. A site that is not reached is unknown, unless its last word was that it is stuck.
+// View converts a report, which may be nil, to its API form. An unreachable site is unknown, unless its last report
+// said that it is stuck.
 func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	out := api.SiteHealth{
 		State: api.SiteOK, Reported: h.GetEnforcement() != "", Stale: h != nil && !reached, Waiting: h.GetWaiting(), Captures: int(h.GetCaptures()), Inputs: int(h.GetInputs()),
@@ -80,12 +81,13 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	return out
 }
 
-// HasProblem tells whether a site has one of these problems now.
+// HasProblem reports whether a site currently has one of these problems.
 func HasProblem(h api.SiteHealth, ids ...string) bool {
 	return !h.Stale && slices.ContainsFunc(h.Problems, func(p api.SiteProblem) bool { return slices.Contains(ids, p.ID) })
 }
 
-// Describe says in one line what waits at a site, and its problems that are wanted.
+// Describe returns one line with the problems of a site that wanted accepts, and the number of alerts waiting for its
+// ledger.
 func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 	var zh, en []string
 	for _, p := range h.Problems {
@@ -103,19 +105,19 @@ func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 	return api.Wording{ZH: strings.Join(zh, "；"), EN: strings.Join(en, "; ")}
 }
 
-// AtLevel chooses the problems of some levels, for Describe.
+// AtLevel returns a filter for Describe that accepts the problems of the given levels.
 func AtLevel(levels ...string) func(api.SiteProblem) bool {
 	return func(p api.SiteProblem) bool { return slices.Contains(levels, p.Level) }
 }
 
-// Below is the sites below one, by what is wrong with them. A site may be in several lists.
+// Below groups the sites below a site by their problems. A site may be in several lists.
 type Below struct {
 	Count                                        int
 	Stuck, Blind, CannotBlock, KeysWait, Unknown []api.TopologySite
-	Sensing, Blocking                            int // sites that have a source, and that enforce block lists
+	Sensing, Blocking                            int // numbers of sites that have a data source, and that enforce block lists
 }
 
-// Survey sorts the sites below the top of a tree. Third-party platforms report no health, and are left out.
+// Survey classifies the sites below the top of a tree. Third-party platforms report no health, and are left out.
 func Survey(tree api.TopologySite) (b Below) {
 	for s := range tree.All() {
 		if s.Site == tree.Site || s.ThirdParty {
@@ -144,7 +146,7 @@ func Survey(tree api.TopologySite) (b Below) {
 	return b
 }
 
-// Name lists the first few sites, each with its problems that are wanted; nil wants none.
+// Name lists the first few sites, each with the problems that wanted accepts. If wanted is nil, no problems are listed.
 func Name(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.Wording {
 	const namedMax = 5
 	var zh, en []string
