@@ -47,7 +47,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	if !out.Cluster.Quorum { // briefly normal at every start and change of leader; if it lasts, there is a cause to find
 		out.State = "read-only"
 	}
-	if reason := storagemod.ReadOnly(s.storage.Refusal(), in); reason != "" {
+	if reason := storagemod.DescribeReadOnly(s.storage.Refusal(), in); reason != "" {
 		out.State, out.ReadOnly = "read-only", reason
 	}
 	out.Restarts, out.Limits = s.restarts(), s.limitsStatus()

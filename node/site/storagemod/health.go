@@ -59,8 +59,8 @@ func (m *Module) Refusal() *ledger.ReadOnly {
 	return orStall(m.Cluster.ReadOnly(), m.Intake.Stats())
 }
 
-// ReadOnly says why the ledger takes nothing from this node, since when, and what to do; "" while it does.
-func ReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
+// DescribeReadOnly says why the ledger takes nothing from this node, since when, and what to do; "" while it does.
+func DescribeReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
 	if ro = orStall(ro, in); ro == nil {
 		return ""
 	}
@@ -74,8 +74,8 @@ func ReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
 }
 
 func (m *Module) checkLedger(context.Context) (telemetry.State, string) {
-	if why := ReadOnly(m.Refusal(), m.Intake.Stats()); why != "" {
-		return telemetry.Failing, why + "; alerts wait on this node"
+	if reason := DescribeReadOnly(m.Refusal(), m.Intake.Stats()); reason != "" {
+		return telemetry.Failing, reason + "; alerts wait on this node"
 	}
 	leader, _ := m.Cluster.Leader()
 	return telemetry.OK, "led by " + leader

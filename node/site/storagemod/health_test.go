@@ -29,7 +29,7 @@ func TestReadOnlySaysWhy(t *testing.T) {
 			"this node's disk takes nothing either: 4030 records are in memory alone and lost if it stops"},
 		{&ledger.ReadOnly{Why: "no leader", Since: at}, ingest.Stats{Waiting: true, Stall: full}, said + "no leader"},
 	} {
-		if got := ReadOnly(c.ro, c.in); got != c.want {
+		if got := DescribeReadOnly(c.ro, c.in); got != c.want {
 			t.Errorf("%+v: %q, want %q", c.in, got, c.want)
 		}
 	}

@@ -17,14 +17,14 @@ import (
 )
 
 const (
-	// sealRest follows each block of a segment that is written, so that commits find disk and processor free …
-	sealRest = 10 * time.Millisecond
+	// segmentBlockPause follows each block of a segment that is written, so that commits find disk and processor free …
+	segmentBlockPause = 10 * time.Millisecond
 	// … unless more runs than this wait: then room in the state comes first.
-	sealHurry = 2
-	// fetchPace is what whole segments may take of the line between two nodes.
-	fetchPace = 50 << 20
-	// volumeShare is what history may take of its volume, in percent, unless history.quota says otherwise.
-	volumeShare = 70
+	maxRunsBeforeNoPause = 2
+	// fetchBytesPerSecond is what whole segments may take of the line between two nodes.
+	fetchBytesPerSecond = 50 << 20
+	// defaultQuotaPercent is what history may take of its volume, in percent, unless history.quota says otherwise.
+	defaultQuotaPercent = 70
 )
 
 // openHistory opens the archive, serves it to the site's other nodes, and makes what moves closed runs into it.
@@ -32,15 +32,15 @@ func (m *Module) openHistory() (err error) {
 	if m.Codec, err = journal.NewCodec(); err != nil {
 		return err
 	}
-	asked := fetch.NewClient(fetch.Config{BytesPerSecond: fetchPace, Nodes: m.mesh.LivePeers, Open: func(ctx context.Context, node string) (net.Conn, error) {
+	client := fetch.NewClient(fetch.Config{BytesPerSecond: fetchBytesPerSecond, Nodes: m.mesh.LivePeers, Open: func(ctx context.Context, node string) (net.Conn, error) {
 		return m.mesh.OpenNode(ctx, node, link.KindSegment)
 	}})
-	if m.Archive, err = archive.Open(archive.Config{Dir: filepath.Join(m.Config.Data, format.ArchiveDir), Sealer: m.Cred.Sealer, Source: asked, Rest: m.sealRest}); err != nil {
+	if m.Archive, err = archive.Open(archive.Config{Dir: filepath.Join(m.Config.Data, format.ArchiveDir), Sealer: m.Cred.Sealer, Source: client, Rest: m.blockPause}); err != nil {
 		return err
 	}
-	given := fetch.NewServer(m.Archive)
+	server := fetch.NewServer(m.Archive)
 	m.mesh.Link.Handle(link.KindSegment, func(ctx context.Context, s *link.Stream) {
-		if err := given.Serve(ctx, s); err != nil {
+		if err := server.Serve(ctx, s); err != nil {
 			m.Log.Debug("a node asked for a segment in vain", "peer", s.Peer().String(), "error", err)
 		}
 	})
@@ -50,7 +50,7 @@ func (m *Module) openHistory() (err error) {
 		if err != nil {
 			return err
 		}
-		quota = size / 100 * volumeShare
+		quota = size / 100 * defaultQuotaPercent
 	}
 	m.History = archiver.New(archiver.Config{
 		Site: m.Site, Node: m.Config.Node, Ledger: m.Table(schema.TableJournal), Archive: m.Archive, Sealer: m.Cred.Sealer, Codec: m.Codec,
@@ -60,9 +60,9 @@ func (m *Module) openHistory() (err error) {
 	return nil
 }
 
-func (m *Module) sealRest() time.Duration {
-	if m.History.Stats().Waiting > sealHurry {
+func (m *Module) blockPause() time.Duration {
+	if m.History.Stats().Waiting > maxRunsBeforeNoPause {
 		return 0
 	}
-	return sealRest
+	return segmentBlockPause
 }

@@ -25,13 +25,13 @@ func (m *Module) openIntake() (err error) {
 	m.Lifecycle.OnClose(m.spool.Close)
 	m.spool.Remove = m.Inventory.Remove
 	m.Intake, err = ingest.New(ingest.Config{
-		Site: m.Site, Codec: m.Codec, Sealer: m.Cred.Sealer, Append: m.mesh.AppendOwn, Permanent: permanent, Queue: m.Config.Limits.AlertQueue, Spool: m.spool, Logger: log,
+		Site: m.Site, Codec: m.Codec, Sealer: m.Cred.Sealer, Append: m.mesh.AppendOwn, Permanent: isPermanent, Queue: m.Config.Limits.AlertQueue, Spool: m.spool, Logger: log,
 	})
 	return err
 }
 
-// permanent says whether the ledger will give the same answer for ever: a table's refusal, and any code but "cannot commit now".
-func permanent(err error) bool {
+// isPermanent says whether the ledger will give the same answer for ever: a table's refusal, and any code but "cannot commit now".
+func isPermanent(err error) bool {
 	var refusal *ledger.Refusal
 	var code *wire.Error
 	return errors.As(err, &refusal) || errors.Is(err, ledger.ErrInvalid) || errors.As(err, &code) && code.Code != wire.CodeUnavailable
@@ -45,7 +45,7 @@ func (m *Module) openOldSpool() error {
 	return nil
 }
 
-func (m *Module) openShelves() (err error) {
+func (m *Module) openObservations() (err error) {
 	m.Observations, err = lwwstore.Open(lwwstore.Config{
 		Site: m.Site, Path: filepath.Join(m.Config.Data, "shelves.db"), Sealer: m.Cred.Sealer, Tree: &m.Lineage, Logger: m.Log.With("part", "shelves"),
 		Bytes: int64(m.Limits.Value(limits.Observations)), BytesBelow: int64(m.Limits.Value(limits.ObservationsBelow)),

@@ -30,7 +30,7 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "storage", Open: 
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	for _, open := range []func() error{m.openHistory, m.openShelves, m.openIntake, m.openOldSpool} {
+	for _, open := range []func() error{m.openHistory, m.openObservations, m.openIntake, m.openOldSpool} {
 		if err := open(); err != nil {
 			return err
 		}
