@@ -43,7 +43,8 @@ func diskFull(since time.Time) *ledger.ReadOnly {
 	return &ledger.ReadOnly{Why: "the disk of the site's leader is nearly full: make room there", Since: since, Err: cluster.ErrLowSpace}
 }
 
-// orStall falls back on what waiting records have met, which is how a follower learns of its leader's disk.
+// orStall returns ro or, if that is nil, a low-disk error that waiting records have encountered. This is how a follower
+// learns that its leader's disk is full.
 func orStall(ro *ledger.ReadOnly, in ingest.Stats) *ledger.ReadOnly {
 	if ro == nil && in.Waiting && in.Stall != nil && errors.Is(in.Stall.Err, cluster.ErrLowSpace) {
 		return diskFull(in.Stall.Since)
@@ -51,7 +52,7 @@ func orStall(ro *ledger.ReadOnly, in ingest.Stats) *ledger.ReadOnly {
 	return ro
 }
 
-// Refusal is why the ledger takes nothing from this node; nil while it does.
+// Refusal returns why the ledger accepts no writes from this node, or nil if it does accept them.
 func (m *Module) Refusal() *ledger.ReadOnly {
 	if since, low := m.Cluster.LowSpace(); low {
 		return diskFull(since)
@@ -59,7 +60,8 @@ func (m *Module) Refusal() *ledger.ReadOnly {
 	return orStall(m.Cluster.ReadOnly(), m.Intake.Stats())
 }
 
-// DescribeReadOnly says why the ledger takes nothing from this node, since when, and what to do; "" while it does.
+// DescribeReadOnly explains why the ledger accepts no writes from this node, since when, and what to do. It returns ""
+// if the ledger is writable.
 func DescribeReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
 	if ro = orStall(ro, in); ro == nil {
 		return ""

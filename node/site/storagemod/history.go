@@ -17,17 +17,19 @@ import (
 )
 
 const (
-	// segmentBlockPause follows each block of a segment that is written, so that commits find disk and processor free …
+	// segmentBlockPause is the pause after writing each block of a segment, which leaves disk and CPU time for commits.
 	segmentBlockPause = 10 * time.Millisecond
-	// … unless more runs than this wait: then room in the state comes first.
+	// maxRunsBeforeNoPause is the number of waiting runs above which there is no pause, because freeing space in the
+	// state then takes priority.
 	maxRunsBeforeNoPause = 2
-	// fetchBytesPerSecond is what whole segments may take of the line between two nodes.
+	// fetchBytesPerSecond limits the bandwidth for fetching whole segments from another node.
 	fetchBytesPerSecond = 50 << 20
-	// defaultQuotaPercent is what history may take of its volume, in percent, unless history.quota says otherwise.
+	// defaultQuotaPercent is the part of its volume that the archive may use, unless history.quota is set.
 	defaultQuotaPercent = 70
 )
 
-// openHistory opens the archive, serves it to the site's other nodes, and makes what moves closed runs into it.
+// openHistory opens the archive, serves it to the site's other nodes, and creates the archiver that moves closed runs
+// into it.
 func (m *Module) openHistory() (err error) {
 	if m.Codec, err = journal.NewCodec(); err != nil {
 		return err

@@ -30,7 +30,8 @@ func (m *Module) openIntake() (err error) {
 	return err
 }
 
-// isPermanent says whether the ledger will give the same answer for ever: a table's refusal, and any code but "cannot commit now".
+// isPermanent reports whether retrying cannot change the ledger's answer. That is true for a table's refusal, an
+// invalid command, and any wire code except CodeUnavailable.
 func isPermanent(err error) bool {
 	var refusal *ledger.Refusal
 	var code *wire.Error

@@ -1,4 +1,5 @@
-// Package storagemod opens what lies around the ledger: the archive of its history, the queue into it, and the store of observations.
+// Package storagemod opens the storage around the ledger: the archive of its history, its ingest queue, and the
+// observation store.
 package storagemod
 
 import (
@@ -19,7 +20,7 @@ type Module struct {
 
 	Archive  *archive.Archive
 	spool    *ingest.Spool  // records that wait for a quorum
-	OldSpool *migrate.Spool // the same, left by an earlier release
+	OldSpool *migrate.Spool // a spool left by an earlier release
 }
 
 // New returns the module, not yet open.
