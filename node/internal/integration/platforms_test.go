@@ -200,7 +200,7 @@ func TestPlatformsCannotHarmOrSpeakForEachOther(t *testing.T) {
 		ended := make(chan error, 1)
 		go func() {
 			for {
-				list, err := good.Questions(ctx, 25*time.Second)
+				list, err := good.WaitForQueries(ctx, 25*time.Second)
 				if err != nil {
 					ended <- err
 					return
@@ -217,7 +217,7 @@ func TestPlatformsCannotHarmOrSpeakForEachOther(t *testing.T) {
 				t.Error(err)
 			}
 		}
-		sure(bad.Questions(ctx, time.Second))
+		sure(bad.WaitForQueries(ctx, time.Second))
 		ask("[[440100 answered 440115 answered 440117 late] 2]") // one is of the silent platform, from the copy here
 		s.pass(25 * time.Second)
 		ask("[[440100 answered 440115 answered 440117 offline] 2]")

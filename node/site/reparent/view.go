@@ -63,7 +63,7 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	p := doc.Place(site)
 	out := api.TopologySite{
 		Site: s.GetSite(), Name: s.GetName(), Parent: s.GetParent(), Link: "offline", Nodes: []api.TopologyNode{}, Children: []api.TopologySite{},
-		ThirdParty: thirdparty.Foreign(s), Version: s.GetVersion(), Key: hex.EncodeToString(s.GetKey()), Offset: (*time.Duration)(s.Offset),
+		ThirdParty: thirdparty.IsPlatform(s), Version: s.GetVersion(), Key: hex.EncodeToString(s.GetKey()), Offset: (*time.Duration)(s.Offset),
 		Backlog: s.GetBacklog(), TopologyVersion: s.GetChart(), Probe: s.GetProbe(), MoveError: s.GetTrouble(), TooOld: register.TooOld(s),
 	}
 	if p.Parent != "" {

@@ -127,7 +127,7 @@ func (t *Tree) ChildCodes() (list []identity.Site, _ error) {
 func (t *Tree) unclaimed(site identity.Site) error {
 	all, err := t.Platforms.Platforms()
 	for _, p := range all {
-		if p.Claims(site) {
+		if p.Overlaps(site) {
 			return api.Problemf(api.CodeConflict, "revoke that first: fengsui platform revoke", "%s overlaps the platform %s", site, p.Site)
 		}
 	}

@@ -90,7 +90,7 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 // locate names the other nodes of this site where an online child may be, first the one that hears its heartbeat. When a child's line moves, the sessions
 // that were open stay where they are.
 func (t *Tree) locate(child identity.Site) []string {
-	node := t.Platforms.Holder(child)
+	node := t.Platforms.ConnectedNode(child)
 	_ = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		m, err := register.MemberOf(b, wire.PurposeSite, child, "")
 		if m.GetLink().GetOnline() {

@@ -78,7 +78,7 @@ func (svc *Service) Online(ctx context.Context) map[string]bool {
 
 func (svc *Service) targetSites(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
 	return slices.DeleteFunc(slices.Clone(all), func(s api.TopologySite) bool {
-		return !issue.AppliesTo(svc.Tree, doc, identity.Site(s.Site)) || s.ThirdParty && !thirdparty.Takes(doc.GetKind())
+		return !issue.AppliesTo(svc.Tree, doc, identity.Site(s.Site)) || s.ThirdParty && !thirdparty.IsSupportedKind(doc.GetKind())
 	})
 }
 
