@@ -143,7 +143,7 @@ func TestTwinsDoNotLive(t *testing.T) {
 		copyDisk(t, n3.cfg.Data, twin.cfg.Data)
 		s.nodes = append(s.nodes, twin)
 		twin.on()
-		if err := <-n3.node.Lifecycle.Broken; !errors.Is(err, tree.ErrTwin) {
+		if err := <-n3.node.Lifecycle.Broken; !errors.Is(err, tree.ErrDiskCopy) {
 			t.Errorf("the first one ended with %v", err)
 		}
 		n3.crash()

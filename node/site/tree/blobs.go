@@ -10,8 +10,8 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// keptBlob is a blob that lies in the library or the ledger; nil for any other.
-func (t *Tree) keptBlob(ref blob.Ref) []byte {
+// localBlob is a blob that lies in the library or the ledger; nil for any other.
+func (t *Tree) localBlob(ref blob.Ref) []byte {
 	if body := t.KeptBlob(ref); body != nil {
 		return body
 	}
@@ -21,7 +21,7 @@ func (t *Tree) keptBlob(ref blob.Ref) []byte {
 func (t *Tree) openBlobs() (err error) {
 	t.Blobs, err = blob.NewStore(blob.Config{
 		Site: t.Site, Dir: filepath.Join(t.Config.Data, "blobs"), Sealer: t.Cred.Sealer, Leads: t.Cluster.IsLeader, Sources: t.blobSources,
-		Kept: t.keptBlob, BytesMax: int64(t.Limits.Value(limits.BlobCache)), Logger: t.Log.With("part", "blobs"),
+		Kept: t.localBlob, BytesMax: int64(t.Limits.Value(limits.BlobCache)), Logger: t.Log.With("part", "blobs"),
 	})
 	if err == nil {
 		t.Serve(link.KindBlob, t.Blobs.Serve)
@@ -33,7 +33,7 @@ func (t *Tree) openBlobs() (err error) {
 // blobSources lets the leader alone ask the parent, and only for what no node of the site has.
 func (t *Tree) blobSources() (list []blob.Source) {
 	leader, _ := t.Cluster.Leader()
-	for _, node := range t.living() {
+	for _, node := range t.aliveNodes() {
 		list = append(list, blob.Source{Relay: node == leader, Open: func(ctx context.Context) (net.Conn, error) { return t.mesh.OpenNode(ctx, node, link.KindBlob) }})
 	}
 	if leader == t.Config.Node && t.Parent() != nil {

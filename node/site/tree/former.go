@@ -19,10 +19,10 @@ import (
 
 // Limits of former roots.
 const (
-	formerMax         = 4096 // at one site
-	formerPerChildMax = 128  // of one child with all below it
-	formerBytesMax    = 1 << 20
-	formerAgain       = time.Hour // between two exchanges while nothing changes
+	formerRootsMax         = 4096 // at one site
+	formerPerChildMax      = 128  // of one child with all below it
+	formerBytesMax         = 1 << 20
+	formerExchangeInterval = time.Hour // between two exchanges while nothing changes
 )
 
 // formerRoots keeps the roots under which sites signed before they joined this tree, so that those signatures stay verifiable. Child and parent
@@ -40,7 +40,7 @@ type formerDocument struct {
 
 func (t *Tree) openFormerRoots() {
 	docs := t.Documents()
-	t.former = &formerRoots{t: t, docs: docs, all: docstore.Open[*formerDocument](docs, "former roots", formerMax)}
+	t.former = &formerRoots{t: t, docs: docs, all: docstore.Open[*formerDocument](docs, "former roots", formerRootsMax)}
 	t.Replicate(link.KindFormer, t.former.serve, t.former.uplink)
 	if err := t.former.load(); err != nil { // run tries again
 		t.Log.Warn("the former roots cannot be read", "error", err)
@@ -106,11 +106,11 @@ func (f *formerRoots) store(ctx context.Context, from identity.Site, list []enro
 		if _, err := f.all.Get(id); err == nil {
 			continue
 		}
-		held, err := f.list(from.Contains)
+		stored, err := f.list(from.Contains)
 		if err != nil {
 			return err
 		}
-		if f.t.Site.Above(from) && len(held) >= formerPerChildMax {
+		if f.t.Site.Above(from) && len(stored) >= formerPerChildMax {
 			return fmt.Errorf("%s tells of more than %d former roots", from, formerPerChildMax)
 		}
 		r.Until = r.Until.UTC()
@@ -154,7 +154,7 @@ func (f *formerRoots) uplink(ctx context.Context, parent identity.Site, open fun
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-time.After(formerAgain):
+		case <-time.After(formerExchangeInterval):
 		}
 	}
 	return nil

@@ -22,54 +22,54 @@ import (
 )
 
 const (
-	healthEvery    = 4 * time.Second
-	healthEveryMax = time.Minute // where looking is costly, as with a very long block list
-	healthAgeMax   = 3 * healthEveryMax
-	healthWait     = 2 * time.Second  // for another node, or the parent
-	followerEvery  = 10 * time.Second // a node that does not lead gathers the site's health only for its own views
-	leaderlessTell = 10 * time.Second
+	healthInterval           = 4 * time.Second
+	healthIntervalMax        = time.Minute // where looking is costly, as with a very long block list
+	healthAgeMax             = 3 * healthIntervalMax
+	healthTimeout            = 2 * time.Second  // for another node, or the parent
+	followerHealthInterval   = 10 * time.Second // a node that does not lead gathers the site's health only for its own views
+	leaderlessReportInterval = 10 * time.Second
 )
 
-// sample is an encoded report with its time.
-type sample struct {
+// healthSample is an encoded report with its time.
+type healthSample struct {
 	at      time.Time
 	encoded []byte
 	stuck   bool
 }
 
-// reports is the health of this node and of its site, as last gathered.
-type reports struct{ node, site atomic.Pointer[sample] }
+// healthReports is the health of this node and of its site, as last gathered.
+type healthReports struct{ node, site atomic.Pointer[healthSample] }
 
-// read returns nothing of a report that is no longer renewed: a node that hangs must not look well.
-func (s *sample) read() sample {
+// ifFresh returns nothing of a report that is no longer renewed: a node that hangs must not look well.
+func (s *healthSample) ifFresh() healthSample {
 	if s == nil || time.Since(s.at) > healthAgeMax {
-		return sample{}
+		return healthSample{}
 	}
 	return *s
 }
 
-func sampleOf(h *wire.SiteHealth) *sample {
+func sampleOf(h *wire.SiteHealth) *healthSample {
 	stuck := slices.ContainsFunc(h.Problems, func(p *wire.SiteProblem) bool { return p.Id == sitehealth.Ledger })
-	return &sample{time.Now(), register.EncodeHealth(h), stuck}
+	return &healthSample{time.Now(), register.EncodeHealth(h), stuck}
 }
 
 // watchHealth keeps the reports current until ctx ends. It needs no commit, so it goes on while the ledger is read-only.
 func (t *Tree) watchHealth(ctx context.Context) error {
 	var pacer sitehealth.Pacer
-	var gathered, told time.Time
+	var gathered, reportedAt time.Time
 	for pause := time.Second; task.Sleep(ctx, pause); {
 		began := time.Now()
 		own := sitehealth.Merge(t.NodeHealth(ctx))
 		t.health.node.Store(sampleOf(own))
-		pause = min(max(healthEvery, 20*time.Since(began)), healthEveryMax)
-		leaderless := t.leaderless()
-		if !t.Cluster.IsLeader() && !leaderless && time.Since(gathered) < followerEvery {
+		pause = min(max(healthInterval, 20*time.Since(began)), healthIntervalMax)
+		leaderless := t.isLeaderless()
+		if !t.Cluster.IsLeader() && !leaderless && time.Since(gathered) < followerHealthInterval {
 			continue
 		}
 		gathered = time.Now()
-		t.health.site.Store(sampleOf(pacer.Next(gathered, sitehealth.Merge(append([]*wire.SiteHealth{own}, t.healthOfFellows(ctx)...)...))))
-		if leaderless && time.Since(told) >= leaderlessTell && !slices.ContainsFunc(t.living(), func(node string) bool { return node < t.Config.Node }) {
-			told = time.Now()
+		t.health.site.Store(sampleOf(pacer.Next(gathered, sitehealth.Merge(append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)...))))
+		if leaderless && time.Since(reportedAt) >= leaderlessReportInterval && !slices.ContainsFunc(t.aliveNodes(), func(node string) bool { return node < t.Config.Node }) {
+			reportedAt = time.Now()
 			if err := t.reportHealth(ctx); err != nil {
 				t.Log.Debug("the parent has not heard that this site has no leader", "error", err)
 			}
@@ -78,13 +78,13 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 	return nil
 }
 
-// leaderless tells that this node has known no leader for longer than an election takes.
-func (t *Tree) leaderless() bool { return t.Cluster.ReadOnly() != nil }
+// isLeaderless tells that this node has known no leader for longer than an election takes.
+func (t *Tree) isLeaderless() bool { return t.Cluster.ReadOnly() != nil }
 
-func (t *Tree) healthOfFellows(ctx context.Context) []*wire.SiteHealth {
-	ctx, cancel := context.WithTimeout(ctx, healthWait)
+func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
+	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
-	nodes := t.fellows()
+	nodes := t.otherNodes()
 	list := make([]*wire.SiteHealth, len(nodes))
 	var asking task.Group
 	for i, node := range nodes {
@@ -114,29 +114,29 @@ func (t *Tree) reportHealth(ctx context.Context) error {
 	if parent.Site == "" {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*healthWait)
+	ctx, cancel := context.WithTimeout(ctx, 2*healthTimeout)
 	defer cancel()
 	s, err := uplink.Call(ctx, t.mesh.Link, parent, link.KindHealth)
 	if err != nil {
 		return err
 	}
-	return register.ReportHealth(ctx, s, t.Site, t.health.site.Load().read().encoded)
+	return register.ReportHealth(ctx, s, t.Site, t.health.site.Load().ifFresh().encoded)
 }
 
 // addHealth adds to a summary what only this node's memory has.
 func (t *Tree) addHealth(sum *wire.Summary) {
-	if t.health.node.Load().read().stuck {
+	if t.health.node.Load().ifFresh().stuck {
 		t.Register.Refresh(sum)
 	}
 	for _, s := range sum.Sites[1:] {
-		if s.Parent == sum.Site && t.keyRefused(s.Site, s.Online, time.Unix(0, s.Since)) {
+		if s.Parent == sum.Site && t.isKeyRefused(s.Site, s.Online, time.Unix(0, s.Since)) {
 			s.Health = register.EncodeHealth(sitehealth.SingleProblem(sitehealth.KeyRefused, api.SiteStuck, ""))
 		}
 	}
 }
 
-// keyRefused tells whether an offline child goes on trying with a replaced key. In an ordinary change of keys the old one is refused only for a moment.
-func (t *Tree) keyRefused(child string, online bool, since time.Time) bool {
+// isKeyRefused tells whether an offline child goes on trying with a replaced key. In an ordinary change of keys the old one is refused only for a moment.
+func (t *Tree) isKeyRefused(child string, online bool, since time.Time) bool {
 	at := t.mesh.Auth.LastKeyRefusal(identity.Site(child))
 	return !online && time.Since(at) < time.Minute && at.Sub(since) > wire.HeartbeatLost
 }
@@ -146,9 +146,9 @@ func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	view, _ := t.View() // a ledger that cannot be read is told of elsewhere
 	below, state := sitehealth.Survey(view), telemetry.OK
 	var parts []string
-	add := func(what string, is telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
+	add := func(label string, is telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
 		if len(sites) > 0 {
-			parts, state = append(parts, what+": "+sitehealth.Name(sites, wanted).EN), max(state, is)
+			parts, state = append(parts, label+": "+sitehealth.Name(sites, wanted).EN), max(state, is)
 		}
 	}
 	add("stuck", telemetry.Degraded, below.Stuck, sitehealth.AtLevel(api.SiteStuck))
@@ -160,14 +160,14 @@ func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 }
 
 func (t *Tree) checkKeys(context.Context) (telemetry.State, string) {
-	if why := t.Keys.LastError(); why != "" {
-		return telemetry.Degraded, why
+	if reason := t.Keys.LastError(); reason != "" {
+		return telemetry.Degraded, reason
 	}
 	return telemetry.OK, ""
 }
 
-// noQuorum tells that the site has lost its majority, as this node sees it.
-func (t *Tree) noQuorum() bool {
+// lacksQuorum tells that the site has lost its majority, as this node sees it.
+func (t *Tree) lacksQuorum() bool {
 	ro := t.Cluster.ReadOnly()
 	return ro != nil && errors.Is(ro.Err, cluster.ErrNoLeader)
 }

@@ -55,7 +55,7 @@ type Tree struct {
 	NodeHealth func(context.Context) *wire.SiteHealth // this node's part of the site's health
 	Holdings   func() *wire.Holdings                  // see query.HubConfig
 
-	health   reports
+	health   healthReports
 	upload   *upload.Server
 	issue    *issue.Server
 	selector *reparent.ParentSelector
@@ -85,14 +85,14 @@ func (t *Tree) open(h *module.Host) error {
 	if err := t.openServers(); err != nil {
 		return err
 	}
-	health := func() []byte { return t.health.node.Load().read().encoded }
-	t.Serve(link.KindMember, (&membership.Handler{Join: t.takeIn, Site: t.tellSite, Vitals: t.Vitals, Health: health}).Serve)
+	health := func() []byte { return t.health.node.Load().ifFresh().encoded }
+	t.Serve(link.KindMember, (&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Vitals, Health: health}).Serve)
 	t.Lifecycle.Add(
 		lifecycle.Service{Name: "cascade", Order: 70, Budget: 3 * time.Second, Run: t.run, Why: "sessions end while the ledger still takes their last batch"},
-		lifecycle.Service{Name: "line", Order: 80, Budget: 2 * time.Second, Run: t.tellLine, Restart: true, Why: "it asks the cascade, and tells by gossip"},
+		lifecycle.Service{Name: "line", Order: 80, Budget: 2 * time.Second, Run: t.gossipNodeState, Restart: true, Why: "it asks the cascade, and tells by gossip"},
 		lifecycle.Service{Name: "site health", Order: 505, Budget: time.Second, Run: t.watchHealth, Restart: true, Why: "services that stop are no fault to report"},
 	)
-	t.countTree()
+	t.registerMetrics()
 	t.Health.Add("parent", t.checkParent)
 	t.Health.Add("sites", t.checkSites)
 	t.Health.Add(sitehealth.Keys, t.checkKeys)

@@ -16,15 +16,15 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// signsAfter is how long a node runs before other sites may rely on its signatures. Until then it can go back to an earlier release without more ado.
-const signsAfter = 24 * time.Hour
+// signingDelay is how long a node runs before other sites may rely on its signatures. Until then it can go back to an earlier release without more ado.
+const signingDelay = 24 * time.Hour
 
 func (t *Tree) openSignatures() {
 	docs := t.Documents()
 	t.Signatures = attest.New(attest.Config{
 		Site: t.Site, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Logger: t.Log.With("part", "signatures"),
 		Store:    signingStore{docs, docstore.Open[*signingRecord](docs, "signing records", 1<<20)},
-		Upgraded: t.allSign, Standby: t.standby, AcceptUnsigned: t.Config.AcceptUnsigned,
+		Upgraded: t.allNodesSign, Standby: t.isStandbyRelay, AcceptUnsigned: t.Config.AcceptUnsigned,
 	})
 	t.Observations.Signatures = t.Signatures
 	t.Counter("fengsui_signatures_refused_total", "Observations, acts and case events that were altered, or lacked a required signature.", t.Signatures.Refused)
@@ -43,24 +43,24 @@ func (t *Tree) checkSignatures(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-func (t *Tree) signs() bool { return t.SignsEarly.Load() || time.Since(t.Started) >= signsAfter }
+func (t *Tree) isSigning() bool { return t.SignsEarly.Load() || time.Since(t.Started) >= signingDelay }
 
-func (t *Tree) allSign() bool {
+func (t *Tree) allNodesSign() bool {
 	servers := t.Cluster.Servers()
 	for _, s := range servers {
 		if s.Node != t.Config.Node && !t.mesh.MetaOf(s.Node).Signs {
 			return false
 		}
 	}
-	return len(servers) > 0 && t.signs()
+	return len(servers) > 0 && t.isSigning()
 }
 
-// standby tells whether relay carries origin only as a backup parent, while the parent reports the site online.
-func (t *Tree) standby(relay, origin identity.Site) bool {
-	chart := t.Lineage.Document()
-	for _, site := range chart.Sites() {
-		p := chart.Place(site)
-		if p.Backup == "" || p.Backup == p.Next || p.Backup == p.Former || !chart.Contains(relay, p.Backup) || !chart.Contains(site, origin) || chart.Contains(relay, origin) {
+// isStandbyRelay tells whether relay carries origin only as a backup parent, while the parent reports the site online.
+func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
+	topo := t.Lineage.Document()
+	for _, site := range topo.Sites() {
+		p := topo.Place(site)
+		if p.Backup == "" || p.Backup == p.Next || p.Backup == p.Former || !topo.Contains(relay, p.Backup) || !topo.Contains(site, origin) || topo.Contains(relay, origin) {
 			continue
 		}
 		reports, _ := register.Reports(t.Table(schema.TableRegister), t.Site) // a ledger that cannot be read is reported elsewhere
@@ -102,7 +102,7 @@ func (s signingStore) Count(prefix string) (n int, _ error) {
 	return n, err
 }
 
-func (s signingStore) Put(ctx context.Context, id, what string, data []byte) error {
+func (s signingStore) Put(ctx context.Context, id, action string, data []byte) error {
 	all, err := s.records.All()
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ func (s signingStore) Put(ctx context.Context, id, what string, data []byte) err
 	if old := all[id]; old != nil {
 		r.Version = old.Version
 	}
-	if err := s.docs.Commit(ctx, id, what, s.records.Put(r)); !errors.Is(err, docstore.ErrChanged) { // else another session has just stored it
+	if err := s.docs.Commit(ctx, id, action, s.records.Put(r)); !errors.Is(err, docstore.ErrChanged) { // else another session has just stored it
 		return err
 	}
 	return nil

@@ -29,7 +29,7 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 		if err != nil {
 			return api.Invite{}, api.Problemf(api.CodeBadRequest, "", "site: %v", err)
 		}
-		if err := t.unclaimed(site); err != nil {
+		if err := t.checkNoPlatformOverlap(site); err != nil {
 			return api.Invite{}, err
 		}
 		inv.Purpose, inv.Site, inv.Node, inv.Approved = wire.PurposeSite, site, "", r.Approve
@@ -100,7 +100,7 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 	if node == t.Config.Node {
 		return out, nil // from here on the others do not talk to this node
 	}
-	if err := t.gone(ctx, node); err != nil {
+	if err := t.waitUntilRemoved(ctx, node); err != nil {
 		return out, api.Problemf(api.CodeNoQuorum, "", "%s is revoked, and not out of the cluster yet: %v", node, err)
 	}
 	return out, nil
@@ -123,8 +123,8 @@ func (t *Tree) ChildCodes() (list []identity.Site, _ error) {
 	return list, errors.Join(sitesErr, invitesErr)
 }
 
-// unclaimed refuses a code for a child site under which it could speak for a platform.
-func (t *Tree) unclaimed(site identity.Site) error {
+// checkNoPlatformOverlap refuses a code for a child site under which it could speak for a platform.
+func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
 	all, err := t.Platforms.Platforms()
 	for _, p := range all {
 		if p.Overlaps(site) {

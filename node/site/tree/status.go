@@ -40,7 +40,7 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		}
 	}
 	if !out.Connected {
-		t.advise(out, st.Err)
+		t.addAdvice(out, st.Err)
 	}
 	if leader != t.Config.Node {
 		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut) // no time: not cut
@@ -50,16 +50,16 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 	return out
 }
 
-// refusedFor is how long a parent that lets the site connect must refuse its heartbeat before the key is blamed: a change of keys takes less.
-const refusedFor = 15 * time.Second
+// keyRefusalThreshold is how long a parent that lets the site connect must refuse its heartbeat before the key is blamed: a change of keys takes less.
+const keyRefusalThreshold = 15 * time.Second
 
-// advise says why there is no link and what to do, where the network is not the reason.
-func (t *Tree) advise(p *api.ParentStatus, err error) {
+// addAdvice says why there is no link and what to do, where the network is not the reason.
+func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 	revoked := t.mesh.Link.Revoked()
-	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) && t.Up.unanswered() > refusedFor && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
+	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) && t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
 	switch {
 	case p.Holder == "":
-		if p.Error = "this site has no leader, and only the leader holds the link"; t.noQuorum() {
+		if p.Error = "this site has no leader, and only the leader holds the link"; t.lacksQuorum() {
 			p.Advice = &api.Wording{ZH: "启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", EN: api.QuorumAdvice}
 		}
 	case p.Holder != t.Config.Node:
@@ -102,7 +102,7 @@ func (t *Tree) checkClockOffset(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-func (t *Tree) countTree() {
+func (t *Tree) registerMetrics() {
 	t.Counter("fengsui_upload_received_total", "Records taken in from children.", func() uint64 { return t.upload.Stats().Records })
 	t.Counter("fengsui_upload_duplicates_total", "Batches of children that changed nothing: repeats, rivals, news out of order.", func() uint64 { return t.upload.Stats().Passed })
 	t.Counter("fengsui_upload_refused_total", "Batches and sessions of children refused.", func() uint64 { return t.upload.Stats().Refused })

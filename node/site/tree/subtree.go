@@ -17,21 +17,21 @@ func (t *Tree) Protected() []netip.Addr {
 	more := slices.Clone(t.Live.Load().Parent.Via)
 	more = append(more, addresses(t.Enrolment())...)
 	for _, way := range t.Lineage.Document().Ways(t.Site) {
-		more = append(more, t.find(way.Site).Addrs...)
+		more = append(more, t.locateAncestor(way.Site).Addrs...)
 	}
 	return t.mesh.Protected(more)
 }
 
-// others lists the nodes of this site that keep events besides this one. Nodes that share a store answer for each other.
-func (t *Tree) others() []string {
+// otherEventNodes lists the nodes of this site that keep events besides this one. Nodes that share a store answer for each other.
+func (t *Tree) otherEventNodes() []string {
 	if t.Config.Store.IsExternal() {
 		return nil
 	}
-	return t.fellows()
+	return t.otherNodes()
 }
 
-// fellows lists the other nodes of this site.
-func (t *Tree) fellows() (list []string) {
+// otherNodes lists the other nodes of this site.
+func (t *Tree) otherNodes() (list []string) {
 	for _, s := range t.Cluster.Servers() {
 		if s.Node != t.Config.Node {
 			list = append(list, s.Node)
@@ -40,8 +40,8 @@ func (t *Tree) fellows() (list []string) {
 	return list
 }
 
-// known lists every site below this one and the child it hangs below.
-func (t *Tree) known() ([]query.Place, error) {
+// knownSites lists every site below this one and the child it hangs below.
+func (t *Tree) knownSites() ([]query.Place, error) {
 	sum, err := t.Subtree()
 	if err != nil {
 		return nil, err
@@ -76,13 +76,13 @@ func (s lateSearcher) Search(ctx context.Context, q *wire.Query, found func(*wir
 	return s.t.Searcher.Search(ctx, q, found)
 }
 
-func (t *Tree) runShelves(ctx context.Context) error {
-	return t.Observations.Run(ctx, t.fellows, func(ctx context.Context, node string) (net.Conn, error) {
+func (t *Tree) runObservationSync(ctx context.Context) error {
+	return t.Observations.Run(ctx, t.otherNodes, func(ctx context.Context, node string) (net.Conn, error) {
 		return t.mesh.OpenNode(ctx, node, link.KindObservations)
 	})
 }
 
-// living lists the other nodes of this site that are alive.
-func (t *Tree) living() []string {
-	return slices.DeleteFunc(t.fellows(), func(node string) bool { return !t.mesh.Alive(node) })
+// aliveNodes lists the other nodes of this site that are alive.
+func (t *Tree) aliveNodes() []string {
+	return slices.DeleteFunc(t.otherNodes(), func(node string) bool { return !t.mesh.Alive(node) })
 }

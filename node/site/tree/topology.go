@@ -25,23 +25,23 @@ func (t *Tree) openSteering() {
 	log := t.Log.With("part", "topology")
 	t.Planner = &reparent.Planner{
 		Site: t.Site, Top: t.Cred.Root().Site(), Ledger: t.Table(schema.TableRegister), Register: t.Register, Signer: t.Signer(), Roots: t.Cred.Trust.Present(),
-		Self: t.self, IsLeader: t.Cluster.IsLeader, ChildrenReported: t.toldBelow, Settle: t.Settle, Logger: log,
+		Self: t.ownState, IsLeader: t.Cluster.IsLeader, ChildrenReported: t.childrenReported, Settle: t.Settle, Logger: log,
 	}
 	t.selector = &reparent.ParentSelector{
-		Site: t.Site, Tree: &t.Lineage, Probe: t.knock, Logger: log,
+		Site: t.Site, Tree: &t.Lineage, Probe: t.probeUplink, Logger: log,
 		EnrolledParent: func() identity.Site { return identity.Site(t.Enrolment().GetSite()) },
 		LastHeartbeat:  func() time.Time { return t.Up.heartbeat().Last },
 	}
 	t.Serve(link.KindTopology, t.Register.ServeTopology)
-	t.Health.Add("topology", t.check)
+	t.Health.Add("topology", t.checkTopology)
 	t.Gauge("fengsui_clocks_off", "Links below this site whose two clocks are too far apart.", func() uint64 {
 		_, count := t.clocksOff()
 		return uint64(count)
 	})
 }
 
-func (t *Tree) knock(ctx context.Context, at identity.Site) error {
-	s, err := uplink.Call(ctx, t.mesh.Link, t.find(at), link.KindTopology)
+func (t *Tree) probeUplink(ctx context.Context, at identity.Site) error {
+	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(at), link.KindTopology)
 	if err != nil {
 		return err
 	}
@@ -50,46 +50,46 @@ func (t *Tree) knock(ctx context.Context, at identity.Site) error {
 
 // AskAbove opens a stream for a certificate to the parent, from any node of the site.
 func (t *Tree) AskAbove(ctx context.Context) (net.Conn, error) {
-	s, err := uplink.Call(ctx, t.mesh.Link, t.find(identity.Site(t.Parent().GetSite())), link.KindRenew)
+	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(identity.Site(t.Parent().GetSite())), link.KindRenew)
 	if err != nil {
 		return nil, err
 	}
 	return s, nil
 }
 
-// find says where a site above is: as the configuration insists, else as the ledger remembers.
-func (t *Tree) find(site identity.Site) uplink.Parent {
-	given, known := t.Live.Load().Parent.AddressesOf(site.String()), t.Lineage.Document().Station(site).Addrs
+// locateAncestor says where a site above is: as the configuration insists, else as the ledger remembers.
+func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
+	configured, known := t.Live.Load().Parent.AddressesOf(site.String()), t.Lineage.Document().Station(site).Addrs
 	if home := t.Enrolment(); home.GetSite() == site.String() {
-		given, known = slices.Concat(t.Live.Load().Parent.Via, given), append(addresses(home), known...)
+		configured, known = slices.Concat(t.Live.Load().Parent.Via, configured), append(addresses(home), known...)
 		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may know only addresses that are gone
 			known = append(known, m.Parent.Addrs...)
 		}
 	}
-	if len(given) == 0 {
+	if len(configured) == 0 {
 		for _, addr := range known {
-			if !slices.Contains(given, addr) {
-				given = append(given, addr)
+			if !slices.Contains(configured, addr) {
+				configured = append(configured, addr)
 			}
 		}
 	}
-	return uplink.Parent{Site: site, Addrs: given}
+	return uplink.Parent{Site: site, Addrs: configured}
 }
 
-// withEachChart begins a loop anew with each chart: its sessions decide once what concerns the peer.
-func (t *Tree) withEachChart(run func(context.Context) error) func(context.Context) error {
+// restartOnTopologyChange begins a loop anew with each chart: its sessions decide once what concerns the peer.
+func (t *Tree) restartOnTopologyChange(run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
 		for ctx.Err() == nil && err == nil {
-			era, cancel := t.Lineage.Bind(ctx)
-			err = run(era)
+			runCtx, cancel := t.Lineage.Bind(ctx)
+			err = run(runCtx)
 			cancel()
 		}
 		return err
 	}
 }
 
-// refusal says why this site takes none that the topmost would send it.
-func (t *Tree) refusal() string {
+// adoptionRefusal says why this site takes none that the topmost would send it.
+func (t *Tree) adoptionRefusal() string {
 	switch {
 	case t.Config.Probe:
 		return "it is a probe"
@@ -100,13 +100,13 @@ func (t *Tree) refusal() string {
 }
 
 // addCounts adds the site's books to what it says of itself.
-func (t *Tree) addCounts(s *wire.SiteState, chart *topology.Document, lanes []*journal.LaneState) {
-	leaving := slices.DeleteFunc(chart.Sites(), func(site identity.Site) bool { return chart.Place(site).Former != t.Site })
-	for _, l := range lanes {
+func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.LaneState) {
+	leaving := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool { return topo.Place(site).Former != t.Site })
+	for _, l := range streams {
 		if s.Parent != "" && l.Pending() > 0 {
 			s.Backlog += l.Pending()
 			for _, site := range leaving {
-				if chart.Carries(site, l.Origin) && !slices.Contains(s.Owes, site.String()) {
+				if topo.Carries(site, l.Origin) && !slices.Contains(s.Owes, site.String()) {
 					s.Owes = append(s.Owes, site.String())
 				}
 			}
@@ -137,7 +137,7 @@ func (t *Tree) clocksOff() (string, int) {
 	return reparent.ClocksOff(view)
 }
 
-func (t *Tree) check(context.Context) (telemetry.State, string) {
+func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 	if err := t.Planner.Check(); err != nil {
 		return telemetry.Degraded, err.Error()
 	}
@@ -160,20 +160,20 @@ func (t *Tree) check(context.Context) (telemetry.State, string) {
 type Steering struct{ *reparent.Planner }
 
 // Steer commits an order.
-func (p Steering) Steer(ctx context.Context, o topology.Order) (topology.Document, error) {
-	c, err := p.Planner.ApplyOrder(ctx, o)
+func (s Steering) Steer(ctx context.Context, o topology.Order) (topology.Document, error) {
+	c, err := s.Planner.ApplyOrder(ctx, o)
 	return c, api.LedgerProblem(err)
 }
 
 // Export returns the signed chart.
-func (p Steering) Export() (api.SignedTopology, error) {
-	text, err := p.Planner.Export()
+func (s Steering) Export() (api.SignedTopology, error) {
+	text, err := s.Planner.Export()
 	return api.SignedTopology{PEM: text}, api.LedgerProblem(err)
 }
 
 // Import takes one.
-func (p Steering) Import(ctx context.Context, signed api.SignedTopology) (topology.Document, error) {
-	c, err := p.Planner.Import(ctx, signed.PEM)
+func (s Steering) Import(ctx context.Context, signed api.SignedTopology) (topology.Document, error) {
+	c, err := s.Planner.Import(ctx, signed.PEM)
 	return c, api.LedgerProblem(err)
 }
 

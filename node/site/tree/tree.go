@@ -59,15 +59,15 @@ func (t *Tree) openServers() error {
 		return err
 	}
 	if t.Hub, err = query.NewHub(query.HubConfig{
-		Site: t.Site, Tree: &t.Lineage, Known: t.known, Locate: t.locate, Forward: t.forwardQuery, Others: t.others, Logger: log,
+		Site: t.Site, Tree: &t.Lineage, Known: t.knownSites, Locate: t.locateChild, Forward: t.forwardQuery, Others: t.otherEventNodes, Logger: log,
 		Holdings: func() *wire.Holdings { return t.Holdings() },
-		Searcher: lateSearcher{t}, Living: t.living, Foreign: func(child identity.Site) query.Searcher { return t.Platforms.Searcher(child) },
+		Searcher: lateSearcher{t}, Living: t.aliveNodes, Foreign: func(child identity.Site) query.Searcher { return t.Platforms.Searcher(child) },
 	}); err != nil {
 		return err
 	}
 	t.Keys = keyrotation.New(keyrotation.Config{
 		Credentials: t.Cred, Register: t.Register, NodeKeys: t.mesh.NodeKeys, IsLeader: t.Cluster.IsLeader, LeaderChanged: t.Cluster.LeaderWatch,
-		Open: t.Up.openRenew, Renewed: t.mesh.Link.Renewed, Parent: t.parentChain, Tree: &t.Lineage, Roots: roots{t}, Resign: t.signAnew, Logger: log,
+		Open: t.Up.openRenew, Renewed: t.mesh.Link.Renewed, Parent: t.parentChain, Tree: &t.Lineage, Roots: roots{t}, Resign: t.resignStalePolicy, Logger: log,
 	})
 	t.openSteering()
 	t.openFormerRoots()
@@ -130,18 +130,18 @@ func (t *Tree) run(ctx context.Context) error {
 		}
 	})
 	for name, run := range map[string]func(context.Context) error{
-		"uplink": func(ctx context.Context) error { t.lead(ctx); return nil },
+		"uplink": func(ctx context.Context) error { t.runUplinkWhileLeader(ctx); return nil },
 		"keys":   t.Keys.Run,
 		"former": t.former.run,
 		"chart":  t.Planner.Run,
-		"roll":   func(ctx context.Context) error { t.expel(ctx); return nil },
+		"roll":   func(ctx context.Context) error { t.removeRevokedNodes(ctx); return nil },
 
 		"platforms": t.Platforms.Run,
-		"shelves":   t.runShelves,
+		"shelves":   t.runObservationSync,
 	} {
 		loops.Go(func() { _ = t.Lifecycle.Keep(ctx, name, run) }) // always nil
 	}
-	err := t.announce(ctx)
+	err := t.announceStart(ctx)
 	if err == nil {
 		<-ctx.Done()
 	}
@@ -154,22 +154,22 @@ func (t *Tree) run(ctx context.Context) error {
 	return err
 }
 
-// ErrTwin ends a node when another process has started on a copy of its disk.
-var ErrTwin = errors.New("another process runs on a copy of this disk: empty the data directory of one of them and enrol it anew")
+// ErrDiskCopy ends a node when another process has started on a copy of its disk.
+var ErrDiskCopy = errors.New("another process runs on a copy of this disk: empty the data directory of one of them and enrol it anew")
 
-// watchTwin returns when ctx ends, or with an error when the site has seen this node start again since: that was another process, and one of the
+// watchDiskCopy returns when ctx ends, or with an error when the site has seen this node start again since: that was another process, and one of the
 // two must end.
-func (t *Tree) watchTwin(ctx context.Context, count uint64) error {
+func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
 	ledger := t.Table(schema.TableRegister)
 	self := identity.Peer{Site: t.Site, Node: t.Config.Node, Key: t.Cred.NodeKey.Public()}
 	for {
 		changed := ledger.WatchTopic(register.TopicTrust)
-		seen, err := t.seen(self)
+		seen, err := t.startCount(self)
 		switch {
 		case err != nil:
 			return err
 		case seen > count:
-			return fmt.Errorf("%w (started %d times, this is the start number %d)", ErrTwin, seen, count)
+			return fmt.Errorf("%w (started %d times, this is the start number %d)", ErrDiskCopy, seen, count)
 		}
 		select {
 		case <-ctx.Done():
@@ -179,24 +179,24 @@ func (t *Tree) watchTwin(ctx context.Context, count uint64) error {
 	}
 }
 
-// tellSite tells another node of this site what it may have missed.
-func (t *Tree) tellSite(node identity.Peer) (membership.Site, error) {
+// siteStateFor tells another node of this site what it may have missed.
+func (t *Tree) siteStateFor(node identity.Peer) (membership.Site, error) {
 	roll, err := t.mesh.NodeKeys()
 	if err != nil {
 		return membership.Site{}, err
 	}
-	seen, err := t.seen(node)
+	seen, err := t.startCount(node)
 	return membership.Site{Roll: roll, Starts: seen}, err
 }
 
-// seen is how often a node of this site has started, by this replica.
-func (t *Tree) seen(node identity.Peer) (uint64, error) {
+// startCount is how often a node of this site has started, by this replica.
+func (t *Tree) startCount(node identity.Peer) (uint64, error) {
 	return register.Starts(t.Table(schema.TableRegister), node)
 }
 
-// announce tells the site that this node has started, again and again until that is written down. The error is that it must not go on: another
+// announceStart tells the site that this node has started, again and again until that is written down. The error is that it must not go on: another
 // process runs on a copy of its disk.
-func (t *Tree) announce(ctx context.Context) error {
+func (t *Tree) announceStart(ctx context.Context) error {
 	count, err := t.Cred.CountStart()
 	if err != nil {
 		return fmt.Errorf("count this start: %w", err)
@@ -213,9 +213,9 @@ func (t *Tree) announce(ctx context.Context) error {
 		err := t.Register.Started(ctx, start)
 		switch wire.CodeOf(err) {
 		case wire.CodeOK:
-			return t.watchTwin(ctx, count)
+			return t.watchDiskCopy(ctx, count)
 		case wire.CodeConflict:
-			return fmt.Errorf("%w: %w", ErrTwin, err)
+			return fmt.Errorf("%w: %w", ErrDiskCopy, err)
 		case wire.CodeRevoked, wire.CodeForbidden:
 			t.Log.Error("the site does not know this node any more", "error", err)
 		}

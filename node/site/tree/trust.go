@@ -39,17 +39,17 @@ func (r roots) Announce(ctx context.Context, line []*identity.Certificate) error
 
 // Times after which a site knows which versions stand below: a child tells when its line is there, and one that stays away is not waited for.
 const (
-	tellWithin = 10 * time.Second
-	tellMost   = time.Hour
+	childReportDelay   = 10 * time.Second
+	childReportTimeout = time.Hour
 )
 
 // RootsStatus is the roots of a line that are believed now.
-func RootsStatus(line []*identity.Certificate) []api.Root {
+func RootsStatus(certs []*identity.Certificate) []api.Root {
 	out := []api.Root{}
-	for i, c := range line {
+	for i, c := range certs {
 		r := api.Root{Fingerprint: c.Fingerprint().String(), Since: c.NotBefore(), Until: c.NotAfter()}
 		if i > 0 {
-			r.Until = line[i-1].NotBefore().Add(identity.Overlap)
+			r.Until = certs[i-1].NotBefore().Add(identity.Overlap)
 		}
 		if time.Now().Before(r.Until) {
 			out = append(out, r)
@@ -70,18 +70,18 @@ func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 	return RootsStatus(line), nil
 }
 
-// lookAtParent keeps in sight by which certificate the parent goes now. Sessions last for months, on connections made with the certificates of their
+// watchParentCertificate keeps in sight by which certificate the parent goes now. Sessions last for months, on connections made with the certificates of their
 // time; so one stream for a renewal is opened on each new connection, and asks for nothing. A site whose own certificates have lapsed may open no
 // other.
-func (t *Tree) lookAtParent(ctx context.Context, line *uplink.Uplink) error {
-	tick := time.NewTicker(lineLook)
+func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) error {
+	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
 	for {
 		if last := t.Up.parent.get(); last == nil || last.Retired() {
-			if s, err := line.Open(ctx, link.KindRenew); err == nil { // else there is no line, which others tell of
+			if s, err := up.Open(ctx, link.KindRenew); err == nil { // else there is no line, which others tell of
 				_ = s.Close()
 				t.Up.parent.set(s)
-				t.rememberParent(ctx, nil)
+				t.recordParent(ctx, nil)
 			}
 		}
 		select {
@@ -92,7 +92,7 @@ func (t *Tree) lookAtParent(ctx context.Context, line *uplink.Uplink) error {
 	}
 }
 
-// parentChain is what lookAtParent saw last; nil on nodes that do not hold the uplink, and while another site stands in.
+// parentChain is what watchParentCertificate saw last; nil on nodes that do not hold the uplink, and while another site stands in.
 func (t *Tree) parentChain() []*identity.Certificate {
 	s := t.Up.parent.get()
 	if s == nil || s.Peer().Site.String() != t.Parent().GetSite() {
@@ -103,8 +103,8 @@ func (t *Tree) parentChain() []*identity.Certificate {
 
 // The cluster's members follow the register: who is revoked there has no vote here.
 
-// expel takes revoked nodes out of the cluster while this node leads, until ctx ends.
-func (t *Tree) expel(ctx context.Context) {
+// removeRevokedNodes takes revoked nodes out of the cluster while this node leads, until ctx ends.
+func (t *Tree) removeRevokedNodes(ctx context.Context) {
 	c := t.Cluster
 	for ctx.Err() == nil {
 		lead, changed, again := c.LeaderWatch(), t.Register.Changed(), time.Minute
@@ -133,8 +133,8 @@ func (t *Tree) expel(ctx context.Context) {
 	}
 }
 
-// gone waits until the cluster is without a node.
-func (t *Tree) gone(ctx context.Context, node string) error {
+// waitUntilRemoved waits until the cluster is without a node.
+func (t *Tree) waitUntilRemoved(ctx context.Context, node string) error {
 	for {
 		list, err := t.Cluster.LeaderServers(ctx)
 		if err == nil && !slices.ContainsFunc(list, func(s cluster.Server) bool { return s.Node == node }) {
@@ -148,12 +148,12 @@ func (t *Tree) gone(ctx context.Context, node string) error {
 	}
 }
 
-// takeIn lets a node of this site into the cluster, or updates its address. A new machine may come under a name that still has a vote: its log is
+// admitNode lets a node of this site into the cluster, or updates its address. A new machine may come under a name that still has a vote: its log is
 // empty, so it begins without one, like any other.
-func (t *Tree) takeIn(ctx context.Context, peer identity.Peer, addr string) error {
+func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) error {
 	c := t.Cluster
 	node := peer.Node
-	seen, err := t.seen(peer)
+	seen, err := t.startCount(peer)
 	if err != nil {
 		return err
 	}

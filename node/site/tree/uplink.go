@@ -56,8 +56,8 @@ func (u *Upward) heartbeat() register.HeartbeatState {
 	return beat.State()
 }
 
-// unanswered is how long this node has held the uplink without an answer to a heartbeat, over any number of connections.
-func (u *Upward) unanswered() time.Duration {
+// unansweredFor is how long this node has held the uplink without an answer to a heartbeat, over any number of connections.
+func (u *Upward) unansweredFor() time.Duration {
 	last := u.heartbeat().Last
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -77,7 +77,7 @@ func (u *Upward) Open(ctx context.Context, kind link.Kind) (net.Conn, error) {
 	if line == nil {
 		return nil, uplink.ErrOffline
 	}
-	ctx, cancel := context.WithTimeout(ctx, renewBudget)
+	ctx, cancel := context.WithTimeout(ctx, openTimeout)
 	defer cancel()
 	s, err := line.Open(ctx, kind)
 	if err != nil {
@@ -86,8 +86,8 @@ func (u *Upward) Open(ctx context.Context, kind link.Kind) (net.Conn, error) {
 	return s, nil
 }
 
-// renewBudget is how long a renewal waits for a line before it looks again at what is wanted.
-const renewBudget = 5 * time.Second
+// openTimeout is how long a renewal waits for a line before it looks again at what is wanted.
+const openTimeout = 5 * time.Second
 
 // State is the line's state; not connected, since this node does not lead, where there is none.
 func (u *Upward) State() uplink.Status {
@@ -119,16 +119,16 @@ func (u *Upward) waits() []string {
 	return u.upload.Waits()
 }
 
-// lead holds the uplink while this node leads the site and the site has a parent.
-func (t *Tree) lead(ctx context.Context) {
+// runUplinkWhileLeader holds the uplink while this node leads the site and the site has a parent.
+func (t *Tree) runUplinkWhileLeader(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := t.Cluster.LeaderWatch()
 		parentChanged := t.Table(schema.TableRegister).Watch()
 		if t.Cluster.IsLeader() && t.Parent() != nil {
-			t.hold(ctx)
+			t.holdUplink(ctx)
 			select { // whatever ended it must not end the next one as fast as it can be made
 			case <-ctx.Done():
-			case <-time.After(holdAgain):
+			case <-time.After(uplinkRestartDelay):
 			}
 			continue
 		}
@@ -140,15 +140,15 @@ func (t *Tree) lead(ctx context.Context) {
 	}
 }
 
-// holdAgain is the pause before a leader makes the uplink anew.
-const holdAgain = 100 * time.Millisecond
+// uplinkRestartDelay is the pause before a leader makes the uplink anew.
+const uplinkRestartDelay = 100 * time.Millisecond
 
-// hold runs the uplink's loops until this node no longer leads, the line belongs at another site, or ctx ends.
-func (t *Tree) hold(ctx context.Context) {
+// holdUplink runs the uplink's loops until this node no longer leads, the line belongs at another site, or ctx ends.
+func (t *Tree) holdUplink(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	way := t.selector.Way()
-	loops, err := t.loops(way, cancel)
+	loops, err := t.uplinkLoops(way, cancel)
 	if err != nil {
 		t.Log.Error("the uplink cannot be made", "error", err)
 		select {
@@ -183,10 +183,10 @@ func (t *Tree) hold(ctx context.Context) {
 	t.Up.parent.set(nil)
 }
 
-// loops makes what runs on the leader: the line, one client for each interface, and the record of the parent. leave ends them all.
-func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) error, error) {
+// uplinkLoops makes what runs on the leader: the line, one client for each interface, and the record of the parent. leave ends them all.
+func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
-	line, err := uplink.New(uplink.Config{Transport: t.mesh.Link, Parent: func() uplink.Parent { return t.find(way.Site) }, Logger: log})
+	line, err := uplink.New(uplink.Config{Transport: t.mesh.Link, Parent: func() uplink.Parent { return t.locateAncestor(way.Site) }, Logger: log})
 	if err != nil {
 		return nil, err
 	}
@@ -220,17 +220,17 @@ func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) er
 	if err != nil {
 		return nil, err
 	}
-	asked, err := query.NewClient(query.ClientConfig{Site: t.Site, Hub: t.Hub, Open: open(link.KindQuery), Logger: log})
+	queries, err := query.NewClient(query.ClientConfig{Site: t.Site, Hub: t.Hub, Open: open(link.KindQuery), Logger: log})
 	if err != nil {
 		return nil, err
 	}
-	news := make(chan *wire.HeartbeatReply, 1)
+	replies := make(chan *wire.HeartbeatReply, 1)
 	beat, err := register.NewHeartbeat(register.HeartbeatConfig{Open: open(link.KindHeartbeat), Summary: t.Subtree, Logger: log, OnReply: func(r *wire.HeartbeatReply) {
 		if r.GetClockTrusted() {
 			t.Clock.CompareWithParent(time.Unix(0, r.GetTime()))
 		}
 		select {
-		case news <- r:
+		case replies <- r:
 		default: // the last one is still being written down
 		}
 	}})
@@ -239,7 +239,7 @@ func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) er
 	}
 	t.Up.set(line, up, beat)
 	loops := []func(context.Context) error{
-		line.Run, up.Run, t.withEachChart(down.Run), asked.Run, beat.Run,
+		line.Run, up.Run, t.restartOnTopologyChange(down.Run), queries.Run, beat.Run,
 		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindTopology)) },
 		func(ctx context.Context) error {
 			if t.selector.Watch(ctx, way); ctx.Err() == nil {
@@ -249,9 +249,9 @@ func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) er
 			return nil
 		},
 		func(ctx context.Context) error { return t.Observations.Uplink(ctx, open(link.KindObservations)) },
-		func(ctx context.Context) error { return t.hearParent(ctx, news) },
-		func(ctx context.Context) error { return t.lookAtParent(ctx, line) },
-		func(ctx context.Context) error { return t.watchLine(ctx, line, up, &last) },
+		func(ctx context.Context) error { return t.recordHeartbeatReplies(ctx, replies) },
+		func(ctx context.Context) error { return t.watchParentCertificate(ctx, line) },
+		func(ctx context.Context) error { return t.watchStuckLink(ctx, line, up, &last) },
 	}
 	for kind, run := range t.uplinks {
 		loops = append(loops, func(ctx context.Context) error { return run(ctx, way.Site, open(kind)) })
@@ -261,8 +261,8 @@ func (t *Tree) loops(way topology.Way, leave func()) ([]func(context.Context) er
 
 // Times after which a parent's node that takes nothing is left for another.
 const (
-	lineLook  = time.Second
-	lineStuck = 5 * time.Second
+	linkCheckInterval = time.Second
+	linkStuckTimeout  = 5 * time.Second
 )
 
 // lastStream is the stream of a kind opened last: it tells which node of the parent is meant.
@@ -283,9 +283,9 @@ func (l *lastStream) get() *link.Stream {
 	return l.s
 }
 
-// watchLine moves the line to another node of the parent when the present one answers but takes no records: it may have lost its own site.
-func (t *Tree) watchLine(ctx context.Context, line *uplink.Uplink, up *upload.Client, last *lastStream) error {
-	tick := time.NewTicker(lineLook)
+// watchStuckLink moves the line to another node of the parent when the present one answers but takes no records: it may have lost its own site.
+func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *upload.Client, last *lastStream) error {
+	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
 	before, since := up.Stats(), time.Now()
 	for {
@@ -301,7 +301,7 @@ func (t *Tree) watchLine(ctx context.Context, line *uplink.Uplink, up *upload.Cl
 			}
 			continue
 		}
-		if s := last.get(); s != nil && time.Since(since) > lineStuck && line.Status().Connected {
+		if s := last.get(); s != nil && time.Since(since) > linkStuckTimeout && line.Status().Connected {
 			t.Log.Warn("the parent's node takes no records: trying another", "peer", s.Peer().String())
 			line.Avoid(s)
 			before, since = now, time.Now()
@@ -310,7 +310,7 @@ func (t *Tree) watchLine(ctx context.Context, line *uplink.Uplink, up *upload.Cl
 }
 
 // uplinkParent says at which site the line belongs now, and where that is.
-func (t *Tree) uplinkParent() uplink.Parent { return t.find(t.selector.Way().Site) }
+func (t *Tree) uplinkParent() uplink.Parent { return t.locateAncestor(t.selector.Way().Site) }
 
 func addresses(p *wire.Parent) []string {
 	var list []string
@@ -320,9 +320,9 @@ func addresses(p *wire.Parent) []string {
 	return list
 }
 
-// rememberParent keeps the ledger's record of the parent as the parent tells and shows it, so that the site finds it again after any restart and
+// recordParent keeps the ledger's record of the parent as the parent tells and shows it, so that the site finds it again after any restart and
 // knows its newest key.
-func (t *Tree) rememberParent(ctx context.Context, nodes []*wire.NodeAddress) {
+func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
 	p := t.Enrolment()
 	if p == nil {
 		return
@@ -338,26 +338,26 @@ func (t *Tree) rememberParent(ctx context.Context, nodes []*wire.NodeAddress) {
 	}
 }
 
-// hearParent writes down what heartbeats bring.
-func (t *Tree) hearParent(ctx context.Context, news <-chan *wire.HeartbeatReply) error {
-	t.rememberParent(ctx, nil)
+// recordHeartbeatReplies writes down what heartbeats bring.
+func (t *Tree) recordHeartbeatReplies(ctx context.Context, replies <-chan *wire.HeartbeatReply) error {
+	t.recordParent(ctx, nil)
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case r := <-news:
-			t.rememberParent(ctx, r.GetNodes())
+		case r := <-replies:
+			t.recordParent(ctx, r.GetNodes())
 		}
 	}
 }
 
-// lineEvery is how often the leader looks whether the other nodes know what it knows of the line upward.
-const lineEvery = 2 * time.Second
+// gossipInterval is how often the leader looks whether the other nodes know what it knows of the line upward.
+const gossipInterval = 2 * time.Second
 
-// tellLine lets the other nodes know when the site is cut off: only the leader holds the line, and people may be logged in at any. It also
+// gossipNodeState lets the other nodes know when the site is cut off: only the leader holds the line, and people may be logged in at any. It also
 // tells them whether this node has a source.
-func (t *Tree) tellLine(ctx context.Context) error {
-	tick := time.NewTicker(lineEvery)
+func (t *Tree) gossipNodeState(ctx context.Context) error {
+	tick := time.NewTicker(gossipInterval)
 	defer tick.Stop()
 	for {
 		select {
@@ -371,8 +371,8 @@ func (t *Tree) tellLine(ctx context.Context) error {
 				cut = p.DisconnectedSince.UTC().Format(time.RFC3339)
 			}
 		}
-		if meta, role := t.mesh.MetaOf(t.Config.Node), t.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.signs() {
-			meta.Cut, meta.Role, meta.Signs = cut, role, t.signs()
+		if meta, role := t.mesh.MetaOf(t.Config.Node), t.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.isSigning() {
+			meta.Cut, meta.Role, meta.Signs = cut, role, t.isSigning()
 			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // it spreads all the same, only later
 				t.Log.Debug("the other nodes have not heard of the line upward yet", "error", err)
 			}

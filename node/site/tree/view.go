@@ -49,7 +49,7 @@ func (t *Tree) Sites(context.Context) ([]api.Site, error) {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
 			s := siteOf(m)
-			s.KeyRefused = s.State == "approved" && t.keyRefused(s.Site, s.Link == "online", s.Since)
+			s.KeyRefused = s.State == "approved" && t.isKeyRefused(s.Site, s.Link == "online", s.Since)
 			list = append(list, s)
 		}
 		return err
@@ -87,9 +87,9 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	return out, err
 }
 
-// locate names the other nodes of this site where an online child may be, first the one that hears its heartbeat. When a child's line moves, the sessions
+// locateChild names the other nodes of this site where an online child may be, first the one that hears its heartbeat. When a child's line moves, the sessions
 // that were open stay where they are.
-func (t *Tree) locate(child identity.Site) []string {
+func (t *Tree) locateChild(child identity.Site) []string {
 	node := t.Platforms.ConnectedNode(child)
 	_ = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		m, err := register.MemberOf(b, wire.PurposeSite, child, "")
@@ -101,7 +101,7 @@ func (t *Tree) locate(child identity.Site) []string {
 	if node == "" {
 		return nil
 	}
-	list := t.fellows()
+	list := t.otherNodes()
 	if i := slices.Index(list, node); i > 0 {
 		list[0], list[i] = list[i], list[0]
 	}
@@ -110,13 +110,13 @@ func (t *Tree) locate(child identity.Site) []string {
 
 // Subtree is what this site knows of itself and everything below it.
 func (t *Tree) Subtree() (sum *wire.Summary, err error) {
-	self := t.self()
-	foreign, err := t.Platforms.Sites()
+	self := t.ownState()
+	thirdParty, err := t.Platforms.Sites()
 	if err != nil {
 		return nil, err
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
-		sum, err = register.WholeSubtree(b, self, foreign...)
+		sum, err = register.WholeSubtree(b, self, thirdParty...)
 		return err
 	})
 	if err == nil {
@@ -164,13 +164,13 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 	}, err
 }
 
-// self is what this site says of itself.
-func (t *Tree) self() *wire.SiteState {
-	chart, certificate := t.Lineage.Document(), t.Cred.SiteCertificate()
+// ownState is what this site says of itself.
+func (t *Tree) ownState() *wire.SiteState {
+	topo, certificate := t.Lineage.Document(), t.Cred.SiteCertificate()
 	key := certificate.PublicKey().Fingerprint()
 	s := &wire.SiteState{
 		Site: t.Site.String(), Name: t.SiteName(), Version: t.Version, Since: t.Started.UnixNano(), Key: key[:], Certified: certificate.NotBefore().Unix(),
-		Chart: chart.Number(), Probe: t.Config.Probe, Refuses: t.refusal(), Trouble: t.selector.MoveError(), Health: t.health.site.Load().read().encoded,
+		Chart: topo.Number(), Probe: t.Config.Probe, Refuses: t.adoptionRefusal(), Trouble: t.selector.MoveError(), Health: t.health.site.Load().ifFresh().encoded,
 	}
 	leader, _ := t.Cluster.Leader()
 	for _, srv := range t.Cluster.Servers() {
@@ -192,8 +192,8 @@ func (t *Tree) self() *wire.SiteState {
 		s.Offset = new(-offset.Nanoseconds())
 	}
 	_ = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		lanes, err := journal.Streams(b, 0)
-		t.addCounts(s, chart, lanes)
+		streams, err := journal.Streams(b, 0)
+		t.addCounts(s, topo, streams)
 		return err
 	})
 	return s
@@ -217,10 +217,10 @@ func (r roots) Announced() (line []*identity.Certificate, err error) {
 	return line, err
 }
 
-// signAnew issues one document of this site again that is signed with a key which it, or a site above, has replaced, or under a former root; false when there is none. Who hears
+// resignStalePolicy issues one document of this site again that is signed with a key which it, or a site above, has replaced, or under a former root; false when there is none. Who hears
 // of the change would refuse it otherwise, though it still stands. A document of which somebody below holds a version that this site does not know, after
 // a restored backup, is left to a person: to issue the older text again would undo the newer one.
-func (t *Tree) signAnew(ctx context.Context) (bool, error) {
+func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	docs, err := t.PolicyStore().Documents()
 	docs = slices.DeleteFunc(docs, func(d *wire.StoredDocument) bool {
 		if d.GetHeader().GetIssuer() != t.Site.String() {
@@ -232,7 +232,7 @@ func (t *Tree) signAnew(ctx context.Context) (bool, error) {
 	if err != nil || len(docs) == 0 { // as a rule, and after each enrolment: what follows reads a record of every child
 		return false, err
 	}
-	if told, err := t.toldBelow(); err != nil || !told {
+	if reported, err := t.childrenReported(); err != nil || !reported {
 		return false, err
 	}
 	var stale *wire.StoredDocument
@@ -259,22 +259,22 @@ func (t *Tree) signAnew(ctx context.Context) (bool, error) {
 	return true, err
 }
 
-// toldBelow tells whether every child has had the time to say which documents it holds.
-func (t *Tree) toldBelow() (bool, error) {
+// childrenReported tells whether every child has had the time to say which documents it holds.
+func (t *Tree) childrenReported() (bool, error) {
 	now := time.Now()
-	if now.Sub(t.Started) > tellMost {
+	if now.Sub(t.Started) > childReportTimeout {
 		return true, nil
 	}
-	told := true
+	reported := true
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		children, err := register.Members(b, wire.PurposeSite)
 		for _, c := range children {
 			l := c.GetLink()
-			if c.GetState() == wire.EnrolApproved && !c.GetStandby() && (!l.GetOnline() || now.Sub(time.Unix(0, l.GetSince())) < tellWithin) {
-				told = false
+			if c.GetState() == wire.EnrolApproved && !c.GetStandby() && (!l.GetOnline() || now.Sub(time.Unix(0, l.GetSince())) < childReportDelay) {
+				reported = false
 			}
 		}
 		return err
 	})
-	return told, err
+	return reported, err
 }
