@@ -10,7 +10,7 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// localBlob is a blob that lies in the library or the ledger; nil for any other.
+// localBlob returns a blob that a module or the ledger holds, or nil.
 func (t *Tree) localBlob(ref blob.Ref) []byte {
 	if body := t.KeptBlob(ref); body != nil {
 		return body
@@ -30,7 +30,7 @@ func (t *Tree) openBlobs() (err error) {
 	return err
 }
 
-// blobSources lets the leader alone ask the parent, and only for what no node of the site has.
+// blobSources lists where to fetch a blob. Only the leader asks the parent, and only after the site's own nodes.
 func (t *Tree) blobSources() (list []blob.Source) {
 	leader, _ := t.Cluster.Leader()
 	for _, node := range t.aliveNodes() {

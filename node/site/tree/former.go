@@ -19,14 +19,15 @@ import (
 
 // Limits of former roots.
 const (
-	formerRootsMax         = 4096 // at one site
-	formerPerChildMax      = 128  // of one child with all below it
+	formerRootsMax         = 4096 // per site
+	formerPerChildMax      = 128  // per child, including its subtree
 	formerBytesMax         = 1 << 20
-	formerExchangeInterval = time.Hour // between two exchanges while nothing changes
+	formerExchangeInterval = time.Hour // while nothing changes
 )
 
-// formerRoots keeps the roots under which sites signed before they joined this tree, so that those signatures stay verifiable. Child and parent
-// exchange them as one JSON list each way. Each is believed about its own code and those below, for which it could make certificates anyway.
+// formerRoots stores the roots under which sites signed before they joined this tree, so that those signatures stay
+// verifiable. Child and parent exchange them as one JSON list each way. Each side is trusted for its own code and those
+// below, for which it could issue certificates anyway.
 type formerRoots struct {
 	t    *Tree
 	docs *docstore.Store
@@ -42,7 +43,7 @@ func (t *Tree) openFormerRoots() {
 	docs := t.Documents()
 	t.former = &formerRoots{t: t, docs: docs, all: docstore.Open[*formerDocument](docs, "former roots", formerRootsMax)}
 	t.Replicate(link.KindFormer, t.former.serve, t.former.uplink)
-	if err := t.former.load(); err != nil { // run tries again
+	if err := t.former.load(); err != nil { // run retries
 		t.Log.Warn("the former roots cannot be read", "error", err)
 	}
 }
@@ -54,7 +55,7 @@ func (f *formerRoots) own() []enrol.FormerRoots {
 	return nil
 }
 
-// list returns those of the ledger that want selects.
+// list returns the former roots in the ledger whose site want selects.
 func (f *formerRoots) list(want func(identity.Site) bool) (list []enrol.FormerRoots, _ error) {
 	all, err := f.all.All()
 	for _, d := range all {
@@ -65,7 +66,7 @@ func (f *formerRoots) list(want func(identity.Site) bool) (list []enrol.FormerRo
 	return list, err
 }
 
-// load puts all that are known into force on this node.
+// load makes this node trust all known former roots.
 func (f *formerRoots) load() error {
 	list, err := f.list(func(identity.Site) bool { return true })
 	var parsed []identity.Former
@@ -78,7 +79,7 @@ func (f *formerRoots) load() error {
 	return err
 }
 
-// run follows the ledger until ctx ends.
+// run reloads the former roots whenever they change in the ledger, until ctx ends.
 func (f *formerRoots) run(ctx context.Context) error {
 	for {
 		changed := f.all.Watch()
@@ -93,7 +94,7 @@ func (f *formerRoots) run(ctx context.Context) error {
 	}
 }
 
-// store commits those that are new, and refuses what is not of from or a site below it.
+// store commits the new former roots in list. It refuses any that do not belong to from or a site below it.
 func (f *formerRoots) store(ctx context.Context, from identity.Site, list []enrol.FormerRoots) error {
 	for _, r := range list {
 		if _, err := r.Parse(); err != nil {
@@ -140,13 +141,13 @@ func (f *formerRoots) serve(ctx context.Context, conn net.Conn, peer identity.Pe
 	return json.NewEncoder(conn).Encode(ours)
 }
 
-// uplink exchanges them with the parent, at once and after each change.
+// uplink exchanges former roots with the parent, at once and after each change.
 func (f *formerRoots) uplink(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error {
 	retry := task.Backoff{First: time.Second, Max: 10 * time.Minute}
 	for ctx.Err() == nil {
 		changed := f.all.Watch()
 		if err := f.exchange(ctx, parent, open); err != nil {
-			f.t.Log.Debug("the former roots were not exchanged with the parent", "error", err) // an earlier release does not know them
+			f.t.Log.Debug("the former roots were not exchanged with the parent", "error", err) // an earlier release does not support this
 			retry.Wait(ctx)
 			continue
 		}

@@ -23,24 +23,24 @@ import (
 
 const (
 	healthInterval           = 4 * time.Second
-	healthIntervalMax        = time.Minute // where looking is costly, as with a very long block list
+	healthIntervalMax        = time.Minute // when a check is expensive, as with a very long block list
 	healthAgeMax             = 3 * healthIntervalMax
 	healthTimeout            = 2 * time.Second  // for another node, or the parent
-	followerHealthInterval   = 10 * time.Second // a node that does not lead gathers the site's health only for its own views
+	followerHealthInterval   = 10 * time.Second // a follower gathers the site's health only for its own views
 	leaderlessReportInterval = 10 * time.Second
 )
 
-// healthSample is an encoded report with its time.
+// healthSample is an encoded health report with its time.
 type healthSample struct {
 	at      time.Time
 	encoded []byte
 	stuck   bool
 }
 
-// healthReports is the health of this node and of its site, as last gathered.
+// healthReports holds the latest health of this node and of its site.
 type healthReports struct{ node, site atomic.Pointer[healthSample] }
 
-// ifFresh returns nothing of a report that is no longer renewed: a node that hangs must not look well.
+// ifFresh returns the sample, or the zero value if it is stale, so that a hung node does not look healthy.
 func (s *healthSample) ifFresh() healthSample {
 	if s == nil || time.Since(s.at) > healthAgeMax {
 		return healthSample{}
@@ -53,7 +53,8 @@ func sampleOf(h *wire.SiteHealth) *healthSample {
 	return &healthSample{time.Now(), register.EncodeHealth(h), stuck}
 }
 
-// watchHealth keeps the reports current until ctx ends. It needs no commit, so it goes on while the ledger is read-only.
+// watchHealth keeps the reports current until ctx ends. It needs no commit, so it continues while the ledger is
+// read-only.
 func (t *Tree) watchHealth(ctx context.Context) error {
 	var pacer sitehealth.Pacer
 	var gathered, reportedAt time.Time
@@ -78,7 +79,7 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 	return nil
 }
 
-// isLeaderless tells that this node has known no leader for longer than an election takes.
+// isLeaderless reports whether this node has known no leader for longer than an election takes.
 func (t *Tree) isLeaderless() bool { return t.Cluster.ReadOnly() != nil }
 
 func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
@@ -98,7 +99,7 @@ func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
 			if err != nil {
 				return
 			}
-			encoded, _ := membership.AskHealth(ctx, conn) // nothing: it stays silent
+			encoded, _ := membership.AskHealth(ctx, conn) // on error, the node stays marked as silent
 			if h := register.DecodeHealth(encoded); h != nil {
 				list[i] = h
 			}
@@ -108,7 +109,7 @@ func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
 	return list
 }
 
-// reportHealth stands in for the heartbeat, which only a leader sends.
+// reportHealth sends the site's health to the parent in place of the heartbeat, which only a leader sends.
 func (t *Tree) reportHealth(ctx context.Context) error {
 	parent := t.uplinkParent()
 	if parent.Site == "" {
@@ -123,7 +124,7 @@ func (t *Tree) reportHealth(ctx context.Context) error {
 	return register.ReportHealth(ctx, s, t.Site, t.health.site.Load().ifFresh().encoded)
 }
 
-// addHealth adds to a summary what only this node's memory has.
+// addHealth adds to a summary the health data that exists only in this node's memory.
 func (t *Tree) addHealth(sum *wire.Summary) {
 	if t.health.node.Load().ifFresh().stuck {
 		t.Register.Refresh(sum)
@@ -135,15 +136,17 @@ func (t *Tree) addHealth(sum *wire.Summary) {
 	}
 }
 
-// isKeyRefused tells whether an offline child goes on trying with a replaced key. In an ordinary change of keys the old one is refused only for a moment.
+// isKeyRefused reports whether an offline child keeps connecting with a replaced key. In a normal key change, the old
+// key is refused only briefly.
 func (t *Tree) isKeyRefused(child string, online bool, since time.Time) bool {
 	at := t.mesh.Auth.LastKeyRefusal(identity.Site(child))
 	return !online && time.Since(at) < time.Minute && at.Sub(since) > wire.HeartbeatLost
 }
 
-// checkSites is degraded for what degrades a site below and stops its alerts, blocks or change of keys. Blind spots are only named, as a node's own are.
+// checkSites is degraded if a site below cannot deliver alerts, enforce blocks or change its key. Blind spots are only
+// listed, as a node's own are.
 func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
-	view, _ := t.View() // a ledger that cannot be read is told of elsewhere
+	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	below, state := sitehealth.Survey(view), telemetry.OK
 	var parts []string
 	add := func(label string, is telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
@@ -166,7 +169,7 @@ func (t *Tree) checkKeys(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// lacksQuorum tells that the site has lost its majority, as this node sees it.
+// lacksQuorum reports whether the site has lost its quorum, as seen by this node.
 func (t *Tree) lacksQuorum() bool {
 	ro := t.Cluster.ReadOnly()
 	return ro != nil && errors.Is(ro.Err, cluster.ErrNoLeader)

@@ -28,7 +28,8 @@ import (
 	"fengsui/node/site/thirdparty"
 )
 
-// Tree is this site's place among sites. It serves the children and, on the leader, holds the uplink to the parent.
+// Tree connects this site to the tree of sites. It serves the children and, on the leader, holds the uplink to the
+// parent.
 type Tree struct {
 	*module.Host
 	mesh *mesh.Mesh
@@ -46,9 +47,9 @@ type Tree struct {
 
 	// Set by later modules.
 	Platforms *thirdparty.Gateway
-	Searcher  query.Searcher                           // answers queries; a module wraps the one that it finds here
+	Searcher  query.Searcher                           // answers queries; a module may wrap the current value
 	Throttle  func(context.Context, net.Conn) net.Conn // limits bulk transfers to the parent
-	Role      func() string                            // what this node tells the others of itself
+	Role      func() string                            // returns the role that this node gossips to the others
 	Vitals    func() api.Vitals
 	KeptBlob  func(blob.Ref) []byte // a blob that a module holds, or nil
 
@@ -63,7 +64,7 @@ type Tree struct {
 	uplinks  map[link.Kind]Uplink
 
 	mu      sync.Mutex
-	ctx     context.Context // of the sessions served; nil before run and after it
+	ctx     context.Context // parent context of the served sessions; nil before and after run
 	serving sync.WaitGroup
 }
 
@@ -103,7 +104,8 @@ func (t *Tree) open(h *module.Host) error {
 // Uplink sends a module's data to the parent, over streams that open makes, until ctx ends.
 type Uplink func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error
 
-// Replicate gives a kind of stream to a module: serve takes it from children, and up runs on the leader. Call it from Open.
+// Replicate assigns a kind of stream to a module: serve handles it for children, and up runs on the leader. Call it
+// from Open.
 func (t *Tree) Replicate(kind link.Kind, serve func(context.Context, net.Conn, identity.Peer) error, up Uplink) {
 	t.Serve(kind, serve)
 	t.uplinks[kind] = up

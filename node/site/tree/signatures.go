@@ -16,7 +16,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// signingDelay is how long a node runs before other sites may rely on its signatures. Until then it can go back to an earlier release without more ado.
+// signingDelay is how long a node runs before other sites may rely on its signatures. Until then it can simply be
+// downgraded to an earlier release.
 const signingDelay = 24 * time.Hour
 
 func (t *Tree) openSignatures() {
@@ -55,7 +56,8 @@ func (t *Tree) allNodesSign() bool {
 	return len(servers) > 0 && t.isSigning()
 }
 
-// isStandbyRelay tells whether relay carries origin only as a backup parent, while the parent reports the site online.
+// isStandbyRelay reports whether relay carries origin only as a backup parent, while the regular parent reports the
+// site as online.
 func (t *Tree) isStandbyRelay(relay, origin identity.Site) bool {
 	topo := t.Lineage.Document()
 	for _, site := range topo.Sites() {
@@ -111,7 +113,7 @@ func (s signingStore) Put(ctx context.Context, id, action string, data []byte) e
 	if old := all[id]; old != nil {
 		r.Version = old.Version
 	}
-	if err := s.docs.Commit(ctx, id, action, s.records.Put(r)); !errors.Is(err, docstore.ErrChanged) { // else another session has just stored it
+	if err := s.docs.Commit(ctx, id, action, s.records.Put(r)); !errors.Is(err, docstore.ErrChanged) { // ErrChanged means that another session has just stored it
 		return err
 	}
 	return nil

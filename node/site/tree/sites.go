@@ -18,7 +18,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Invite makes a token.
+// Invite creates a one-time enrolment token.
 func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, error) {
 	if t.Config.Probe {
 		return api.Invite{}, api.Problemf(api.CodeRefused, "invite at "+t.Parent().GetSite(), "%s is a probe: one node, with nothing below it", t.Site)
@@ -71,7 +71,8 @@ func siteOf(m *wire.Member) api.Site {
 	return out
 }
 
-// RemoveNode ends a node's enrolment. Whoever leads then takes it out of the cluster, which is waited for: the node asked may be the one that goes.
+// RemoveNode revokes a node's enrolment, and waits until the leader has removed it from the cluster. The node that
+// handles the call may be the one being removed.
 func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRemoval, error) {
 	out := api.NodeRemoval{Node: node}
 	servers := t.Cluster.Servers()
@@ -81,7 +82,7 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 	case !slices.ContainsFunc(servers, func(s cluster.Server) bool { return s.Node != node && s.Voter }):
 		return out, api.Problemf(api.CodeConflict, "", "%s is the last node of %s with a vote", node, t.Site)
 	}
-	if node == t.Config.Node { // it goes in peace; one that was stolen goes at once, whatever it holds
+	if node == t.Config.Node { // a node that leaves voluntarily must not take history with it; a stolen one is removed regardless
 		runs, err := t.mesh.Runs()
 		if err != nil {
 			return out, err
@@ -98,7 +99,7 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 	}
 	out.Revoked = true
 	if node == t.Config.Node {
-		return out, nil // from here on the others do not talk to this node
+		return out, nil // the other nodes no longer talk to this one
 	}
 	if err := t.waitUntilRemoved(ctx, node); err != nil {
 		return out, api.Problemf(api.CodeNoQuorum, "", "%s is revoked, and not out of the cluster yet: %v", node, err)
@@ -123,7 +124,7 @@ func (t *Tree) ChildCodes() (list []identity.Site, _ error) {
 	return list, errors.Join(sitesErr, invitesErr)
 }
 
-// checkNoPlatformOverlap refuses a code for a child site under which it could speak for a platform.
+// checkNoPlatformOverlap refuses a child's site code under which the child could speak for a third-party platform.
 func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
 	all, err := t.Platforms.Platforms()
 	for _, p := range all {
@@ -134,8 +135,8 @@ func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
 	return err
 }
 
-// listUnregistered lists a member of the cluster that the register does not know, so that it can be revoked: the first node of a migrated site,
-// if it has not started since. Nobody holds the key under which it is listed.
+// listUnregistered registers a cluster member that the register does not know, so that it can be revoked. That is the
+// first node of a migrated site, if it has not started since. It is registered under a throwaway key.
 func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 	if known, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node); err != nil || known {
 		return err
@@ -158,7 +159,8 @@ func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 	return nil
 }
 
-// HeldOnlyBy counts the runs whose records would go with a node: no other one of the site has their segment.
+// HeldOnlyBy counts the runs whose records would be lost with a node, because no other node of the site has their
+// segment.
 func HeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
 	for _, r := range runs {
 		if r.Dropped && !r.Expired && !slices.ContainsFunc(r.Holders, func(h string) bool { return h != node && slices.Contains(nodes, h) }) {

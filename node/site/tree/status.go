@@ -25,10 +25,10 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 	if st.Err != nil {
 		out.Error = st.Err.Error()
 	}
-	if errors.Is(st.Err, link.ErrRefused) { // it does not say why; a certificate is good only between two times
+	if errors.Is(st.Err, link.ErrRefused) { // the parent gives no reason, and a wrong clock invalidates certificates
 		out.Error += " (this clock says " + time.Now().Format(time.DateTime+" MST") + ": a clock that is wrong, here or there, is a common reason)"
 	}
-	if beat := t.Up.heartbeat(); st.Connected && !beat.Connected { // a line on which the parent takes nothing is none
+	if beat := t.Up.heartbeat(); st.Connected && !beat.Connected { // a link on which the parent accepts nothing counts as down
 		out.Connected, out.Since, out.Error = false, beat.Since, "it answers at "+st.Addr+" and takes nothing from this site yet"
 		if out.Since.IsZero() {
 			out.Since = st.Since
@@ -43,17 +43,18 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		t.addAdvice(out, st.Err)
 	}
 	if leader != t.Config.Node {
-		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut) // no time: not cut
+		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut) // an empty value means connected
 	} else if !out.Connected {
 		out.DisconnectedSince = out.Since
 	}
 	return out
 }
 
-// keyRefusalThreshold is how long a parent that lets the site connect must refuse its heartbeat before the key is blamed: a change of keys takes less.
+// keyRefusalThreshold is how long a reachable parent must refuse heartbeats before the site's key is blamed. A key
+// change takes less time.
 const keyRefusalThreshold = 15 * time.Second
 
-// addAdvice says why there is no link and what to do, where the network is not the reason.
+// addAdvice explains why there is no link and how to fix it, if the network is not the cause.
 func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 	revoked := t.mesh.Link.Revoked()
 	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) && t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())

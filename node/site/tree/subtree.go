@@ -22,7 +22,8 @@ func (t *Tree) Protected() []netip.Addr {
 	return t.mesh.Protected(more)
 }
 
-// otherEventNodes lists the nodes of this site that keep events besides this one. Nodes that share a store answer for each other.
+// otherEventNodes lists the site's other nodes that have their own event store. It is empty if the nodes share a store,
+// because any of them can then answer.
 func (t *Tree) otherEventNodes() []string {
 	if t.Config.Store.IsExternal() {
 		return nil
@@ -40,7 +41,7 @@ func (t *Tree) otherNodes() (list []string) {
 	return list
 }
 
-// knownSites lists every site below this one and the child it hangs below.
+// knownSites lists every site below this one, with the child through which it is reached.
 func (t *Tree) knownSites() ([]query.Place, error) {
 	sum, err := t.Subtree()
 	if err != nil {
@@ -53,7 +54,7 @@ func (t *Tree) knownSites() ([]query.Place, error) {
 	var list []query.Place
 	for _, s := range sum.GetSites() {
 		via := s.GetSite()
-		for range sum.GetSites() { // bounded: what children tell may hold a circle
+		for range sum.GetSites() { // bounded, because the children's reports may contain a cycle
 			if parent[via] == t.Site.String() {
 				list = append(list, query.Place{Site: identity.Site(s.GetSite()), Via: identity.Site(via)})
 				break
@@ -68,7 +69,7 @@ func (t *Tree) forwardQuery(ctx context.Context, node string) (net.Conn, error) 
 	return t.mesh.OpenNode(ctx, node, link.KindQuery)
 }
 
-// lateSearcher asks Tree.Searcher, which later modules set.
+// lateSearcher delegates to Tree.Searcher, which later modules set.
 type lateSearcher struct{ t *Tree }
 
 // Search implements query.Searcher.

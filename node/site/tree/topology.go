@@ -20,7 +20,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openSteering makes what changes the tree's shape, and what follows it.
+// openSteering creates the planner, which changes the topology, and the selector, which follows it.
 func (t *Tree) openSteering() {
 	log := t.Log.With("part", "topology")
 	t.Planner = &reparent.Planner{
@@ -48,7 +48,7 @@ func (t *Tree) probeUplink(ctx context.Context, at identity.Site) error {
 	return t.Register.CheckUplink(ctx, s)
 }
 
-// AskAbove opens a stream for a certificate to the parent, from any node of the site.
+// AskAbove opens a certificate renewal stream to the parent, from any node of the site.
 func (t *Tree) AskAbove(ctx context.Context) (net.Conn, error) {
 	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(identity.Site(t.Parent().GetSite())), link.KindRenew)
 	if err != nil {
@@ -57,12 +57,13 @@ func (t *Tree) AskAbove(ctx context.Context) (net.Conn, error) {
 	return s, nil
 }
 
-// locateAncestor says where a site above is: as the configuration insists, else as the ledger remembers.
+// locateAncestor returns the addresses of a site above: those in the configuration if there are any, and otherwise
+// those in the ledger.
 func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
 	configured, known := t.Live.Load().Parent.AddressesOf(site.String()), t.Lineage.Document().Station(site).Addrs
 	if home := t.Enrolment(); home.GetSite() == site.String() {
 		configured, known = slices.Concat(t.Live.Load().Parent.Via, configured), append(addresses(home), known...)
-		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may know only addresses that are gone
+		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may hold only outdated addresses
 			known = append(known, m.Parent.Addrs...)
 		}
 	}
@@ -76,7 +77,8 @@ func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
 	return uplink.Parent{Site: site, Addrs: configured}
 }
 
-// restartOnTopologyChange begins a loop anew with each chart: its sessions decide once what concerns the peer.
+// restartOnTopologyChange restarts run whenever the topology document changes, because its sessions decide only once
+// which policies apply to the peer.
 func (t *Tree) restartOnTopologyChange(run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
 		for ctx.Err() == nil && err == nil {
@@ -88,7 +90,7 @@ func (t *Tree) restartOnTopologyChange(run func(context.Context) error) func(con
 	}
 }
 
-// adoptionRefusal says why this site takes none that the topmost would send it.
+// adoptionRefusal returns why this site accepts no children that the top site moves to it, or "".
 func (t *Tree) adoptionRefusal() string {
 	switch {
 	case t.Config.Probe:
@@ -99,7 +101,7 @@ func (t *Tree) adoptionRefusal() string {
 	return ""
 }
 
-// addCounts adds the site's books to what it says of itself.
+// addCounts adds the site's reconciliation counts to its own state.
 func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.LaneState) {
 	leaving := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool { return topo.Place(site).Former != t.Site })
 	for _, l := range streams {
@@ -124,7 +126,7 @@ func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*
 	}
 }
 
-// Topology is the own site and everything below it.
+// Topology returns this site and all sites below it.
 func (t *Tree) Topology(context.Context) (api.TopologySite, error) { return t.View() }
 
 func (t *Tree) View() (api.TopologySite, error) {
@@ -133,7 +135,7 @@ func (t *Tree) View() (api.TopologySite, error) {
 }
 
 func (t *Tree) clocksOff() (string, int) {
-	view, _ := t.View() // a ledger that cannot be read is told of elsewhere
+	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	return reparent.ClocksOff(view)
 }
 
@@ -144,7 +146,7 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 	if way := t.selector.Way(); t.Cluster.IsLeader() && (way.Role == topology.Backup || way.Role == topology.Direct) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(), way.Site, way.Role)
 	}
-	view, _ := t.View() // a ledger that cannot be read is told of elsewhere
+	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	for s := range view.All() {
 		if s.TooOld {
 			return telemetry.Degraded, fmt.Sprintf("%s runs release %s, which is too old to deliver its alerts: upgrade it", s.Site, register.FirstRelease)
@@ -159,23 +161,23 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 // Steering changes the shape of the tree.
 type Steering struct{ *reparent.Planner }
 
-// Steer commits an order.
+// Steer commits a topology order.
 func (s Steering) Steer(ctx context.Context, o topology.Order) (topology.Document, error) {
 	c, err := s.Planner.ApplyOrder(ctx, o)
 	return c, api.LedgerProblem(err)
 }
 
-// Export returns the signed chart.
+// Export returns the signed topology document.
 func (s Steering) Export() (api.SignedTopology, error) {
 	text, err := s.Planner.Export()
 	return api.SignedTopology{PEM: text}, api.LedgerProblem(err)
 }
 
-// Import takes one.
+// Import commits a signed topology document.
 func (s Steering) Import(ctx context.Context, signed api.SignedTopology) (topology.Document, error) {
 	c, err := s.Planner.Import(ctx, signed.PEM)
 	return c, api.LedgerProblem(err)
 }
 
-// Steering is the planner with its errors as the API reports them.
+// Steering returns the planner, with its errors converted for the API.
 func (t *Tree) Steering() Steering { return Steering{t.Planner} }

@@ -25,7 +25,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openServers makes the servers of the four interfaces and registers who serves which stream.
+// openServers creates the servers of the four interfaces and registers their stream handlers.
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
 	sealer := t.Cred.Sealer
@@ -77,7 +77,7 @@ func (t *Tree) openServers() error {
 	t.Serve(link.KindHeartbeat, func(ctx context.Context, c net.Conn, p identity.Peer) error {
 		err := t.Register.ServeHeartbeats(ctx, c, p)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			c.(*link.Stream).HangUp() // offline means offline for every session: a question to it is not to wait
+			c.(*link.Stream).HangUp() // closes every session of the offline child, so that queries to it do not wait
 		}
 		return err
 	})
@@ -85,7 +85,7 @@ func (t *Tree) openServers() error {
 	t.Serve(link.KindRenew, t.Register.ServeRenew)
 	t.Serve(link.KindUpload, t.upload.Serve)
 	t.Serve(link.KindIssue, func(ctx context.Context, c net.Conn, p identity.Peer) error {
-		ctx, cancel := t.Lineage.Bind(ctx) // by the next chart other documents may concern the child
+		ctx, cancel := t.Lineage.Bind(ctx) // a new topology may change which policies apply to the child
 		defer cancel()
 		return t.issue.Serve(ctx, c, p)
 	})
@@ -94,7 +94,7 @@ func (t *Tree) openServers() error {
 	return nil
 }
 
-// Serve lets f serve the streams of a kind while the tree runs.
+// Serve registers f as the handler for streams of a kind, while the tree runs.
 func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.Peer) error) {
 	t.mesh.Link.Handle(kind, func(ctx context.Context, s *link.Stream) {
 		t.mu.Lock()
@@ -104,7 +104,7 @@ func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.
 		}
 		t.mu.Unlock()
 		if base == nil {
-			return // not running yet, or no more: the peer tries again
+			return // not running: the peer retries
 		}
 		defer t.serving.Done()
 		ctx, cancel := context.WithCancel(ctx)
@@ -116,7 +116,8 @@ func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.
 	})
 }
 
-// run serves the children and, while this node leads, holds the uplink, until ctx ends and every session with it.
+// run serves the children and, while this node is the leader, holds the uplink. It returns when ctx and all sessions
+// have ended.
 func (t *Tree) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -154,11 +155,11 @@ func (t *Tree) run(ctx context.Context) error {
 	return err
 }
 
-// ErrDiskCopy ends a node when another process has started on a copy of its disk.
+// ErrDiskCopy stops a node when another process has started on a copy of its disk.
 var ErrDiskCopy = errors.New("another process runs on a copy of this disk: empty the data directory of one of them and enrol it anew")
 
-// watchDiskCopy returns when ctx ends, or with an error when the site has seen this node start again since: that was another process, and one of the
-// two must end.
+// watchDiskCopy returns nil when ctx ends, or an error when the site records a later start of this node. That start was
+// another process, and one of the two must stop.
 func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
 	ledger := t.Table(schema.TableRegister)
 	self := identity.Peer{Site: t.Site, Node: t.Config.Node, Key: t.Cred.NodeKey.Public()}
@@ -179,7 +180,7 @@ func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
 	}
 }
 
-// siteStateFor tells another node of this site what it may have missed.
+// siteStateFor returns the membership state that another node of this site may have missed.
 func (t *Tree) siteStateFor(node identity.Peer) (membership.Site, error) {
 	roll, err := t.mesh.NodeKeys()
 	if err != nil {
@@ -189,13 +190,13 @@ func (t *Tree) siteStateFor(node identity.Peer) (membership.Site, error) {
 	return membership.Site{Roll: roll, Starts: seen}, err
 }
 
-// startCount is how often a node of this site has started, by this replica.
+// startCount returns how many times a node of this site has started, according to this replica.
 func (t *Tree) startCount(node identity.Peer) (uint64, error) {
 	return register.Starts(t.Table(schema.TableRegister), node)
 }
 
-// announceStart tells the site that this node has started, again and again until that is written down. The error is that it must not go on: another
-// process runs on a copy of its disk.
+// announceStart records this node's start in the ledger, and retries until that succeeds. An error means that the node
+// must stop, for example because another process runs on a copy of its disk.
 func (t *Tree) announceStart(ctx context.Context) error {
 	count, err := t.Cred.CountStart()
 	if err != nil {

@@ -17,33 +17,34 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// The document by which the topmost site tells the tree of its roots. Its body is their certificates, the newest first.
+// The policy with which the top site distributes its roots. Its body is their certificates, newest first.
 const (
 	kindRoots = "roots"
 	nameRoots = "tree"
 )
 
-// roots satisfies keys.Roots with a document.
+// roots implements keyrotation.Roots with a policy.
 type roots struct{ t *Tree }
 
-// Changed is closed with the next document.
+// Changed returns a channel that is closed when the next policy arrives.
 func (r roots) Changed() <-chan struct{} {
 	return r.t.Table(schema.TableIssue).WatchTopic(issue.TopicDocuments)
 }
 
-// Announce issues the next version.
+// Announce issues the next version of the policy with the list of roots.
 func (r roots) Announce(ctx context.Context, line []*identity.Certificate) error {
 	_, err := r.t.Publisher.Issue(ctx, issue.Draft{Kind: kindRoots, Name: nameRoots, Body: identity.MarshalPEM(line)})
 	return err
 }
 
-// Times after which a site knows which versions stand below: a child tells when its line is there, and one that stays away is not waited for.
+// A site knows its children's policy versions childReportDelay after their links are up. It waits at most
+// childReportTimeout for a child that stays offline.
 const (
 	childReportDelay   = 10 * time.Second
 	childReportTimeout = time.Hour
 )
 
-// RootsStatus is the roots of a line that are believed now.
+// RootsStatus returns those of the given roots, newest first, that are currently trusted.
 func RootsStatus(certs []*identity.Certificate) []api.Root {
 	out := []api.Root{}
 	for i, c := range certs {
@@ -58,7 +59,7 @@ func RootsStatus(certs []*identity.Certificate) []api.Root {
 	return out
 }
 
-// RenewRoot draws a new root of trust.
+// RenewRoot generates a new root of trust.
 func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 	if !t.Cred.IsTop() {
 		return nil, api.Problemf(api.CodeConflict, "ask a node of that site", "the root of trust is drawn at %s, the topmost site", t.Cred.Root().Site())
@@ -70,15 +71,15 @@ func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 	return RootsStatus(line), nil
 }
 
-// watchParentCertificate keeps in sight by which certificate the parent goes now. Sessions last for months, on connections made with the certificates of their
-// time; so one stream for a renewal is opened on each new connection, and asks for nothing. A site whose own certificates have lapsed may open no
-// other.
+// watchParentCertificate tracks the parent's current certificate. Sessions last for months, on connections that were
+// made with the certificates of their time. It therefore opens one renewal stream on each new connection, and requests
+// nothing on it. A site whose own certificates have expired may open no other kind of stream.
 func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) error {
 	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
 	for {
 		if last := t.Up.parent.get(); last == nil || last.Retired() {
-			if s, err := up.Open(ctx, link.KindRenew); err == nil { // else there is no line, which others tell of
+			if s, err := up.Open(ctx, link.KindRenew); err == nil { // otherwise the link is down, which is reported elsewhere
 				_ = s.Close()
 				t.Up.parent.set(s)
 				t.recordParent(ctx, nil)
@@ -92,7 +93,8 @@ func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) er
 	}
 }
 
-// parentChain is what watchParentCertificate saw last; nil on nodes that do not hold the uplink, and while another site stands in.
+// parentChain returns the chain that watchParentCertificate saw last. It is nil on nodes that do not hold the uplink,
+// and while the uplink goes to another site.
 func (t *Tree) parentChain() []*identity.Certificate {
 	s := t.Up.parent.get()
 	if s == nil || s.Peer().Site.String() != t.Parent().GetSite() {
@@ -101,9 +103,9 @@ func (t *Tree) parentChain() []*identity.Certificate {
 	return s.Peer().Chain[1:]
 }
 
-// The cluster's members follow the register: who is revoked there has no vote here.
+// The cluster's membership follows the register: a node that is revoked there loses its vote.
 
-// removeRevokedNodes takes revoked nodes out of the cluster while this node leads, until ctx ends.
+// removeRevokedNodes removes revoked nodes from the cluster while this node is the leader, until ctx ends.
 func (t *Tree) removeRevokedNodes(ctx context.Context) {
 	c := t.Cluster
 	for ctx.Err() == nil {
@@ -133,7 +135,7 @@ func (t *Tree) removeRevokedNodes(ctx context.Context) {
 	}
 }
 
-// waitUntilRemoved waits until the cluster is without a node.
+// waitUntilRemoved waits until the node is no longer in the cluster.
 func (t *Tree) waitUntilRemoved(ctx context.Context, node string) error {
 	for {
 		list, err := t.Cluster.LeaderServers(ctx)
@@ -148,8 +150,8 @@ func (t *Tree) waitUntilRemoved(ctx context.Context, node string) error {
 	}
 }
 
-// admitNode lets a node of this site into the cluster, or updates its address. A new machine may come under a name that still has a vote: its log is
-// empty, so it begins without one, like any other.
+// admitNode adds a node of this site to the cluster, or updates its address. A new machine may reuse a name that still
+// has a vote. Its log is empty, so it starts as a non-voter, like any other new node.
 func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) error {
 	c := t.Cluster
 	node := peer.Node
@@ -157,7 +159,7 @@ func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) e
 	if err != nil {
 		return err
 	}
-	listed, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node) // the first node of a migrated site is not, and has its log
+	listed, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node) // the first node of a migrated site is not listed, but has its log
 	if err != nil {
 		return err
 	}

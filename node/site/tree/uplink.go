@@ -22,15 +22,15 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Upward is the present uplink, for those who look at it.
+// Upward gives access to the current uplink.
 type Upward struct {
 	mu     sync.Mutex
-	line   *uplink.Uplink // nil while another node leads
+	line   *uplink.Uplink // nil while another node is the leader
 	upload *upload.Client
 	beat   *register.Heartbeat
 	since  time.Time
 
-	parent lastStream // shows whom the parent's nodes are now
+	parent lastStream // shows the parent's current certificates
 }
 
 func (u *Upward) set(line *uplink.Uplink, up *upload.Client, beat *register.Heartbeat) {
@@ -39,13 +39,14 @@ func (u *Upward) set(line *uplink.Uplink, up *upload.Client, beat *register.Hear
 	u.line, u.upload, u.beat, u.since = line, up, beat, time.Now()
 }
 
-// Offset is how far the parent's clock stands before ours, as the last heartbeat showed; false where there is none.
+// Offset returns the parent's clock minus this node's, from the last heartbeat. It returns false without a heartbeat
+// session.
 func (u *Upward) Offset() (time.Duration, bool) {
 	st := u.heartbeat()
 	return st.Offset, st.Connected
 }
 
-// heartbeat is how the session stands by which the parent knows this site to live; not connected where there is none.
+// heartbeat returns the state of the heartbeat session with the parent. It is not connected if there is no session.
 func (u *Upward) heartbeat() register.HeartbeatState {
 	u.mu.Lock()
 	beat := u.beat
@@ -56,7 +57,8 @@ func (u *Upward) heartbeat() register.HeartbeatState {
 	return beat.State()
 }
 
-// unansweredFor is how long this node has held the uplink without an answer to a heartbeat, over any number of connections.
+// unansweredFor returns how long this node has held the uplink without a heartbeat reply, over any number of
+// connections.
 func (u *Upward) unansweredFor() time.Duration {
 	last := u.heartbeat().Last
 	u.mu.Lock()
@@ -64,7 +66,7 @@ func (u *Upward) unansweredFor() time.Duration {
 	return min(time.Since(last), time.Since(u.since))
 }
 
-// openRenew opens a stream to the parent on which the site's key is certified anew.
+// openRenew opens a stream to the parent for renewing the site's certificate.
 func (u *Upward) openRenew(ctx context.Context) (net.Conn, error) {
 	return u.Open(ctx, link.KindRenew)
 }
@@ -86,10 +88,10 @@ func (u *Upward) Open(ctx context.Context, kind link.Kind) (net.Conn, error) {
 	return s, nil
 }
 
-// openTimeout is how long a renewal waits for a line before it looks again at what is wanted.
+// openTimeout is how long Open waits for the link, after which a renewal checks again whether it is still needed.
 const openTimeout = 5 * time.Second
 
-// State is the line's state; not connected, since this node does not lead, where there is none.
+// State returns the link's state. It is not connected if this node is not the leader.
 func (u *Upward) State() uplink.Status {
 	u.mu.Lock()
 	line, since := u.line, u.since
@@ -109,7 +111,7 @@ func (u *Upward) Uploads() upload.ClientStats {
 	return u.upload.Stats()
 }
 
-// waits says which records the parent does not take now, and why.
+// waits lists the records that the parent is not accepting, with the reasons.
 func (u *Upward) waits() []string {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -119,14 +121,14 @@ func (u *Upward) waits() []string {
 	return u.upload.Waits()
 }
 
-// runUplinkWhileLeader holds the uplink while this node leads the site and the site has a parent.
+// runUplinkWhileLeader holds the uplink while this node is the leader and the site has a parent.
 func (t *Tree) runUplinkWhileLeader(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := t.Cluster.LeaderWatch()
 		parentChanged := t.Table(schema.TableRegister).Watch()
 		if t.Cluster.IsLeader() && t.Parent() != nil {
 			t.holdUplink(ctx)
-			select { // whatever ended it must not end the next one as fast as it can be made
+			select { // avoids a busy loop if the uplink fails at once
 			case <-ctx.Done():
 			case <-time.After(uplinkRestartDelay):
 			}
@@ -140,10 +142,11 @@ func (t *Tree) runUplinkWhileLeader(ctx context.Context) {
 	}
 }
 
-// uplinkRestartDelay is the pause before a leader makes the uplink anew.
+// uplinkRestartDelay is the pause before a leader recreates the uplink.
 const uplinkRestartDelay = 100 * time.Millisecond
 
-// holdUplink runs the uplink's loops until this node no longer leads, the line belongs at another site, or ctx ends.
+// holdUplink runs the uplink's loops until this node is no longer the leader, the uplink must move to another site, or
+// ctx ends.
 func (t *Tree) holdUplink(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -183,7 +186,8 @@ func (t *Tree) holdUplink(ctx context.Context) {
 	t.Up.parent.set(nil)
 }
 
-// uplinkLoops makes what runs on the leader: the line, one client for each interface, and the record of the parent. leave ends them all.
+// uplinkLoops creates the loops that run on the leader: the link, one client for each interface, and the updater of the
+// parent's record. leave stops them all.
 func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
 	line, err := uplink.New(uplink.Config{Transport: t.mesh.Link, Parent: func() uplink.Parent { return t.locateAncestor(way.Site) }, Logger: log})
@@ -201,7 +205,7 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 				last.set(s)
 			}
 			if kind == link.KindUpload || kind == link.KindObservations {
-				return t.Throttle(ctx, s), nil // bulk takes its turn; what little else goes up does not
+				return t.Throttle(ctx, s), nil // only bulk data is throttled
 			}
 			return s, nil
 		}
@@ -231,7 +235,7 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 		}
 		select {
 		case replies <- r:
-		default: // the last one is still being written down
+		default: // the previous reply is still being recorded
 		}
 	}})
 	if err != nil {
@@ -259,13 +263,13 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 	return loops, nil
 }
 
-// Times after which a parent's node that takes nothing is left for another.
+// Intervals for switching from a parent's node that accepts no records to another.
 const (
 	linkCheckInterval = time.Second
 	linkStuckTimeout  = 5 * time.Second
 )
 
-// lastStream is the stream of a kind opened last: it tells which node of the parent is meant.
+// lastStream holds the most recently opened stream of a kind, which identifies the parent's node in use.
 type lastStream struct {
 	mu sync.Mutex
 	s  *link.Stream
@@ -283,7 +287,8 @@ func (l *lastStream) get() *link.Stream {
 	return l.s
 }
 
-// watchStuckLink moves the line to another node of the parent when the present one answers but takes no records: it may have lost its own site.
+// watchStuckLink moves the link to another node of the parent when the current one answers but accepts no records. That
+// node may be cut off from its own site.
 func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *upload.Client, last *lastStream) error {
 	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
@@ -309,7 +314,7 @@ func (t *Tree) watchStuckLink(ctx context.Context, line *uplink.Uplink, up *uplo
 	}
 }
 
-// uplinkParent says at which site the line belongs now, and where that is.
+// uplinkParent returns the site that the uplink should currently go to, with its addresses.
 func (t *Tree) uplinkParent() uplink.Parent { return t.locateAncestor(t.selector.Way().Site) }
 
 func addresses(p *wire.Parent) []string {
@@ -320,8 +325,8 @@ func addresses(p *wire.Parent) []string {
 	return list
 }
 
-// recordParent keeps the ledger's record of the parent as the parent tells and shows it, so that the site finds it again after any restart and
-// knows its newest key.
+// recordParent updates the ledger's record of the parent with its reported addresses and its presented key, so that the
+// site finds the parent after any restart and knows its newest key.
 func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
 	p := t.Enrolment()
 	if p == nil {
@@ -338,7 +343,7 @@ func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
 	}
 }
 
-// recordHeartbeatReplies writes down what heartbeats bring.
+// recordHeartbeatReplies records the parent's addresses from heartbeat replies.
 func (t *Tree) recordHeartbeatReplies(ctx context.Context, replies <-chan *wire.HeartbeatReply) error {
 	t.recordParent(ctx, nil)
 	for {
@@ -351,11 +356,11 @@ func (t *Tree) recordHeartbeatReplies(ctx context.Context, replies <-chan *wire.
 	}
 }
 
-// gossipInterval is how often the leader looks whether the other nodes know what it knows of the line upward.
+// gossipInterval is how often a node checks whether its gossiped state, such as that of the uplink, is up to date.
 const gossipInterval = 2 * time.Second
 
-// gossipNodeState lets the other nodes know when the site is cut off: only the leader holds the line, and people may be logged in at any. It also
-// tells them whether this node has a source.
+// gossipNodeState informs the other nodes when the site is cut off, because only the leader holds the uplink and users
+// may be logged in at any node. It also gossips whether this node has a source.
 func (t *Tree) gossipNodeState(ctx context.Context) error {
 	tick := time.NewTicker(gossipInterval)
 	defer tick.Stop()
@@ -373,7 +378,7 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 		}
 		if meta, role := t.mesh.MetaOf(t.Config.Node), t.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.isSigning() {
 			meta.Cut, meta.Role, meta.Signs = cut, role, t.isSigning()
-			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // it spreads all the same, only later
+			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // the update still spreads, only later
 				t.Log.Debug("the other nodes have not heard of the line upward yet", "error", err)
 			}
 		}

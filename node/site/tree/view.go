@@ -19,7 +19,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Invites lists what is known of invites; their secrets are known to nobody.
+// Invites lists the invites. Their secrets are not stored.
 func (t *Tree) Invites(context.Context) ([]api.Invite, error) {
 	list := []api.Invite{}
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
@@ -87,8 +87,8 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	return out, err
 }
 
-// locateChild names the other nodes of this site where an online child may be, first the one that hears its heartbeat. When a child's line moves, the sessions
-// that were open stay where they are.
+// locateChild lists the other nodes of this site that an online child may be connected to, starting with the one that
+// receives its heartbeat. When a child's link moves, its open sessions stay at the old node.
 func (t *Tree) locateChild(child identity.Site) []string {
 	node := t.Platforms.ConnectedNode(child)
 	_ = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
@@ -108,7 +108,7 @@ func (t *Tree) locateChild(child identity.Site) []string {
 	return list
 }
 
-// Subtree is what this site knows of itself and everything below it.
+// Subtree returns the summary of this site and all sites below it.
 func (t *Tree) Subtree() (sum *wire.Summary, err error) {
 	self := t.ownState()
 	thirdParty, err := t.Platforms.Sites()
@@ -125,7 +125,8 @@ func (t *Tree) Subtree() (sum *wire.Summary, err error) {
 	return sum, err
 }
 
-// Departed tells which sites and nodes have left the tree, as far as this site knows: sites whose child was revoked, and nodes that a site no longer lists.
+// Departed returns a function that reports whether a site or node has left the tree, as far as this site knows. That
+// covers the sites under a revoked child, and nodes that their site no longer lists.
 func (t *Tree) Departed() (func(site, node string) bool, error) {
 	sum, err := t.Subtree()
 	if err != nil {
@@ -144,7 +145,7 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 		return nil, err
 	}
 	var revoked []identity.Site
-	for _, p := range platforms { // those that stand are known above
+	for _, p := range platforms { // active platforms are already in nodes
 		revoked = append(revoked, p.Site)
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
@@ -164,7 +165,7 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 	}, err
 }
 
-// ownState is what this site says of itself.
+// ownState returns this site's report on itself.
 func (t *Tree) ownState() *wire.SiteState {
 	topo, certificate := t.Lineage.Document(), t.Cred.SiteCertificate()
 	key := certificate.PublicKey().Fingerprint()
@@ -199,7 +200,7 @@ func (t *Tree) ownState() *wire.SiteState {
 	return s
 }
 
-// Announced reads the newest version that has arrived here.
+// Announced returns the list of roots from the newest version of the policy that has arrived here.
 func (r roots) Announced() (line []*identity.Certificate, err error) {
 	t := r.t
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) error {
@@ -217,9 +218,11 @@ func (r roots) Announced() (line []*identity.Certificate, err error) {
 	return line, err
 }
 
-// resignStalePolicy issues one document of this site again that is signed with a key which it, or a site above, has replaced, or under a former root; false when there is none. Who hears
-// of the change would refuse it otherwise, though it still stands. A document of which somebody below holds a version that this site does not know, after
-// a restored backup, is left to a person: to issue the older text again would undo the newer one.
+// resignStalePolicy reissues one policy of this site that is signed with a key that this site or a site above has
+// replaced, or under a former root. It returns false if there is none. Without this, sites that learn of the key change
+// would refuse the policy although it is still valid. If a site below holds a version that this site does not know, as
+// after restoring a backup, the policy is left to an operator, because reissuing the older text would undo the newer
+// one.
 func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	docs, err := t.PolicyStore().Documents()
 	docs = slices.DeleteFunc(docs, func(d *wire.StoredDocument) bool {
@@ -229,7 +232,7 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 		_, err := issue.SignedBy(d.GetHeader(), enrol.Signatures{Credentials: t.Cred}, time.Now())
 		return !errors.Is(err, identity.ErrUntrusted)
 	})
-	if err != nil || len(docs) == 0 { // as a rule, and after each enrolment: what follows reads a record of every child
+	if err != nil || len(docs) == 0 { // the usual case, also after each enrolment; the code below reads a record of every child
 		return false, err
 	}
 	if reported, err := t.childrenReported(); err != nil || !reported {
@@ -259,7 +262,7 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	return true, err
 }
 
-// childrenReported tells whether every child has had the time to say which documents it holds.
+// childrenReported reports whether every child has had time to report its policies.
 func (t *Tree) childrenReported() (bool, error) {
 	now := time.Now()
 	if now.Sub(t.Started) > childReportTimeout {
