@@ -113,11 +113,11 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 }
 
 // decide is the shared body of approve, reject and revoke.
-func decide(call func(*api.Client, context.Context, string, string) (api.Site, error), reasoned bool, confirm func(*command.Flags) error) func(context.Context, command.Env, []string) error {
+func decide(call func(*api.Client, context.Context, string, string) (api.Site, error), hasReason bool, confirm func(*command.Flags) error) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
 		reason := new(string)
-		if reasoned {
+		if hasReason {
 			reason = f.String("reason", "", "told to the site")
 		}
 		c, err := f.ParseAndDial(args, 1, 1, "one site code, such as 440106")

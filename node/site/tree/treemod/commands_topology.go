@@ -17,8 +17,8 @@ import (
 	"fengsui/node/site/tree/treeview"
 )
 
-// treeEvery is how often the tree is asked for while it is watched, or an order waited for.
-const treeEvery = 500 * time.Millisecond
+// treePollInterval is how often the tree is asked for while it is watched, or an order waited for.
+const treePollInterval = 500 * time.Millisecond
 
 func topologyShowCommand() command.Command {
 	return command.Command{
@@ -65,7 +65,7 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 	if !*watch {
 		return show(e.Stdout)
 	}
-	return Watch(ctx, f, treeEvery, show)
+	return Watch(ctx, f, treePollInterval, show)
 }
 
 func topologyMoveCommand() command.Command {
@@ -81,28 +81,28 @@ its history and its cases, and its policies replace the old parent's. Moving it 
 			o := newTreeOrder(e, topology.Move)
 			o.StringVar((*string)(&o.To), "to", "", "the new parent")
 			o.StringVar(&o.Key, "key", "", "fingerprint of the site's key")
-			if err := o.read(args); err != nil {
+			if err := o.parseArgs(args); err != nil {
 				return err
 			}
 			if o.To == "" {
 				return command.Usagef("want --to PARENT")
 			}
-			question := o.Sprintf("Site %s and the sites below it will move to %s. The new parent gets its history and cases, and its policies replace the old parent's.", o.Site, o.To)
+			prompt := o.Sprintf("Site %s and the sites below it will move to %s. The new parent gets its history and cases, and its policies replace the old parent's.", o.Site, o.To)
 			done := o.Sprintf("%s is below %s now; both parents know", o.Site, o.To)
 			if o.Force {
-				question += "\n" + o.T("The old parent is excluded at once and hands nothing over.")
+				prompt += "\n" + o.T("The old parent is excluded at once and hands nothing over.")
 				done = o.Sprintf("%s is below %s now", o.Site, o.To)
 			}
-			if err := o.Confirm("%s", question); err != nil {
+			if err := o.Confirm("%s", prompt); err != nil {
 				return err
 			}
-			return o.give(ctx, done, func(tree api.TopologySite) string { return unsettled(tree, o.Site, o.To) })
+			return o.submit(ctx, done, func(tree api.TopologySite) string { return moveBlocker(tree, o.Site, o.To) })
 		},
 	}
 }
 
-// unsettled says what a move waits for; empty when it is done.
-func unsettled(tree api.TopologySite, site, to identity.Site) string {
+// moveBlocker says what a move waits for; empty when it is done.
+func moveBlocker(tree api.TopologySite, site, to identity.Site) string {
 	switch s := tree.Find(site.String()); {
 	case s.MoveError != "":
 		return s.MoveError
@@ -128,16 +128,16 @@ and the most severe alerts straight to the top site when no other answers. It sw
 			o.BoolVar(&o.Direct, "direct", false, "what is urgent may skip the parent")
 			o.BoolVar(&o.Children, "children", false, "for each child of the site")
 			none := o.Bool("none", false, "take both back")
-			if err := o.read(args); err != nil {
+			if err := o.parseArgs(args); err != nil {
 				return err
 			}
 			if *none == (o.To != "" || o.Direct) {
 				return command.Usagef("want --to PARENT, --direct or both; or --none")
 			}
-			return o.give(ctx, "", func(tree api.TopologySite) string {
+			return o.submit(ctx, "", func(tree api.TopologySite) string {
 				site := tree.Find(o.Site.String())
 				for _, s := range append(site.Children, site, tree.Find(o.To.String())) {
-					if s.Site != "" && !s.ThirdParty && s.TopologyVersion < o.given.Version {
+					if s.Site != "" && !s.ThirdParty && s.TopologyVersion < o.result.Version {
 						return s.Site + " has not heard of it yet"
 					}
 				}
@@ -157,7 +157,7 @@ func topologyDrainCommand() command.Command {
 			o := newTreeOrder(e, topology.Drain)
 			o.StringVar((*string)(&o.To), "to", "", "the new parent of its children")
 			undo := o.Bool("undo", false, "take children again")
-			if err := o.read(args); err != nil {
+			if err := o.parseArgs(args); err != nil {
 				return err
 			}
 			if *undo {
@@ -166,15 +166,15 @@ func topologyDrainCommand() command.Command {
 				return err
 			}
 			if *undo || o.Force {
-				return o.give(ctx, "", func(api.TopologySite) string { return "" })
+				return o.submit(ctx, "", func(api.TopologySite) string { return "" })
 			}
-			return o.give(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site), func(tree api.TopologySite) string {
+			return o.submit(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site), func(tree api.TopologySite) string {
 				for s := range tree.All() {
 					if p := s.Place; p != nil && !p.Settled() && (p.Parent == o.Site || p.Former == o.Site) {
-						return unsettled(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
+						return moveBlocker(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
 					}
 				}
-				if s := tree.Find(o.Site.String()); s.TopologyVersion != tree.TopologyVersion || s.TopologyVersion < o.given.Version || s.Backlog > 0 {
+				if s := tree.Find(o.Site.String()); s.TopologyVersion != tree.TopologyVersion || s.TopologyVersion < o.result.Version || s.Backlog > 0 {
 					return fmt.Sprintf("%s has yet to say that all is delivered (backlog %d)", o.Site, s.Backlog)
 				}
 				return ""
@@ -192,17 +192,17 @@ forwarded. --force retires a site that is not drained or cannot be reached, and 
     fengsui topology retire 440100` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			o := newTreeOrder(e, topology.Retire)
-			if err := o.read(args); err != nil {
+			if err := o.parseArgs(args); err != nil {
 				return err
 			}
-			question := o.Sprintf("Site %s will leave the tree for good, and its key becomes invalid.", o.Site)
+			prompt := o.Sprintf("Site %s will leave the tree for good, and its key becomes invalid.", o.Site)
 			if o.Force {
-				question += "\n" + o.T("Records that it has not delivered yet are abandoned.")
+				prompt += "\n" + o.T("Records that it has not delivered yet are abandoned.")
 			}
-			if err := o.Confirm("%s", question); err != nil {
+			if err := o.Confirm("%s", prompt); err != nil {
 				return err
 			}
-			return o.give(ctx, o.Sprintf("%s is retired", o.Site), func(tree api.TopologySite) string {
+			return o.submit(ctx, o.Sprintf("%s is retired", o.Site), func(tree api.TopologySite) string {
 				if s := tree.Find(o.Site.String()); s.Site != "" {
 					return s.Parent + " has not shut it out yet"
 				}
@@ -216,8 +216,8 @@ forwarded. --force retires a site that is not drained or cannot be reached, and 
 type treeOrder struct {
 	*command.Flags
 	topology.Order
-	wait  *time.Duration
-	given topology.Document // the first that has it
+	wait   *time.Duration
+	result topology.Document // the first that has it
 }
 
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
@@ -227,7 +227,7 @@ func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
 	return o
 }
 
-func (o *treeOrder) read(args []string) (err error) {
+func (o *treeOrder) parseArgs(args []string) (err error) {
 	if err := o.ParseArgs(args, 1, 1, "one SITE"); err != nil {
 		return err
 	}
@@ -240,41 +240,41 @@ func (o *treeOrder) read(args []string) (err error) {
 	return nil
 }
 
-// give gives the order, waits until open has nothing more to say, and prints done, or else what the chart notes.
-func (o *treeOrder) give(ctx context.Context, done string, open func(api.TopologySite) string) error {
+// submit gives the order, waits until open has nothing more to say, and prints done, or else what the chart notes.
+func (o *treeOrder) submit(ctx context.Context, done string, blocker func(api.TopologySite) string) error {
 	c, err := o.Client()
 	if err != nil {
 		return err
 	}
-	if o.given, err = Steer(ctx, c, o.Order); err != nil {
+	if o.result, err = Steer(ctx, c, o.Order); err != nil {
 		return err
 	}
 	progress := terminal.NewProgress(o.Env.Stderr)
 	defer progress.Done()
-	for end := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treeEvery) {
+	for end := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treePollInterval) {
 		tree, err := c.Topology(ctx)
 		if err != nil {
 			return fmt.Errorf("the order stands; looking at what becomes of it: %w", err)
 		}
-		why := terminal.Clean(open(tree))
-		if why == "" {
+		reason := terminal.Clean(blocker(tree))
+		if reason == "" {
 			break
 		}
 		if time.Now().After(end) {
-			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.wait, why)
+			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.wait, reason)
 		}
-		progress.Show("%s", o.Env.Message(why))
+		progress.Show("%s", o.Env.Message(reason))
 	}
 	progress.Done()
 	if *o.JSON {
-		chart, err := Chart(ctx, c)
+		topo, err := GetTopologyDocument(ctx, c)
 		if err != nil {
 			return err
 		}
-		return command.PrintJSON(o.Env.Stdout, chart)
+		return command.PrintJSON(o.Env.Stdout, topo)
 	}
 	if done == "" || *o.wait <= 0 {
-		done = strings.ReplaceAll(terminal.Clean(o.given.Note), "; ", "\n")
+		done = strings.ReplaceAll(terminal.Clean(o.result.Note), "; ", "\n")
 	}
 	_, err = fmt.Fprintln(o.Env.Stdout, done)
 	return err
@@ -292,7 +292,7 @@ func topologyExportCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			signed, err := ExportChart(ctx, c)
+			signed, err := ExportTopology(ctx, c)
 			if err != nil {
 				return err
 			}
@@ -324,14 +324,14 @@ func topologyImportCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			chart, err := ImportChart(ctx, c, api.SignedTopology{PEM: string(pem)})
+			topo, err := ImportTopology(ctx, c, api.SignedTopology{PEM: string(pem)})
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, chart)
+				return command.PrintJSON(e.Stdout, topo)
 			}
-			e.Printf("chart %d of %s is in force: %s\n", chart.Version, chart.Top, terminal.Clean(chart.Note))
+			e.Printf("chart %d of %s is in force: %s\n", topo.Version, topo.Top, terminal.Clean(topo.Note))
 			return nil
 		},
 	}

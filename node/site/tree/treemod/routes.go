@@ -78,15 +78,15 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 
 // Routes by which the tree is changed.
 const (
-	RouteChart       = api.RouteTopology + "/chart"
-	RouteSignedChart = api.RouteTopology + "/chart/signed"
-	RouteTreeOrders  = api.RouteTopology + "/orders"
+	RouteTopologyDocument = api.RouteTopology + "/chart"
+	RouteSignedTopology   = api.RouteTopology + "/chart/signed"
+	RouteTreeOrders       = api.RouteTopology + "/orders"
 )
 
 func treeRoutes(s *api.Router, tree tree.Steering) {
 	const tag = "sites"
 	api.Handle(s, tag, api.Operation{
-		Method: "GET", Path: RouteChart, ID: "chart", Need: user.RightLook, Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
+		Method: "GET", Path: RouteTopologyDocument, ID: "chart", Need: user.RightLook, Summary: "Where the tree departs from its codes: moves, backup parents, retired sites",
 	}, func(context.Context, *api.NoInput) (topology.Document, error) { return tree.Document() })
 	api.Handle(s, tag, api.Operation{
 		Method: "POST", Path: RouteTreeOrders, ID: "steer", Need: user.RightSites, Approval: user.ApproveSites,
@@ -95,10 +95,10 @@ func treeRoutes(s *api.Router, tree tree.Steering) {
 		return tree.Steer(ctx, in.Body)
 	})
 	api.Handle(s, tag, api.Operation{
-		Method: "GET", Path: RouteSignedChart, ID: "export-chart", Need: user.RightSites, Summary: "The signed chart, for a site that no line reaches",
+		Method: "GET", Path: RouteSignedTopology, ID: "export-chart", Need: user.RightSites, Summary: "The signed chart, for a site that no line reaches",
 	}, func(context.Context, *api.NoInput) (api.SignedTopology, error) { return tree.Export() })
 	api.Handle(s, tag, api.Operation{
-		Method: "POST", Path: RouteSignedChart, ID: "import-chart", Need: user.RightSites, Approval: user.ApproveSites, Summary: "Take a chart that was carried here",
+		Method: "POST", Path: RouteSignedTopology, ID: "import-chart", Need: user.RightSites, Approval: user.ApproveSites, Summary: "Take a chart that was carried here",
 	}, func(ctx context.Context, in *api.Body[api.SignedTopology]) (topology.Document, error) {
 		return tree.Import(ctx, in.Body)
 	})
