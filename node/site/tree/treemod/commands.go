@@ -31,7 +31,7 @@ At the new site: fengsui node init --invite FILE.
 	}
 }
 
-// invite asks for a token and prints it alone on standard output.
+// invite requests a token and prints only the token on standard output.
 func invite(ctx context.Context, f *command.Flags, r api.InviteRequest) error {
 	c, err := f.Client()
 	if err != nil {
@@ -168,7 +168,7 @@ func noteOn(e command.Env, s api.Site) string {
 	if s.KeyRefused {
 		return e.T("it connects with a replaced key, as after restoring an older backup: if that is your site, revoke it and invite it again")
 	}
-	if s.Reason == "approved with the invite" { // the node's words; any other reason is a user's
+	if s.Reason == "approved with the invite" { // the node's own text is translated; any other reason is a user's
 		return e.T(s.Reason)
 	}
 	return s.Reason

@@ -8,7 +8,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Three ways in which a node leaves its site. In each its key is revoked, every node refuses it, and the others create new keys.
+// There are three ways for a node to leave its site. In each, its key is revoked, every node refuses it, and the others
+// create new keys.
 
 func nodeRemoveCommand() command.Command {
 	return command.Command{
@@ -30,7 +31,7 @@ The node can rejoin only with a new key and a new invitation.
 	}
 }
 
-// confirmRemoval asks before a node is removed, and tells whether this is the top site.
+// confirmRemoval asks for confirmation before a node is removed, and reports whether this is the top site.
 func confirmRemoval(ctx context.Context, f *command.Flags, c *api.Client, name string) (top bool, err error) {
 	s, err := c.Status(ctx)
 	if err != nil {
@@ -89,7 +90,7 @@ func nodeReplaceCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			if _, err := c.RemoveNode(ctx, f.Args[0], *reason); err != nil && api.CodeOf(err) != api.CodeNotFound { // a second try
+			if _, err := c.RemoveNode(ctx, f.Args[0], *reason); err != nil && api.CodeOf(err) != api.CodeNotFound { // on a retry, the node is already gone
 				return err
 			}
 			noteNewKeys(f, top)
@@ -119,7 +120,7 @@ func nodeLeaveCommand() command.Command {
 	}
 }
 
-// defaultTTL is how long an invitation is good for unless told otherwise.
+// defaultTTL is the default validity of an invite.
 const defaultTTL = 24 * time.Hour
 
 func nodeInviteCommand() command.Command {

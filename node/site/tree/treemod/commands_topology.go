@@ -17,7 +17,7 @@ import (
 	"fengsui/node/site/tree/treeview"
 )
 
-// treePollInterval is how often the tree is asked for while it is watched, or an order waited for.
+// treePollInterval is how often the tree is fetched while it is watched, or while an order is awaited.
 const treePollInterval = 500 * time.Millisecond
 
 func topologyShowCommand() command.Command {
@@ -101,7 +101,7 @@ its history and its cases, and its policies replace the old parent's. Moving it 
 	}
 }
 
-// moveBlocker says what a move waits for; empty when it is done.
+// moveBlocker returns the reason why a move is not complete, or "" if it is.
 func moveBlocker(tree api.TopologySite, site, to identity.Site) string {
 	switch s := tree.Find(site.String()); {
 	case s.MoveError != "":
@@ -212,12 +212,12 @@ forwarded. --force retires a site that is not drained or cannot be reached, and 
 	}
 }
 
-// treeOrder is an order as flags give it.
+// treeOrder is a topology order with its command-line flags.
 type treeOrder struct {
 	*command.Flags
 	topology.Order
 	wait   *time.Duration
-	result topology.Document // the first that has it
+	result topology.Document // the first topology document that contains the order
 }
 
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
@@ -240,7 +240,8 @@ func (o *treeOrder) parseArgs(args []string) (err error) {
 	return nil
 }
 
-// submit gives the order, waits until open has nothing more to say, and prints done, or else what the chart notes.
+// submit issues the order and waits until blocker returns "". It then prints done or, if that is empty, the topology
+// document's note.
 func (o *treeOrder) submit(ctx context.Context, done string, blocker func(api.TopologySite) string) error {
 	c, err := o.Client()
 	if err != nil {

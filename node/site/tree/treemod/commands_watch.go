@@ -12,7 +12,7 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Watch prints what show writes whenever it changes, until ctx ends. Only a failure of the first call ends it early.
+// Watch prints the output of show whenever it changes, until ctx ends. Only a failure of the first call ends it early.
 func Watch(ctx context.Context, f *command.Flags, every time.Duration, show func(io.Writer) error) error {
 	e, wipe := f.Env, ""
 	if terminal.IsTerminal(e.Stdout) && !*f.JSON {
@@ -23,7 +23,7 @@ func Watch(ctx context.Context, f *command.Flags, every time.Duration, show func
 		to := e.Stdout
 		if err := show(e.TranslatingWriter(&page)); err != nil && last == "" {
 			return err
-		} else if err != nil { // the node may be starting again
+		} else if err != nil { // the node may be restarting
 			to = e.Stderr
 			fmt.Fprintln(&page, e.Message(err.Error()))
 		}

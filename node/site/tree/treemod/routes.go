@@ -9,7 +9,7 @@ import (
 	"fengsui/node/site/tree"
 )
 
-// SiteService admits children and further nodes.
+// SiteService admits child sites and additional nodes.
 type SiteService interface {
 	Invite(ctx context.Context, r api.InviteRequest) (api.Invite, error)
 	Invites(ctx context.Context) ([]api.Invite, error)
@@ -18,7 +18,7 @@ type SiteService interface {
 	Decide(ctx context.Context, site, state, reason string) (api.Site, error)
 	// RemoveNode takes a node of this site out of the cluster and ends its enrolment.
 	RemoveNode(ctx context.Context, node, reason string) (api.NodeRemoval, error)
-	// RenewRoot draws a new root of trust, at the topmost site, and returns those believed from now on.
+	// RenewRoot generates a new root of trust at the top site, and returns the roots that are trusted from now on.
 	RenewRoot(ctx context.Context) ([]api.Root, error)
 }
 
@@ -76,7 +76,7 @@ func SiteRoutes(s *api.Router, sites SiteService) {
 	})
 }
 
-// Routes by which the tree is changed.
+// Routes that change the topology.
 const (
 	RouteTopologyDocument = api.RouteTopology + "/chart"
 	RouteSignedTopology   = api.RouteTopology + "/chart/signed"
