@@ -17,15 +17,15 @@ import (
 )
 
 const (
-	foldFrom     = 40   // sites: more do not fit a screen
-	backlogQuiet = 1000 // records that may be under way on a line that is well
+	collapseAbove    = 40   // sites: more do not fit a screen
+	normalBacklogMax = 1000 // records that may be under way on a line that is well
 )
 
 type printer struct {
 	*terminal.Table
-	say     i18n.Printer
-	version string // of the site at the top
-	fold    bool
+	tr       i18n.Printer
+	version  string // of the site at the top
+	collapse bool
 }
 
 // translator has the words of the topology commands in the language of w's reader.
@@ -38,54 +38,54 @@ func Print(w io.Writer, root api.TopologySite, all bool) error {
 	sites := slices.Collect(root.All())
 	p := printer{
 		Table: terminal.NewTable("site", "name", "link", "since", "offset>", "backlog>", "alerts>", "version", "nodes", "health", "sources>", "blocks", "notes"),
-		say:   translator(w), version: root.Version, fold: !all && len(sites) > foldFrom,
+		tr:    translator(w), version: root.Version, collapse: !all && len(sites) > collapseAbove,
 	}
-	p.site(root, "", "")
+	p.addSite(root, "", "")
 	if err := p.Print(w); err != nil || len(sites) == 1 {
 		return err
 	}
-	line := sum(p.say, sites) + "\n" + sumHealth(p.say, sites)
+	line := treeSummary(p.tr, sites) + "\n" + healthSummary(p.tr, sites)
 	if hidden := len(sites) - p.Len(); hidden > 0 {
-		line += p.say.Sprintf("\n%d are counted in their parents' rows: name a site, or add --all", hidden)
+		line += p.tr.Sprintf("\n%d are counted in their parents' rows: name a site, or add --all", hidden)
 	}
 	_, err := fmt.Fprintf(w, "\n%s\n", line)
 	return err
 }
 
-func (p *printer) site(s api.TopologySite, branch, stem string) {
-	shown, notes := s.Children, notesOf(p.say, s)
-	if p.fold && branch != "" {
-		shown = slices.DeleteFunc(slices.Clone(shown), p.quiet)
+func (p *printer) addSite(s api.TopologySite, branch, stem string) {
+	shown, notes := s.Children, notesOf(p.tr, s)
+	if p.collapse && branch != "" {
+		shown = slices.DeleteFunc(slices.Clone(shown), p.isUnremarkable)
 	}
 	if folded := len(s.Children) - len(shown); folded > 0 && s.IsReachable() {
-		notes = append(notes, p.say.Sprintf("+%d online", folded))
+		notes = append(notes, p.tr.Sprintf("+%d online", folded))
 	} else if folded > 0 {
-		notes = append(notes, p.say.Sprintf("+%d unknown since then", folded))
+		notes = append(notes, p.tr.Sprintf("+%d unknown since then", folded))
 	}
 	since := "-"
 	if !s.Since.IsZero() {
 		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
 	alerts := s.Counts["alert"] + s.Counts["alarm"] // the gravest have a class of their own
-	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, offset(s.Offset), s.Backlog, alerts, s.Version, nodes(p.say, s),
-		terminal.Word(s.Health.State), figure(s.Health, s.Health.Captures+s.Health.Inputs), terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
+	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.Offset), s.Backlog, alerts, s.Version, formatNodes(p.tr, s),
+		terminal.Word(s.Health.State), statOrDash(s.Health, s.Health.Captures+s.Health.Inputs), terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
 	for i, child := range shown {
 		if i < len(shown)-1 {
-			p.site(child, stem+"├ ", stem+"│ ")
+			p.addSite(child, stem+"├ ", stem+"│ ")
 		} else {
-			p.site(child, stem+"└ ", stem+"  ")
+			p.addSite(child, stem+"└ ", stem+"  ")
 		}
 	}
 }
 
-// quiet tells a site without children that is well, or shares the fate of its parent.
-func (p *printer) quiet(s api.TopologySite) bool {
+// isUnremarkable tells a site without children that is well, or shares the fate of its parent.
+func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	odd := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
-	well := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockOff && !s.TooOld && s.Backlog < backlogQuiet && !slices.ContainsFunc(s.Nodes, odd)
-	return len(s.Children) == 0 && (well || s.Link == "unknown") && (s.Place == nil || s.Place.Settled() && s.Role == topology.Parent)
+	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockOff && !s.TooOld && s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, odd)
+	return len(s.Children) == 0 && (healthy || s.Link == "unknown") && (s.Place == nil || s.Place.Settled() && s.Role == topology.Parent)
 }
 
-func offset(d *time.Duration) string {
+func formatOffset(d *time.Duration) string {
 	switch {
 	case d == nil:
 		return "-"
@@ -97,14 +97,14 @@ func offset(d *time.Duration) string {
 	return d.Round(time.Second).String()
 }
 
-func nodes(say i18n.Printer, s api.TopologySite) string {
+func formatNodes(tr i18n.Printer, s api.TopologySite) string {
 	var list []string
 	for _, n := range s.Nodes {
 		if n.Leader {
 			n.Name += "*"
 		}
 		if !n.Alive {
-			n.Name += say.T(" (down)")
+			n.Name += tr.T(" (down)")
 		} else if n.Version != s.Version {
 			n.Name += " (" + n.Version + ")"
 		}
@@ -114,10 +114,10 @@ func nodes(say i18n.Printer, s api.TopologySite) string {
 }
 
 // notesOf says what is special about a site.
-func notesOf(say i18n.Printer, s api.TopologySite) (list []string) {
+func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 	note := func(is bool, format string, args ...any) {
 		if is {
-			list = append(list, say.Sprintf(format, args...))
+			list = append(list, tr.Sprintf(format, args...))
 		}
 	}
 	note(s.TooOld, "too old: upgrade it, its alerts wait there")
@@ -128,19 +128,19 @@ func notesOf(say i18n.Printer, s api.TopologySite) (list []string) {
 		note(s.Role == topology.Backup, "here while %s is offline", p.Parent)
 		note(s.Role == topology.Direct, "urgent only, while %s is offline", p.Parent)
 		note(p.Next != "", "moving to %s", p.Next)
-		note(s.MoveError != "", "%s", say.Message(s.MoveError))
+		note(s.MoveError != "", "%s", tr.Message(s.MoveError))
 		note(p.Former != "", "%s hands over", p.Former)
 		note(p.Backup != "" && s.Role != topology.Backup, "backup %s", p.Backup)
 		note(p.Direct && s.Role != topology.Direct, "may report directly")
 		note(p.Drained, "drained")
 		note(p.Retired, "retired")
 	}
-	why := problems(say, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown)
-	note(why != "", "%s", why)
+	text := problems(tr, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown)
+	note(text != "", "%s", text)
 	return list
 }
 
-func sum(say i18n.Printer, sites []api.TopologySite) string {
+func treeSummary(tr i18n.Printer, sites []api.TopologySite) string {
 	links, versions := map[string]int{}, map[string]int{}
 	var backlog uint64
 	for _, s := range sites {
@@ -149,15 +149,15 @@ func sum(say i18n.Printer, sites []api.TopologySite) string {
 			versions[terminal.Clean(s.Version)]++
 		}
 	}
-	return say.Sprintf("%d sites: %s; %s; backlog %d", len(sites), tally(say, "%d %s", links), tally(say, "%d on %s", versions), backlog)
+	return tr.Sprintf("%d sites: %s; %s; backlog %d", len(sites), tally(tr, "%d %s", links), tally(tr, "%d on %s", versions), backlog)
 }
 
 // tally lists counts, the largest first.
-func tally(say i18n.Printer, format string, counts map[string]int) string {
+func tally(tr i18n.Printer, format string, counts map[string]int) string {
 	words := slices.Sorted(maps.Keys(counts))
 	slices.SortStableFunc(words, func(a, b string) int { return counts[b] - counts[a] })
 	for i, word := range words {
-		words[i] = say.Sprintf(format, counts[word], say.T(word))
+		words[i] = tr.Sprintf(format, counts[word], tr.T(word))
 	}
-	return strings.Join(words, say.T(", "))
+	return strings.Join(words, tr.T(", "))
 }
