@@ -1,2 +1,3 @@
-// Package treeview prints the tree of sites for a terminal: a line a site, or of a large tree the cities and whatever needs a look.
+// Package treeview prints the tree of sites for a terminal, one line per site. For a large tree, it shows only the
+// cities and the sites that need attention.
 package treeview

@@ -12,7 +12,7 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// PrintHealth writes every site's figures and problems.
+// PrintHealth writes every site's statistics and problems.
 func PrintHealth(w io.Writer, root api.TopologySite) error {
 	sites, tr := slices.Collect(root.All()), translator(w)
 	t := terminal.NewTable("site", "name", "link", "health", "waiting>", "captures>", "inputs>", "rules>", "indicators>", "blocks", "blocked>", "problems…")
@@ -28,7 +28,7 @@ func PrintHealth(w io.Writer, root api.TopologySite) error {
 	return err
 }
 
-// statOrDash keeps a site that reports nothing from showing zeros.
+// statOrDash returns n, or "-" for a site that reports nothing, which would otherwise show zeros.
 func statOrDash(h api.SiteHealth, n any) any {
 	if !h.Reported {
 		return "-"

@@ -17,23 +17,23 @@ import (
 )
 
 const (
-	collapseAbove    = 40   // sites: more do not fit a screen
-	normalBacklogMax = 1000 // records that may be under way on a line that is well
+	collapseAbove    = 40   // sites; more do not fit on a screen
+	normalBacklogMax = 1000 // records that may be in transit on a healthy link
 )
 
 type printer struct {
 	*terminal.Table
 	tr       i18n.Printer
-	version  string // of the site at the top
+	version  string // version of the site at the top
 	collapse bool
 }
 
-// translator has the words of the topology commands in the language of w's reader.
+// translator returns the printer for the topology commands' terms, in the language of w's reader.
 func translator(w io.Writer) i18n.Printer {
 	return i18n.Printer{Language: cmp.Or(terminal.PrinterOf(w).Language, i18n.English), Context: "topology"}
 }
 
-// Print writes the tree and its sum. Unless all is set, a large one leaves out the lowest sites of which there is nothing to say.
+// Print writes the tree and its summary. Unless all is set, a large tree omits the lowest sites that need no attention.
 func Print(w io.Writer, root api.TopologySite, all bool) error {
 	sites := slices.Collect(root.All())
 	p := printer{
@@ -66,7 +66,7 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	if !s.Since.IsZero() {
 		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
-	alerts := s.Counts["alert"] + s.Counts["alarm"] // the gravest have a class of their own
+	alerts := s.Counts["alert"] + s.Counts["alarm"] // the most severe alerts have a separate class
 	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.Offset), s.Backlog, alerts, s.Version, formatNodes(p.tr, s),
 		terminal.Word(s.Health.State), statOrDash(s.Health, s.Health.Captures+s.Health.Inputs), terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
 	for i, child := range shown {
@@ -78,7 +78,8 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	}
 }
 
-// isUnremarkable tells a site without children that is well, or shares the fate of its parent.
+// isUnremarkable reports whether a site has no children and is healthy, or is unknown only because a site above it is
+// offline.
 func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	odd := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
 	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockOff && !s.TooOld && s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, odd)
@@ -113,7 +114,7 @@ func formatNodes(tr i18n.Printer, s api.TopologySite) string {
 	return strings.Join(list, " ")
 }
 
-// notesOf says what is special about a site.
+// notesOf lists the special conditions of a site.
 func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 	note := func(is bool, format string, args ...any) {
 		if is {
