@@ -42,7 +42,7 @@ func openCaseWithEntries(ctx context.Context, c *api.Client, o cases.Opening, en
 }
 
 func phoneReport(office, caller, answered string, at time.Time) cases.Entry {
-	return cases.Entry{What: "报告", By: office, Stated: caller, At: at, Said: formFields{"via": "电话", "answered": answered}}
+	return cases.Entry{What: "报告", By: office, Stated: caller, At: at, Attrs: formFields{"via": "电话", "answered": answered}}
 }
 
 // createClosedIncident creates a closed incident in which one telephone report was late.
@@ -58,11 +58,11 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 			},
 		},
 		phoneReport("事发单位", "谭敏", "陈志远", ago(62)),
-		cases.Entry{What: "核实", At: ago(48), Said: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
+		cases.Entry{What: "核实", At: ago(48), Attrs: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
 		phoneReport("县委网信办", "许静", "周敏", ago(45)), phoneReport("县政府", "刘建国", "周敏", ago(37)), phoneReport("县委办公室", "黄伟", "梁海燕", ago(22)),
-		cases.Entry{What: cases.PaperApproved, Stated: "许静", Said: form}, cases.Entry{What: cases.PaperApproved, Stated: "刘建国", Said: form},
-		cases.Entry{What: "报告", By: "县政府", Stated: "刘建国", Said: formFields{"via": "书面"}},
-		cases.Entry{What: "报告", By: "县委办公室", Stated: "黄伟", Said: formFields{"via": "书面"}},
+		cases.Entry{What: cases.DocumentApproved, Stated: "许静", Attrs: form}, cases.Entry{What: cases.DocumentApproved, Stated: "刘建国", Attrs: form},
+		cases.Entry{What: "报告", By: "县政府", Stated: "刘建国", Attrs: formFields{"via": "书面"}},
+		cases.Entry{What: "报告", By: "县委办公室", Stated: "黄伟", Attrs: formFields{"via": "书面"}},
 		cases.Entry{What: "处置完成", Text: "已重装；同网段没有其他终端连接矿池"}, cases.Entry{What: "结案"},
 	)
 }
@@ -79,16 +79,16 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 	}
 	shell := found.Groups[0]
 	member := func(duty, name, office, phone string) cases.Entry {
-		return cases.Entry{What: cases.MemberJoined, Said: formFields{"duty": duty, "name": name, "office": office, "phone": phone}}
+		return cases.Entry{What: cases.MemberJoined, Attrs: formFields{"duty": duty, "name": name, "office": office, "phone": phone}}
 	}
 	_, err := openCaseWithEntries(ctx, c,
 		cases.Opening{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹 Shell", Groups: []string{string(shell.ID)}},
 		phoneReport("事发单位", "何俊杰", "陈志远", time.Time{}),
-		cases.Entry{What: "核实", Said: formFields{"class": "失陷主机事件", "影响对象": "其他重要网络和信息系统", "系统损失": "较大"}},
+		cases.Entry{What: "核实", Attrs: formFields{"class": "失陷主机事件", "影响对象": "其他重要网络和信息系统", "系统损失": "较大"}},
 		phoneReport("县委网信办", "许静", "周敏", time.Time{}), phoneReport("县政府", "刘建国", "周敏", time.Time{}),
 		member("指挥", "罗文斌", "网络安全应急办", "10000000101"), member("技术", "何俊杰", "政务服务中心", "10000000202"),
-		cases.Entry{What: "步骤完成", Said: formFields{"step": "1"}},
-		cases.Entry{What: cases.TaskAdded, Text: "清除后门并修补漏洞", Said: formFields{"owner": "何俊杰", "needs": "留存证据"}},
+		cases.Entry{What: "步骤完成", Attrs: formFields{"step": "1"}},
+		cases.Entry{What: cases.TaskAdded, Text: "清除后门并修补漏洞", Attrs: formFields{"owner": "何俊杰", "needs": "留存证据"}},
 	)
 	return err
 }
@@ -102,10 +102,10 @@ func createTickets(ctx context.Context, c *api.Client) error {
 	}
 	retestRequest := cases.Entry{What: "申请复测"}
 	_, closed := openCaseWithEntries(ctx, c, ticket("10.106.8.11", 3, "政务服务网的配置接口对外开放", "不用登录就能访问 /actuator/env。", "配置可被读取", "在网关上禁止 /actuator"),
-		retestRequest, cases.Entry{What: "复测", Said: formFields{"result": "通过"}}, cases.Entry{What: "结案"})
+		retestRequest, cases.Entry{What: "复测", Attrs: formFields{"result": "通过"}}, cases.Entry{What: "结案"})
 	_, waiting := openCaseWithEntries(ctx, c, ticket("10.106.9.22", 3, "社保查询系统的控制台用默认口令", "WebLogic 控制台的口令没有改过。", "应用可被替换", "改口令，只许运维网段访问"), retestRequest)
 	_, failed := openCaseWithEntries(ctx, c, ticket("10.106.8.12", 2, "教育局网站的 ThinkPHP 能被远程执行命令", "版本是 5.0.20，今天已有人试过。", "服务器可被控制", "开启强制路由", "升级到 5.0.24"),
-		retestRequest, cases.Entry{What: "复测", Said: formFields{"result": "没有通过"}, Text: "正式机仍是 5.0.20"}, cases.Entry{What: cases.Noted, Text: "升级的是不是测试机？"})
+		retestRequest, cases.Entry{What: "复测", Attrs: formFields{"result": "没有通过"}, Text: "正式机仍是 5.0.20"}, cases.Entry{What: cases.Noted, Text: "升级的是不是测试机？"})
 	return errors.Join(closed, waiting, failed)
 }
 

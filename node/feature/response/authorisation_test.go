@@ -27,7 +27,7 @@ func TestNothingIsDoneToACustomerWithoutItsAuthorisation(t *testing.T) {
 		leave := map[string]string{"单位": "档案馆", "操作": "隔离", "授权人": "李敏", "授权书": "SQ-1", "有效期": "2000-01-01 08:02"}
 		id := record(officer, "authorisation", cases.Entry{Fields: leave})
 		refused(t, ask(plan.Isolate, server), why)
-		record(leader, "authorisation", cases.Entry{Said: map[string]string{"replaces": id, "approves": "true"}})
+		record(leader, "authorisation", cases.Entry{Attrs: map[string]string{"replaces": id, "approves": "true"}})
 		s.ask(plan.Isolate, server, time.Minute)
 		s.ask(plan.Block, attacker, time.Minute) // neither address nor device is a customer's
 		s.after(time.Second, isolated+" "+blocked)

@@ -118,7 +118,7 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 func (f *planFollower) followIncident(ctx context.Context, number string) error {
 	v, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
 	for _, step := range v.Tasks {
-		a := step.Linkage
+		a := step.ResponseAction
 		switch {
 		case a == nil || step.Done.IsZero():
 		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero(): // steps come first among the tasks

@@ -58,7 +58,7 @@ func (s *site) incident(class string, drill bool) (number string, tick func(step
 	return number, func(steps ...int) (err error) {
 		for _, n := range steps {
 			<-time.After(time.Millisecond)
-			if _, err = s.cases.Enter(ctx, officer, number, cases.Entry{What: plan.StepDone, Said: map[string]string{"step": fmt.Sprint(n)}}); err != nil {
+			if _, err = s.cases.Enter(ctx, officer, number, cases.Entry{What: plan.StepDone, Attrs: map[string]string{"step": fmt.Sprint(n)}}); err != nil {
 				break
 			}
 		}
@@ -81,7 +81,7 @@ func TestTheStepsOfAnIntrusionIsolateAndBlock(t *testing.T) {
 		if timeline := fmt.Sprint(must(s.cases.View(t.Context(), officer, number)).Timeline); !strings.Contains(timeline, "联动已解除：在 border 上隔离 10.0.0.8") {
 			t.Errorf("the incident does not tell of it: %s", timeline)
 		}
-		must(s.cases.Enter(t.Context(), officer, number, cases.Entry{What: cases.Dismissed, Said: map[string]string{"outcome": "false alarm", "reason": "a test"}}))
+		must(s.cases.Enter(t.Context(), officer, number, cases.Entry{What: cases.Dismissed, Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"}}))
 		s.after(time.Second, "")
 	})
 }

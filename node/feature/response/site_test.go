@@ -85,7 +85,7 @@ func (s *site) locked() func() {
 
 func (*site) Units(identity.Site, ...string) []cases.Unit { return nil }
 func (*site) Asset(identity.Site, string) cases.Asset     { return cases.Asset{} }
-func (*site) Held(role string) bool                       { return role == approving }
+func (*site) HasHolder(role string) bool                  { return role == approving }
 func (*site) Append(context.Context, [][]byte) error      { return nil }
 
 func (*site) Read(_ context.Context, from uint64, _ func(uint64, []byte) bool) (uint64, error) {
@@ -103,7 +103,7 @@ func newSite(t testing.TB) *site {
 	leads := func() bool { return true }
 	s.cases = cases.New(cases.Config{
 		Log:   &acts.Log{Site: county, Ledger: table.Handle, Sealer: cards.Sealer, Logger: quiet, Lasting: true},
-		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), s, cards.Sealer), Plans: library(), Directory: s, Leads: leads, Settle: cards.Settle,
+		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), s, cards.Sealer), Plans: library(), Directory: s, IsLeader: leads, Settle: cards.Settle,
 		Offset: func() time.Duration { return 0 }, Mask: strings.Clone, Tree: func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{county}}, nil },
 		Alerts: func(_ context.Context, group string) (cases.Hop, identity.Site, error) {
 			return cases.Hop{At: time.Now(), Source: attacker, Target: server, How: "attack", Group: group}, county, nil
@@ -111,7 +111,7 @@ func newSite(t testing.TB) *site {
 	})
 	tell := func(line string) { defer s.locked()(); s.told = append(s.told, line) }
 	s.start(Config{
-		Site: county, Docs: cards, IsLeader: leads, Logger: quiet, Agents: s.firewall, Incidents: s.cases, Alerts: s, HasHolder: s.Held, Inside: netip.Addr.IsPrivate,
+		Site: county, Docs: cards, IsLeader: leads, Logger: quiet, Agents: s.firewall, Incidents: s.cases, Alerts: s, HasHolder: s.HasHolder, Inside: netip.Addr.IsPrivate,
 		Plan:      func() *plan.Plan { return library().InForce().Plan },
 		LastAlert: func() (string, error) { defer s.locked()(); return fmt.Sprint(len(s.groups)), nil },
 		Blockable: func(a netip.Addr) error { return map[string]error{parent: errors.New("it is the parent")}[a.String()] },

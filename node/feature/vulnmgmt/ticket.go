@@ -135,13 +135,13 @@ func (svc *Service) Retest(ctx context.Context, id string) (Row, error) {
 	}
 	h := svc.index.get(svc.cfg.Site, row.Host)
 	if row.Site != svc.cfg.Site || !svc.canRescan(h, row.Definition) {
-		return row, &cases.Refusal{Say: cases.Word{
+		return row, &cases.Refusal{Message: cases.Word{
 			ZH: "节点只能复测本站服务的版本；把 " + row.Tools + " 的新报告作为复测导入，或记录人工复测",
 			EN: "a node retests only the versions of its site's services; import a new report of " + row.Tools + " as a retest, or enter one made by hand",
 		}}
 	}
 	if err := svc.cfg.Rescan(ctx, h.Addr, []uint16{row.Port}); err != nil {
-		return row, &cases.Refusal{Say: cases.Word{ZH: "无法扫描 " + row.Host, EN: fmt.Sprintf("scan %s: %v", row.Host, err)}}
+		return row, &cases.Refusal{Message: cases.Word{ZH: "无法扫描 " + row.Host, EN: fmt.Sprintf("scan %s: %v", row.Host, err)}}
 	}
 	return svc.find(id)
 }
@@ -173,7 +173,7 @@ func newTicketState(v cases.View) *ticketState {
 		case retestAsked:
 			t.asked = l.Entered
 		case retested:
-			t.asked, t.passed = time.Time{}, l.Said["result"].EN == "passed"
+			t.asked, t.passed = time.Time{}, l.Attrs["result"].EN == "passed"
 		}
 	}
 	return t
@@ -246,7 +246,7 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 		}
 	}
 	result := func(word, text string, names []string) cases.Entry {
-		return cases.Entry{What: retested, Said: map[string]string{"result": word}, Text: text + strings.Join(names, "、")}
+		return cases.Entry{What: retested, Attrs: map[string]string{"result": word}, Text: text + strings.Join(names, "、")}
 	}
 	switch {
 	case len(fixed) == len(t.ids) && t.passed:

@@ -71,7 +71,7 @@ func (s *site) ticket() string {
 }
 
 func (s *site) enter(who cases.Caller, number, what string, said map[string]string) cases.View {
-	vulnmgmttest.Must(s.cfg.Cases.Enter(s.t.Context(), who, number, cases.Entry{What: what, Said: said}))
+	vulnmgmttest.Must(s.cfg.Cases.Enter(s.t.Context(), who, number, cases.Entry{What: what, Attrs: said}))
 	vulnmgmttest.AdvanceTime(moment)
 	return vulnmgmttest.Must(s.cfg.Cases.View(s.t.Context(), who, number))
 }

@@ -25,9 +25,9 @@ func (n *simNode) openCase(o cases.Opening) string {
 
 // enterCase takes what is said as keys and values by turns.
 func (n *simNode) enterCase(number, what string, said ...string) cases.View {
-	e := cases.Entry{What: what, Said: map[string]string{}}
+	e := cases.Entry{What: what, Attrs: map[string]string{}}
 	for pair := range slices.Chunk(said, 2) {
-		e.Said[pair[0]] = pair[1]
+		e.Attrs[pair[0]] = pair[1]
 	}
 	return sure(n.node.cases().Engine.Enter(n.s.t.Context(), onDuty, number, e))
 }
@@ -110,7 +110,7 @@ func TestCasesOverACutOfThreeDays(t *testing.T) {
 // provesItsReport sends one, and finds that its own dossier holds with the city's receipt as it was given, and only so.
 func (n *simNode) provesItsReport(number string) {
 	t := n.s.t
-	sure(n.node.cases().Engine.Enter(t.Context(), onDuty, number, cases.Entry{What: "报告", By: "事发单位", To: []string{"市应急指挥部办公室"}, Said: map[string]string{"via": "书面"}}))
+	sure(n.node.cases().Engine.Enter(t.Context(), onDuty, number, cases.Entry{What: "报告", By: "事发单位", To: []string{"市应急指挥部办公室"}, Attrs: map[string]string{"via": "书面"}}))
 	n.awaitCase(number, "delivered")
 	x := sure(n.node.cases().Engine.Export(t.Context(), onDuty, number))
 	for _, earlier := range []time.Duration{0, time.Minute} {

@@ -68,7 +68,7 @@ func (n *testNode) fillStores() {
 	sure(threatintelmod.DecideIntel(ctx, n.Client, threatintel.Decision{Act: threatintel.Add, Claim: claim.Claim{Value: "c2.bad-mirror.example"}}))
 	sure(casesmod.OpenCase(ctx, n.Client, cases.Opening{Kind: cases.KindIncident, Title: "worm"}))
 	closed := sure(casesmod.OpenCase(ctx, n.Client, cases.Opening{Kind: cases.KindIncident, Title: "web shell"})).Number
-	sure(casesmod.EnterCase(ctx, n.Client, closed, cases.Entry{What: cases.Dismissed, Said: map[string]string{"outcome": "false alarm", "reason": "a test"}}))
+	sure(casesmod.EnterCase(ctx, n.Client, closed, cases.Entry{What: cases.Dismissed, Attrs: map[string]string{"outcome": "false alarm", "reason": "a test"}}))
 	sure(api.Post[any](ctx, n.Client, api.Prefix+"/lessons", sharing.Lesson{Case: closed, Advice: "announce tests"}))
 }
 

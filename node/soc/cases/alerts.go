@@ -11,8 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// hops describes alert groups of a subtree, the earliest first, and returns the site of the first one named.
-func (e *Engine) hops(ctx context.Context, within identity.Site, groups []string) (hops []Hop, first identity.Site, err error) {
+// hopsOfGroups describes alert groups of a subtree, the earliest first, and returns the site of the first one named.
+func (e *Engine) hopsOfGroups(ctx context.Context, within identity.Site, groups []string) (hops []Hop, first identity.Site, err error) {
 	for _, id := range groups {
 		hop, site, err := e.Alerts(ctx, id)
 		if err != nil {
@@ -21,7 +21,7 @@ func (e *Engine) hops(ctx context.Context, within identity.Site, groups []string
 		if !e.Lineage.Contains(within, site) {
 			return nil, "", invalidf("the alerts %s are not of %s or below it", id, within)
 		}
-		if e.ownEnd(site, hop) != hop.Target { // an alert names what stands at its site's end
+		if e.affectedAddress(site, hop) != hop.Target { // an alert names what stands at its site's end
 			hop.Asset = ""
 		}
 		hop.Asset, hop.How = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset), e.Mask(hop.How)
@@ -31,8 +31,8 @@ func (e *Engine) hops(ctx context.Context, within identity.Site, groups []string
 	return hops, first, nil
 }
 
-// ownEnd is the address that an attack concerns. Of alerts without roles that is the target, unless only the source is an asset.
-func (e *Engine) ownEnd(site identity.Site, hop Hop) string {
+// affectedAddress is the address that an attack concerns. Of alerts without roles that is the target, unless only the source is an asset.
+func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 	if hop.Own != "" {
 		return hop.Own
 	}
@@ -44,52 +44,52 @@ func (e *Engine) ownEnd(site identity.Site, hop Hop) string {
 
 func (ch *change) addHops(hops []Hop) {
 	for _, hop := range hops {
-		e := &event{What: AlertsAdded, Hop: &hop, texts: texts{Text: hop.How, Said: map[string]string{"source": hop.Source, "target": hop.Target}}}
+		e := &event{What: AlertsAdded, Hop: &hop, texts: texts{Text: hop.How, Attrs: map[string]string{"source": hop.Source, "target": hop.Target}}}
 		if slices.ContainsFunc(ch.path(), func(h Hop) bool { return h.Group == hop.Group }) {
 			e.Text = fmt.Sprintf("%s ×%d", hop.How, hop.Count)
-		} else if credible(hop.At) {
-			e.At = ch.passed(hop.At)
+		} else if isPlausibleTime(hop.At) {
+			e.At = ch.zeroIfFuture(hop.At)
 		}
 		ch.add(e)
 	}
 }
 
-// groupLife is how long an alert group can grow: each is of one day.
-const groupLife = 24 * time.Hour
+// maxGroupAge is how long an alert group can grow: each is of one day.
+const maxGroupAge = 24 * time.Hour
 
 // followAlerts writes on the timelines of this site's open incidents that an attack goes on: each time the alerts of a step have doubled.
 func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
-	err := e.current(ctx, func(x *index) {
-		for _, f := range x.folders {
-			if r := f.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() && len(r.Groups) > 0 && time.Since(r.Changed) < groupLife {
+	err := e.withFreshIndex(ctx, func(x *index) {
+		for _, f := range x.entries {
+			if r := f.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() && len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
 				numbers = append(numbers, f.number)
 			}
 		}
 	})
 	for _, number := range numbers {
-		c, failed := e.load(ctx, Caller{Staff: true}, number)
-		if failed != nil {
-			return failed
+		c, loadErr := e.load(ctx, Caller{Staff: true}, number)
+		if loadErr != nil {
+			return loadErr
 		}
-		ch := &change{course: c}
+		ch := &change{caseState: c}
 		for _, known := range c.path() {
-			if known.Group == "" || time.Since(known.At) > groupLife {
+			if known.Group == "" || time.Since(known.At) > maxGroupAge {
 				continue
 			}
-			if now, _, gone := e.hops(ctx, c.Site, []string{known.Group}); gone == nil && now[0].Count >= 2*max(1, known.Count) {
-				ch.addHops(now)
+			if current, _, hopsErr := e.hopsOfGroups(ctx, c.Site, []string{known.Group}); hopsErr == nil && current[0].Count >= 2*max(1, known.Count) {
+				ch.addHops(current)
 			}
 		}
-		err = errors.Join(err, e.note(ctx, []*change{ch}))
+		err = errors.Join(err, e.commitChanges(ctx, []*change{ch}))
 	}
 	return err
 }
 
 // IncidentGroups returns the alert groups of the incidents in the ledger.
 func (e *Engine) IncidentGroups(ctx context.Context) (groups []string, err error) {
-	err = e.current(ctx, func(x *index) {
-		for _, f := range x.folders {
+	err = e.withFreshIndex(ctx, func(x *index) {
+		for _, f := range x.entries {
 			if r := f.row; r != nil && r.Kind == KindIncident {
 				groups = append(groups, r.Groups...)
 			}

@@ -9,26 +9,26 @@ import (
 )
 
 // refuse says why an event may not happen now, whoever holds its role.
-func (c *course) refuse(who Caller, e *event) *Refusal {
-	afterwards := oneOf(e.What, Signed, Receipted, Faulted) || c.Kind.descends() && oneOf(e.What, confirmed, TaskDone, filed)
+func (c *caseState) refuse(who Caller, e *event) *Refusal {
+	allowedAfterClose := oneOf(e.What, Signed, Receipted, Faulted) || c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
 	switch {
-	case !c.permits(who, e):
+	case !c.isPermitted(who, e):
 		return staffOnly()
-	case c.end() != nil && !afterwards:
+	case c.closingEvent() != nil && !allowedAfterClose:
 		return readOnly()
 	case !c.tree.Contains(c.here, c.Site) && !isAnswer(e.What):
 		return refusal("只有发布单位及其上级可以这样做", "that is for the site that issued it, and those above")
 	case e.What == Faulted && !c.tree.Above(c.here, c.Site):
 		return refusal("谎报、瞒报由上级认定", "a site above finds that")
 	}
-	if r := cmp.Or(c.refuseTurn(e), c.refuseWarning(e), c.refuseAuthor(e), c.refuseExcess(e)); r != nil || !c.plays(e) || e.What == Recorded {
+	if r := cmp.Or(c.refuseOutOfOrder(e), c.refuseWarning(e), c.refuseAuthor(e), c.refuseExcess(e)); r != nil || !c.isEvaluated(e) || e.What == Recorded {
 		return r
 	}
-	if r := eval.Refuse(c.plan, c.calendar, c.played, c.forJudge(e)); r != nil {
-		return c.translate(r)
+	if r := eval.Refuse(c.plan, c.calendar, c.evalCase, c.toEvalEvent(e)); r != nil {
+		return c.fromPlanRefusal(r)
 	}
-	if !c.signerFits(e) {
-		return c.translate(&eval.Refusal{Why: eval.WrongRole, Needs: c.signers(e.What)[0]})
+	if !c.hasValidSigner(e) {
+		return c.fromPlanRefusal(&eval.Refusal{Why: eval.WrongRole, Needs: c.signers(e.What)[0]})
 	}
 	if e.What == closed {
 		return c.refuseClosing()
@@ -38,12 +38,12 @@ func (c *course) refuse(who Caller, e *event) *Refusal {
 
 func readOnly() *Refusal { return refusal("已经归档，只能查看", "it is closed and read-only") }
 
-// permits tells what a unit's user may enter.
-func (c *course) permits(who Caller, e *event) bool {
+// isPermitted tells what a unit's user may enter.
+func (c *caseState) isPermitted(who Caller, e *event) bool {
 	switch {
 	case who.Staff:
 		return true
-	case e.Unit == "" || !c.holds(who, e.By):
+	case e.Unit == "" || !c.holdsRole(who, e.By):
 		return false
 	case e.What == confirmed:
 		return len(e.To) == 0
@@ -53,86 +53,86 @@ func (c *course) permits(who Caller, e *event) bool {
 	return oneOf(e.What, Noted, UsersWarned, fileAdded, FileWithdrawn, reported) || c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked)
 }
 
-func (c *course) notBefore(what string) *Refusal {
-	return &Refusal{Say: Word{"前序步骤未完成", string(eval.WrongOrder)}, Needs: c.say("event", what)}
+func (c *caseState) refuseUntil(what string) *Refusal {
+	return &Refusal{Message: Word{"前序步骤未完成", string(eval.WrongOrder)}, Needs: c.localize("event", what)}
 }
 
-func again() *Refusal { return refusal("已经做过了", "that has been done") }
+func alreadyDone() *Refusal { return refusal("已经做过了", "that has been done") }
 
-// refuseTurn holds what is true under every plan.
-func (c *course) refuseTurn(e *event) *Refusal {
-	responding := c.responding()
+// refuseOutOfOrder holds what is true under every plan.
+func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
+	responding := c.isResponding()
 	switch {
 	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil, e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
-		return again() // it would start its clocks anew
+		return alreadyDone() // it would start its clocks anew
 	case e.What == responseStarted && responding && !follows(c.last(regraded), c.last(responseStarted)):
-		return again()
-	case e.What == regraded && c.grading() != nil && e.Said["level"] == c.grading().Said["level"]:
+		return alreadyDone()
+	case e.What == regraded && c.grading() != nil && e.Attrs["level"] == c.grading().Attrs["level"]:
 		return refusal("级别没有变", "it has that level")
 	case c.Kind == KindIncident && (e.What == regraded || c.inChain(e.What)) && c.grading() == nil:
-		return c.notBefore(c.gradedBy())
-	case e.What != regraded && c.grading() != nil && c.plays(e) && !oneOf(e.Said["level"], "", c.grading().Said["level"]):
-		return c.notBefore(regraded)
+		return c.refuseUntil(c.gradedBy())
+	case e.What != regraded && c.grading() != nil && c.isEvaluated(e) && !oneOf(e.Attrs["level"], "", c.grading().Attrs["level"]):
+		return c.refuseUntil(regraded)
 	case e.What == responseEnded && !responding:
-		return c.notBefore(responseStarted)
+		return c.refuseUntil(responseStarted)
 	case oneOf(e.What, closed, Dismissed) && responding:
-		return c.notBefore(responseEnded)
+		return c.refuseUntil(responseEnded)
 	}
 	return c.checkPreconditions(e)
 }
 
 // checkPreconditions refuses an event whose own conditions are not met, apart from the order of grading and response.
-func (c *course) checkPreconditions(e *event) *Refusal {
+func (c *caseState) checkPreconditions(e *event) *Refusal {
 	switch {
 	case e.What == Dismissed && c.first(responseStarted) != nil:
 		return refusal("启动过响应的事件只能结案", "an incident that had a response is closed, not dismissed")
-	case e.What == Dismissed && e.Said["outcome"] == "handed over" && e.Said["receiver"] == "":
+	case e.What == Dismissed && e.Attrs["outcome"] == "handed over" && e.Attrs["receiver"] == "":
 		return refusal("没有写转交给谁", "no receiver")
 	case c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked, retested, closed) && c.first(noticeSent) == nil:
-		return c.notBefore(noticeSent)
-	case e.What == extended && !slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool { return k.ID == e.Said["clock"] && k.Rule.Extend != nil && !k.Done() }):
-		return c.translate(&eval.Refusal{Why: eval.NotExtendable})
+		return c.refuseUntil(noticeSent)
+	case e.What == extended && !slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool { return k.ID == e.Attrs["clock"] && k.Rule.Extend != nil && !k.Done() }):
+		return c.fromPlanRefusal(&eval.Refusal{Why: eval.NotExtendable})
 	case e.What == UsersWarned && (c.Unit.ID == "" || c.here != c.Site):
 		return refusal("须在事发单位所属站点办理，且事件已指明单位", "that takes an incident of one of this site's units")
 	case e.What == UsersWarned && len(c.all(UsersWarned)) >= userWarningsMax:
 		return refusal("通知次数已到上限", "the users have been warned as often as a case takes")
 	case e.What == TaskDone:
-		return c.lock(c.task(e.Said["task"]))
+		return c.refuseBlockedTask(c.task(e.Attrs["task"]))
 	}
 	return nil
 }
 
 // gradedBy is the event by which the plan has an incident graded first.
-func (c *course) gradedBy() string {
-	if names(c.plan.Levels.DecidedBy, verified) {
+func (c *caseState) gradedBy() string {
+	if matchesEvent(c.plan.Levels.DecidedBy, verified) {
 		return verified
 	}
 	return graded
 }
 
-func (c *course) retestPassed() *event {
-	if e := c.last(retested); e != nil && e.Said["result"] == "passed" {
+func (c *caseState) retestPassed() *event {
+	if e := c.last(retested); e != nil && e.Attrs["result"] == "passed" {
 		return e
 	}
 	return nil
 }
 
 // refuseClosing wants the work done for which the plan gives a time. Reports that were never made do not hold a case open: they count as missing.
-func (c *course) refuseClosing() *Refusal {
+func (c *caseState) refuseClosing() *Refusal {
 	if c.Kind == KindTicket && c.retestPassed() == nil {
 		return refusal("复测没有通过", "not retested")
 	}
 	for _, v := range c.vulnerabilities() {
 		if !v.Passed {
-			return &Refusal{Say: Word{"复测没有通过", "not retested"}, Needs: Word{v.Name, v.Name}}
+			return &Refusal{Message: Word{"复测没有通过", "not retested"}, Needs: Word{v.Name, v.Name}}
 		}
 	}
-	if c.owesSummary() {
-		return c.notBefore(Summarised)
+	if c.needsSummary() {
+		return c.refuseUntil(Summarised)
 	}
 	for _, k := range c.view.Clocks {
 		if len(k.Rule.Done) > 0 && !k.Done() && !k.May && !k.Due.Ends().IsZero() {
-			r := c.notBefore(k.Rule.Done[0].Event)
+			r := c.refuseUntil(k.Rule.Done[0].Event)
 			r.Clause = k.Clause
 			return r
 		}
@@ -140,34 +140,34 @@ func (c *course) refuseClosing() *Refusal {
 	return nil
 }
 
-var reasons = map[eval.Why]string{
+var refusalTexts = map[eval.Why]string{
 	eval.WrongRole: "不属于该角色的职责", eval.WrongIssuer: "无权发布该级别的预警", eval.WrongOrder: "前一步还没有做", eval.FieldMissing: "必填项未填写",
 	eval.NotApproved: "尚未批准", eval.NoReason: "未填写理由", eval.NotExtendable: "该时限不可延长", eval.NotOpen: "该级别不可越级报告", eval.CriterionUnmet: "条件尚未满足",
 }
 
-func (c *course) translate(r *eval.Refusal) *Refusal {
-	out := &Refusal{Say: Word{cmp.Or(r.Say, reasons[r.Why]), string(r.Why)}, Missing: r.Missing, Clause: r.Clause, Needs: c.office(r.Needs)}
+func (c *caseState) fromPlanRefusal(r *eval.Refusal) *Refusal {
+	out := &Refusal{Message: Word{cmp.Or(r.Say, refusalTexts[r.Why]), string(r.Why)}, Missing: r.Missing, Clause: r.Clause, Needs: c.officeName(r.Needs)}
 	if zh, en, both := strings.Cut(r.Needs, " | "); both {
-		out.Needs = c.withOffice(Word{zh, en})
+		out.Needs = c.renameLeadingOffice(Word{zh, en})
 	}
 	return out
 }
 
 // admit returns the event of an entry that may be written now. With a Refusal of the plan the event comes too.
-func (c *course) admit(who Caller, in Entry) (*event, error) {
-	e, err := c.read(who, in)
+func (c *caseState) admit(who Caller, in Entry) (*event, error) {
+	e, err := c.parseEntry(who, in)
 	if err != nil {
 		return nil, err
 	}
-	unready := c.fill(e, in.Fields)
+	formErr := c.fillForm(e, in.Fields)
 	if r := c.refuse(who, e); r != nil {
 		return e, r
 	}
-	if unready != nil {
-		return e, unready
+	if formErr != nil {
+		return e, formErr
 	}
-	if !c.holds(who, e.By) && e.Stated == "" {
-		return e, &Refusal{Say: Word{"你不担任这个角色，代为记录要写明对方是谁", "the role is not yours; to write down its word, state who gave it"}, Needs: c.office(e.By)}
+	if !c.holdsRole(who, e.By) && e.Stated == "" {
+		return e, &Refusal{Message: Word{"你不担任这个角色，代为记录要写明对方是谁", "the role is not yours; to write down its word, state who gave it"}, Needs: c.officeName(e.By)}
 	}
 	return e, nil
 }

@@ -17,8 +17,8 @@ import (
 // archiveAfter is how long a closed case stays in the ledger. Until then a neighbour that was restored from a backup gets it back.
 const archiveAfter = 7 * 24 * time.Hour
 
-// kept is an event in the archive. The names in JSON are a file format.
-type kept struct {
+// archivedEvent is an event in the archive. The names in JSON are a file format.
+type archivedEvent struct {
 	ID      string        `json:"id"`
 	Topic   string        `json:"topic"`
 	Home    identity.Site `json:"home"`
@@ -27,27 +27,27 @@ type kept struct {
 	Event   event         `json:"event"`
 }
 
-// archived returns the events of a case that are in the vault.
-func (e *Engine) archived(ctx context.Context, number string) (events []*event, err error) {
-	content, err := e.Vault.Get(ctx, dossierPrefix+number)
+// archivedEvents returns the events of a case that are in the vault.
+func (e *Engine) archivedEvents(ctx context.Context, number string) (events []*event, err error) {
+	content, err := e.Vault.Get(ctx, archiveKeyPrefix+number)
 	if errors.Is(err, archive.ErrUnknown) {
 		return nil, nil
 	}
-	var dossier []kept
+	var stored []archivedEvent
 	if err == nil {
-		err = json.Unmarshal(content, &dossier)
+		err = json.Unmarshal(content, &stored)
 	}
-	for _, k := range dossier {
+	for _, k := range stored {
 		k.Event.act = acts.Act{ID: k.ID, Case: acts.Case{Topic: k.Topic, Home: k.Home, Key: number}, Origin: k.Origin, At: k.Entered}
 		events = append(events, &k.Event)
 	}
 	return events, err
 }
 
-// dossierPrefix keeps cases apart from their files.
-const dossierPrefix = "case "
+// archiveKeyPrefix keeps cases apart from their files.
+const archiveKeyPrefix = "case "
 
-func union(live, archived []*event) []*event {
+func mergeEvents(live, archived []*event) []*event {
 	have := map[string]bool{}
 	for _, e := range live {
 		have[e.id()] = true
@@ -55,20 +55,20 @@ func union(live, archived []*event) []*event {
 	return append(slices.DeleteFunc(archived, func(e *event) bool { return have[e.id()] }), live...)
 }
 
-// archive moves cases out of the ledger, each when the neighbours have all of it and it was read back from the vault.
-func (e *Engine) archive(ctx context.Context, list []*course) error {
+// archiveCases moves cases out of the ledger, each when the neighbours have all of it and it was read back from the vault.
+func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 	tree, err := e.Tree()
 	if err != nil {
 		return err
 	}
 	ready := map[string][]*event{}
-	if err := e.following(ctx, func(x *index) {
+	if err := e.withIndex(ctx, func(x *index) {
 		for _, c := range list {
-			f := x.folders[c.number]
+			f := x.entries[c.number]
 			if f == nil {
 				continue
 			}
-			f.rest, x.stale[f] = time.Now().Add(longRest), true
+			f.retryAt, x.stale[f] = time.Now().Add(archiveRetryDelay), true
 			if series, n := splitNumber(c.number); n == 0 || x.highest[series] != n { // the newest stays: the next number follows from it
 				ready[c.number] = f.events
 			}
@@ -76,67 +76,67 @@ func (e *Engine) archive(ctx context.Context, list []*course) error {
 	}); err != nil {
 		return err
 	}
-	var leaving []acts.Act
+	var releasable []acts.Act
 	for number, events := range ready {
-		stored, failed := e.store(ctx, number, events, tree.Neighbours)
-		leaving, err = append(leaving, stored...), errors.Join(err, failed)
+		stored, storeErr := e.archiveCase(ctx, number, events, tree.Neighbours)
+		releasable, err = append(releasable, stored...), errors.Join(err, storeErr)
 	}
-	if len(leaving) == 0 {
+	if len(releasable) == 0 {
 		return err
 	}
-	return errors.Join(err, e.Log.Release(ctx, leaving))
+	return errors.Join(err, e.Log.Release(ctx, releasable))
 }
 
-// store returns the acts that the ledger need keep no longer.
-func (e *Engine) store(ctx context.Context, number string, events []*event, neighbours []identity.Site) (leaving []acts.Act, err error) {
+// archiveCase returns the acts that the ledger need keep no longer.
+func (e *Engine) archiveCase(ctx context.Context, number string, events []*event, neighbours []identity.Site) (releasable []acts.Act, err error) {
 	for _, ev := range events {
-		leaving = append(leaving, ev.act)
+		releasable = append(releasable, ev.act)
 	}
-	if passed, err := e.Log.Passed(leaving, neighbours); err != nil || !passed {
+	if passed, err := e.Log.Passed(releasable, neighbours); err != nil || !passed {
 		return nil, err
 	}
-	c, err := e.play(ctx, number, events)
+	c, err := e.replayCase(ctx, number, events)
 	if err != nil {
 		return nil, err
 	}
 	for _, added := range c.ownFiles() {
-		place := c.filePlace(added.File.SM3)
-		content, pieces, err := e.content(place)
+		place := c.fileKey(added.File.SM3)
+		content, pieces, err := e.readFileContent(place)
 		if err == nil && content != nil {
-			err = e.put(ctx, archive.Item{Name: place.Key, Content: content})
+			err = e.putVerified(ctx, archive.Item{Name: place.Key, Content: content})
 		}
 		if err != nil {
 			return nil, err
 		}
-		leaving = append(leaving, pieces...)
+		releasable = append(releasable, pieces...)
 	}
-	item, err := c.dossier()
+	item, err := c.stored()
 	if err == nil {
-		err = e.put(ctx, item)
+		err = e.putVerified(ctx, item)
 	}
 	if err != nil {
 		return nil, err
 	}
-	claim, err := e.Log.Read(claimOf(c.here, number))
-	return append(leaving, claim[0]...), err
+	claim, err := e.Log.Read(numberClaim(c.here, number))
+	return append(releasable, claim[0]...), err
 }
 
-func (c *course) dossier() (item archive.Item, err error) {
-	var dossier []kept
-	for _, e := range c.held {
-		dossier = append(dossier, kept{e.id(), e.act.Case.Topic, e.act.Case.Home, e.origin(), e.act.At, *e})
+func (c *caseState) stored() (item archive.Item, err error) {
+	var stored []archivedEvent
+	for _, e := range c.allEvents {
+		stored = append(stored, archivedEvent{e.id(), e.act.Case.Topic, e.act.Case.Home, e.origin(), e.act.At, *e})
 	}
-	item.Name = dossierPrefix + c.number
-	if item.Content, err = json.Marshal(dossier); err != nil || !c.concerns(c.here) {
+	item.Name = archiveKeyPrefix + c.number
+	if item.Content, err = json.Marshal(stored); err != nil || !c.concerns(c.here) {
 		return item, err
 	}
 	row := c.row(c.clocks())
-	item.Order, item.Tags, row.Urgent = row.order(), row.tags(), nil
+	item.Order, item.Tags, row.Urgent = row.sortKey(), row.tags(), nil
 	item.Card, err = json.Marshal(row)
 	return item, err
 }
 
-func (e *Engine) put(ctx context.Context, item archive.Item) error {
+func (e *Engine) putVerified(ctx context.Context, item archive.Item) error {
 	if err := e.Vault.Put(ctx, item); err != nil {
 		return err
 	}

@@ -11,48 +11,48 @@ import (
 // Operator is the name of whoever uses the node's command line. That is no one person, and its approvals are owed a signature.
 const Operator = "(operator)"
 
-func ownApproval() *Refusal {
+func selfApprovalRefusal() *Refusal {
 	return refusal("起草人不能自己批准", "who has drafted it cannot approve it")
 }
 
 // refuseAuthor keeps those who wrote a document, or a text for the public, from approving or signing it.
-func (c *course) refuseAuthor(e *event) *Refusal {
+func (c *caseState) refuseAuthor(e *event) *Refusal {
 	approval := e
 	if e.What == Signed {
-		approval = c.byID[e.Said["event"]]
+		approval = c.byID[e.Attrs["event"]]
 	}
 	for _, author := range c.authors(approval, e.What == Signed) {
 		if e.Stated != "" && oneOf(e.Stated, author.Name, author.Full) || e.Stated == "" && author.Name == e.Who.Name {
-			return ownApproval()
+			return selfApprovalRefusal()
 		}
 	}
 	return nil
 }
 
 // authors returns the people of this site who wrote what an approval is for. Of one that was given, later edits are no part.
-func (c *course) authors(approval *event, given bool) (list []Person) {
-	if draft := c.byID[approval.Said["event"]]; approval.What == PublicCleared && draft != nil && draft.origin() == c.here {
+func (c *caseState) authors(approval *event, given bool) (list []Person) {
+	if draft := c.byID[approval.Attrs["event"]]; approval.What == PublicCleared && draft != nil && draft.origin() == c.here {
 		return []Person{draft.Who}
 	}
-	if approval.What != PaperApproved {
+	if approval.What != DocumentApproved {
 		return nil
 	}
 	for _, e := range c.all(drafted, opened) {
-		wrote := e.What == drafted && e.Said["form"] == approval.Said["form"] || e.What == opened && c.Kind == KindTicket
-		if wrote && e.origin() == c.here && e.Who.Name != Operator && (!given || inOrder(e, approval) < 0) {
+		wrote := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"] || e.What == opened && c.Kind == KindTicket
+		if wrote && e.origin() == c.here && e.Who.Name != Operator && (!given || compareEvents(e, approval) < 0) {
 			list = append(list, e.Who)
 		}
 	}
 	return list
 }
 
-// wantsApprover tells whether a notice takes the approval of plan.NoticeApprover at a site: where somebody holds that role, unless it was sent before.
-func (c *course) wantsApprover(site identity.Site, text map[string]string) bool {
-	same := slices.DeleteFunc(c.all(PaperApproved, noticeSent), func(e *event) bool { return e.origin() != site || !maps.Equal(e.Fields, text) })
+// needsApprover tells whether a notice takes the approval of plan.NoticeApprover at a site: where somebody holds that role, unless it was sent before.
+func (c *caseState) needsApprover(site identity.Site, text map[string]string) bool {
+	same := slices.DeleteFunc(c.all(DocumentApproved, noticeSent), func(e *event) bool { return e.origin() != site || !maps.Equal(e.Fields, text) })
 	if len(same) > 0 {
-		return same[0].What == PaperApproved
+		return same[0].What == DocumentApproved
 	}
-	return site == c.here && c.directory.Held(plan.NoticeApprover)
+	return site == c.here && c.directory.HasHolder(plan.NoticeApprover)
 }
 
 // addVerdict records who has verified a ticket or warning at its opening. Where the plan asks for a verdict and there is none yet, its gate holds it back.
@@ -61,7 +61,7 @@ func (ch *change) addVerdict(who Caller, in Opening) {
 	switch {
 	case asks && oneOf(ch.Kind, KindTicket, KindWarning):
 		if ch.add(&event{What: verdictAsked}); found {
-			ch.add(&event{What: assessed, Who: who.Person, texts: texts{Said: map[string]string{"result": "passed"}}})
+			ch.add(&event{What: assessed, Who: who.Person, texts: texts{Attrs: map[string]string{"result": "passed"}}})
 		}
 	case ch.Kind == KindWarning && found:
 		ch.add(&event{What: assessed, Who: who.Person})

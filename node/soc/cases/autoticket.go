@@ -15,8 +15,8 @@ type GroupQuery struct {
 	Waiting    time.Duration // if set, only this site's own that nobody has taken for so long
 }
 
-// program is the caller of what nobody has asked for.
-var program = Caller{Staff: true}
+// systemCaller is the caller of what nobody has asked for.
+var systemCaller = Caller{Staff: true}
 
 // draftsMax is how many tickets from alerts may wait unsent. Beyond it a flood of alerts adds none.
 const draftsMax = 50
@@ -36,14 +36,14 @@ func (e *Engine) draftTickets(ctx context.Context) (err error) {
 }
 
 func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error {
-	site, since := e.Log.Site, time.Now().Add(-rule.Ticket-groupLife)
+	site, since := e.Log.Site, time.Now().Add(-rule.Ticket-maxGroupAge)
 	waiting, err := e.Groups(ctx, GroupQuery{From: since, Severities: rule.Severities, Waiting: rule.Ticket})
 	if err != nil || len(waiting) == 0 {
 		return err
 	}
 	drafts, covered := 0, map[string]bool{} // groups and addresses
-	if err := e.current(ctx, func(x *index) {
-		for _, f := range x.folders {
+	if err := e.withFreshIndex(ctx, func(x *index) {
+		for _, f := range x.entries {
 			r := f.row
 			if r == nil || r.Drill {
 				continue
@@ -61,12 +61,12 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 		return err
 	}
 	for _, hop := range waiting {
-		address := e.ownEnd(site, hop)
+		address := e.affectedAddress(site, hop)
 		if drafts >= draftsMax || covered[hop.Group] || covered[address] || e.Directory.Asset(site, address).Unit == "" {
 			continue
 		}
-		_, failed := e.Open(ctx, program, Opening{Kind: KindTicket, Groups: []string{hop.Group}, Unverified: true})
-		err, covered[address] = errors.Join(err, failed), true
+		_, openErr := e.Open(ctx, systemCaller, Opening{Kind: KindTicket, Groups: []string{hop.Group}, Unverified: true})
+		err, covered[address] = errors.Join(err, openErr), true
 		drafts++
 	}
 	return err

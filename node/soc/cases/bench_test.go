@@ -22,16 +22,16 @@ func (s *site) fill(count int, in Opening, then func(*change)) {
 	var changes []*change
 	for i := range count {
 		edition := s.Plans.InForce()
-		ch := &change{course: s.newCourse(fmt.Sprintf("%s-2000-%d", county, i+1), must(s.headOf(edition, in)), edition, nil)}
-		must(0, ch.begin(officer, in, nil))
+		ch := &change{caseState: s.newCaseState(fmt.Sprintf("%s-2000-%d", county, i+1), must(s.headOf(edition, in)), edition, nil)}
+		must(0, ch.addOpeningEvents(officer, in, nil))
 		then(ch)
-		if changes = append(changes, ch); i%casesAtOnce == 0 || i == count-1 {
-			must(0, s.note(s.t.Context(), changes))
+		if changes = append(changes, ch); i%maxCasesPerRound == 0 || i == count-1 {
+			must(0, s.commitChanges(s.t.Context(), changes))
 			changes = nil
 		}
 	}
 	s.await(func() (quiet bool) {
-		must(0, s.current(s.t.Context(), func(x *index) { quiet = len(x.owing) == 0 }))
+		must(0, s.withFreshIndex(s.t.Context(), func(x *index) { quiet = len(x.pending) == 0 }))
 		return quiet
 	})
 }
@@ -52,7 +52,7 @@ func BenchmarkLists(b *testing.B) {
 		items := make([]archive.Item, 1000)
 		for i := range items {
 			row.Number, row.Opened = fmt.Sprintf("%s-1999-%07d", county, batch*1000+i), row.Opened.Add(time.Minute)
-			items[i] = archive.Item{Name: row.Number, Order: row.order(), Tags: row.tags(), Card: must(json.Marshal(row)), Content: []byte("[]")}
+			items[i] = archive.Item{Name: row.Number, Order: row.sortKey(), Tags: row.tags(), Card: must(json.Marshal(row)), Content: []byte("[]")}
 		}
 		must(0, s.Vault.Put(b.Context(), items...))
 		s.mu.Lock()
@@ -85,7 +85,7 @@ func BenchmarkClocks(b *testing.B) {
 	const incidents, wait = 14_286, 10 * time.Second
 	s, in := newSite(b, county, defaultPlans()), Opening{Kind: KindIncident, Title: "网页后门"}
 	s.fill(incidents, in, func(ch *change) {
-		ch.add(&event{What: verified, texts: texts{Said: map[string]string{"level": "III"}}})
+		ch.add(&event{What: verified, texts: texts{Attrs: map[string]string{"level": "III"}}})
 	})
 	var lag, used time.Duration
 	for b.Loop() {

@@ -15,33 +15,33 @@ import (
 // clock is a Clock with what it was made of.
 type clock struct {
 	Clock
-	run      eval.Clock
+	derived  eval.Clock
 	approval *event // that waits for its signature
 	record   *event // of a register, that runs out
 }
 
-func (k *Clock) open() bool { return !k.Past && oneOf(k.State, Running, Paused, Overdue) }
+func (c *Clock) isOpen() bool { return !c.Past && oneOf(c.State, Running, Paused, Overdue) }
 
-func (k *clock) isReport() bool { return k.run.Rule != nil && len(k.run.Rule.Done) == 0 }
+func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.Rule.Done) == 0 }
 
 // bySoonest puts open clocks first, and of those the ones with a number, an alarm or a next time.
 func bySoonest(a, b *Clock) int {
 	ends := func(k *Clock) time.Time { return cmp.Or(earliest(k.Due, k.Alarm), k.Again) }
 	rank := func(k *Clock) int {
-		return slices.Index([]bool{!k.open(), k.May, k.State == Paused, ends(k).IsZero(), true}, true)
+		return slices.Index([]bool{!k.isOpen(), k.May, k.State == Paused, ends(k).IsZero(), true}, true)
 	}
 	return cmp.Or(cmp.Compare(rank(b), rank(a)), ends(a).Compare(ends(b)), a.Start.Compare(b.Start))
 }
 
 // clocks returns all that is owed or has a verdict.
-func (c *course) clocks() []clock {
-	list, end := append(c.unconfirmed(""), c.recordClocks()...), c.end()
+func (c *caseState) clocks() []clock {
+	list, end := append(c.confirmationClocks(""), c.recordClocks()...), c.closingEvent()
 	for _, run := range slices.Concat(c.view.Clocks, c.view.Past, c.view.Registers) {
-		if c.Kind == KindWarning && c.depthOf(run.From) != depth(c.seat()) {
+		if c.Kind == KindWarning && c.depthOf(run.From) != depth(c.actingSite()) {
 			continue
 		}
-		k := c.clock(run)
-		if ended := earliest(run.Ended, end.time()); k.open() && !ended.IsZero() {
+		k := c.newClock(run)
+		if ended := earliest(run.Ended, end.time()); k.isOpen() && !ended.IsZero() {
 			missed := k.State == Overdue && k.Due.Before(ended) && (end == nil || end.What != Dismissed || c.grading() != nil)
 			neverMade := run.Ended.IsZero() && end.What == closed && k.isReport() && !k.May && !k.Due.IsZero()
 			if !missed && !neverMade {
@@ -61,40 +61,40 @@ func (c *course) clocks() []clock {
 }
 
 // clocksOf leaves a unit its own.
-func (c *course) clocksOf(who Caller, all []clock) []clock {
+func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 	if who.Staff {
 		return all
 	}
-	return append(c.unconfirmed(c.unitOf(who)), slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnits(k.run.From) })...)
+	return append(c.confirmationClocks(c.unitOf(who)), slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnitRole(k.derived.From) })...)
 }
 
-func (c *course) clock(run eval.Clock) clock {
-	k := clock{run: run, Clock: Clock{
-		ID: run.ID, What: Word(run.What), From: c.office(run.From), To: c.offices(run.To), Via: c.say("via", run.Via), After: c.say("event", run.After),
-		Period: run.Period, Start: run.Start, Due: run.Due.Ends(), May: run.May, Past: run.Done() && !run.Ended.IsZero(), Provisional: run.Provisional(), Clause: run.Clause,
+func (c *caseState) newClock(derived eval.Clock) clock {
+	k := clock{derived: derived, Clock: Clock{
+		ID: derived.ID, What: Word(derived.What), From: c.officeName(derived.From), To: c.officeNames(derived.To), Via: c.localize("via", derived.Via), After: c.localize("event", derived.After),
+		Period: derived.Period, Start: derived.Start, Due: derived.Due.Ends(), May: derived.May, Past: derived.Done() && !derived.Ended.IsZero(), Provisional: derived.Provisional(), Clause: derived.Clause,
 	}}
 	var lastReport time.Time
-	if run.Rule != nil {
-		k.Within = saySpan(c.plan, run.Rule.Within)
-		if !run.Rule.Again.IsZero() && run.Ended.IsZero() && c.end() == nil {
-			lastReport = c.lastThat(func(e *event) bool { return e.What == reported && e.By == run.From && c.plays(e) }).time()
-			k.Again = c.after(latest(run.Start, lastReport), run.Rule.Again)
+	if derived.Rule != nil {
+		k.Within = localizeSpan(c.plan, derived.Rule.Within)
+		if !derived.Rule.Again.IsZero() && derived.Ended.IsZero() && c.closingEvent() == nil {
+			lastReport = c.lastMatching(func(e *event) bool { return e.What == reported && e.By == derived.From && c.isEvaluated(e) }).time()
+			k.Again = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
 		}
-	} else if u, ok := findUnit(c.directory.Units(c.seat()), run.From); ok {
+	} else if u, ok := findUnit(c.directory.Units(c.actingSite()), derived.From); ok {
 		k.From.ZH = u.Name
 	}
-	if run.Due.Word == plan.AtOnce {
-		k.Alarm = c.after(run.Start, c.plan.Alarm)
+	if derived.Due.Word == plan.AtOnce {
+		k.Alarm = c.after(derived.Start, c.plan.Alarm)
 	}
 	switch {
-	case run.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.passed(k.Again).IsZero(): // the next one is owed, and the first has no verdict to keep
-		k.State, k.Start = Running, latest(run.Start, lastReport)
-	case run.Done():
-		k.Done = run.Met
-		c.judge(&k.Clock, c.byID[run.MetBy])
-	case run.Paused:
+	case derived.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.zeroIfFuture(k.Again).IsZero(): // the next one is owed, and the first has no verdict to keep
+		k.State, k.Start = Running, latest(derived.Start, lastReport)
+	case derived.Done():
+		k.Done = derived.Met
+		c.evaluateMet(&k.Clock, c.byID[derived.MetBy])
+	case derived.Paused:
 		k.State = Paused
-	case run.Late(c.now):
+	case derived.Late(c.now):
 		k.State = Overdue
 	default:
 		k.State = Running
@@ -102,19 +102,19 @@ func (c *course) clock(run eval.Clock) clock {
 	return k
 }
 
-func (c *course) after(t time.Time, s plan.Span) time.Time {
+func (c *caseState) after(t time.Time, s plan.Span) time.Time {
 	return c.calendar.After(t.In(c.plan.Zone), s).Ends()
 }
 
-// judge gives a clock that was met its verdict. A paper to a site above is proved by that site's receipt, a call by the name of who took it.
-func (c *course) judge(k *Clock, by *event) {
-	var unsure time.Duration
+// evaluateMet gives a clock that was met its verdict. A paper to a site above is proved by that site's receipt, a call by the name of who took it.
+func (c *caseState) evaluateMet(k *Clock, by *event) {
+	var tolerance time.Duration
 	if by != nil {
-		unsure = min(by.Error.Abs(), clockSlack)
+		tolerance = min(by.Error.Abs(), clockSlack)
 	}
 	if by != nil && by.What == reported {
-		if by.Said["via"] != inWriting {
-			k.Unproven = by.Said["answered"] == "" && len(c.receipts(by)) == 0
+		if by.Attrs["via"] != inWriting {
+			k.Unproven = by.Attrs["answered"] == "" && len(c.receipts(by)) == 0
 		} else if slices.ContainsFunc(by.To, func(role string) bool { return c.depthOf(role) < depth(by.origin()) }) {
 			for _, r := range c.receipts(by) {
 				k.Received = earliest(k.Received, r.At)
@@ -125,28 +125,28 @@ func (c *course) judge(k *Clock, by *event) {
 	switch over := k.Done.Sub(k.Due); {
 	case k.Due.IsZero() || k.May:
 		k.State = OnTime
-	case over > unsure:
+	case over > tolerance:
 		k.State, k.LateBy = Late, over
-	case k.Received.After(k.Due.Add(unsure)):
+	case k.Received.After(k.Due.Add(tolerance)):
 		k.State, k.LateBy = Delayed, k.Received.Sub(k.Due)
-	case over.Abs() < unsure:
+	case over.Abs() < tolerance:
 		k.State = Unclear
 	default:
 		k.State = OnTime
 	}
 }
 
-func (c *course) signatureClock(approval *event) clock {
+func (c *caseState) signatureClock(approval *event) clock {
 	within := cmp.Or(c.plan.SignWithin, plan.Span{N: 24, Unit: plan.Hours})
 	run := eval.Clock{
 		ID: "signature." + approval.id(), What: plan.Word{ZH: "补签", EN: "signature"}, From: approval.By, After: approval.What, Start: approval.At,
-		Due: plan.Due{At: c.after(approval.At, within)}, Met: c.signing(approval).time(),
+		Due: plan.Due{At: c.after(approval.At, within)}, Met: c.signatureEvent(approval).time(),
 	}
 	if run.Met.IsZero() {
 		run.Open = []string{""}
 	}
-	k := c.clock(run)
-	k.Within, k.approval = saySpan(c.plan, within), approval
+	k := c.newClock(run)
+	k.Within, k.approval = localizeSpan(c.plan, within), approval
 	return k
 }
 
@@ -161,40 +161,40 @@ func receiversOf(k *eval.Clock) []string {
 }
 
 // showClock adds what meets a clock, and what lengthens it.
-func (c *course) showClock(who Caller, k clock) Clock {
-	switch rule := k.run.Rule; {
-	case !k.open() && k.Again.IsZero():
+func (c *caseState) showClock(who Caller, k clock) Clock {
+	switch rule := k.derived.Rule; {
+	case !k.isOpen() && k.Again.IsZero():
 	case k.approval != nil:
 		k.Offer = c.stepOf(who, k.approval).Offer
 	case k.ID == confirmClock:
-		k.Offer = c.offer(who, Entry{What: confirmed, Said: map[string]string{"event": c.announcement().id()}})
+		k.Offer = c.offer(who, Entry{What: confirmed, Attrs: map[string]string{"event": c.announcement().id()}})
 	case k.record != nil:
-		said := map[string]string{"register": c.Register, "replaces": k.record.id()}
-		k.Offer = &Offer{Name: k.What, Entry: Entry{What: Recorded, Said: said, Fields: maps.Clone(k.record.Fields), Text: k.record.Text}}
+		attrs := map[string]string{"register": c.Register, "replaces": k.record.id()}
+		k.Offer = &Offer{Name: k.What, Entry: Entry{What: Recorded, Attrs: attrs, Fields: maps.Clone(k.record.Fields), Text: k.record.Text}}
 	case rule == nil:
-		said := map[string]string{"register": k.ID}
+		attrs := map[string]string{"register": k.ID}
 		if k.Period != "" {
-			said[string(registerOf(c.plan, k.ID).Each)] = k.Period
+			attrs[string(registerOf(c.plan, k.ID).Each)] = k.Period
 		}
-		if oneOf(k.run.From, c.played.Units...) {
-			said["unit"] = k.run.From
+		if oneOf(k.derived.From, c.evalCase.Units...) {
+			attrs["unit"] = k.derived.From
 		}
-		k.Offer = &Offer{Name: k.What, Entry: Entry{What: Recorded, Said: said}}
+		k.Offer = &Offer{Name: k.What, Entry: Entry{What: Recorded, Attrs: attrs}}
 	case k.isReport():
-		k.Offer = c.offer(who, Entry{What: reported, By: k.run.From, To: receiversOf(&k.run), Said: map[string]string{"via": cmp.Or(k.run.Via, byPhone)}})
+		k.Offer = c.offer(who, Entry{What: reported, By: k.derived.From, To: receiversOf(&k.derived), Attrs: map[string]string{"via": cmp.Or(k.derived.Via, byPhone)}})
 	default:
 		in := entryOf(rule.Done[0])
-		if in.To = k.run.To; in.What != retested { // nobody retests their own repair
-			in.By = cmp.Or(in.By, k.run.From)
+		if in.To = k.derived.To; in.What != retested { // nobody retests their own repair
+			in.By = cmp.Or(in.By, k.derived.From)
 		}
 		k.Offer = c.offer(who, in)
 	}
 	if who.Staff && k.isReport() {
-		k.Receipts = c.acknowledgements(who, &k.run)
+		k.Receipts = c.acknowledgements(who, &k.derived)
 	}
-	if rule := k.run.Rule; rule != nil && k.open() {
+	if rule := k.derived.Rule; rule != nil && k.isOpen() {
 		if rule.Extend != nil {
-			k.Extend = c.offer(who, Entry{What: extended, Said: map[string]string{"clock": k.ID}})
+			k.Extend = c.offer(who, Entry{What: extended, Attrs: map[string]string{"clock": k.ID}})
 		} else if len(rule.SetBy) > 0 {
 			k.Extend = c.offer(who, entryOf(rule.SetBy[0]), "until")
 		}
@@ -203,10 +203,10 @@ func (c *course) showClock(who Caller, k clock) Clock {
 }
 
 // conduct counts the reports of a case by who owed them.
-func (c *course) conduct(clocks []clock) (list []Conduct) {
+func (c *caseState) conduct(clocks []clock) (list []Conduct) {
 	of := func(role string) *Conduct {
-		key := Conduct{Site: ancestor(c.Site, c.depthOf(role)), Who: c.office(role)}
-		if (role == "" || c.isUnits(role)) && c.Unit.Name != "" {
+		key := Conduct{Site: ancestor(c.Site, c.depthOf(role)), Who: c.officeName(role)}
+		if (role == "" || c.isUnitRole(role)) && c.Unit.Name != "" {
 			key.Who = Word{c.Unit.Name, c.Unit.Name}
 		}
 		i := slices.IndexFunc(list, func(o Conduct) bool { return o.Site == key.Site && o.Who == key.Who })
@@ -221,17 +221,17 @@ func (c *course) conduct(clocks []clock) (list []Conduct) {
 		}
 		switch k.State {
 		case OnTime, Unclear:
-			of(k.run.From).OnTime++
+			of(k.derived.From).OnTime++
 		case Delayed:
-			of(k.run.From).Delayed++
+			of(k.derived.From).Delayed++
 		case Late:
-			of(k.run.From).Late++
+			of(k.derived.From).Late++
 		case Overdue:
-			of(k.run.From).Missing++
+			of(k.derived.From).Missing++
 		}
 	}
 	for _, e := range c.all(Faulted) {
-		if who := of(cmp.Or(e.To...)); e.Said["finding"] == "false" {
+		if who := of(cmp.Or(e.To...)); e.Attrs["finding"] == "false" {
 			who.False++
 		} else {
 			who.Withheld++

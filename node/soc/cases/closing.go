@@ -16,15 +16,15 @@ type Vulnerability struct {
 	Text     string    `json:"text,omitempty" doc:"of the retest"`
 }
 
-func (c *course) vulnerabilities() (list []Vulnerability) {
+func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	for _, e := range c.all(VulnerabilityAdded, retested) {
-		name := c.mask(e.Said["vulnerability"]) // as other sites have it, which may retest it too
+		name := c.mask(e.Attrs["vulnerability"]) // as other sites have it, which may retest it too
 		switch i := slices.IndexFunc(list, func(v Vulnerability) bool { return v.Name == name }); {
 		case name == "":
 		case e.What == VulnerabilityAdded && i < 0:
 			list = append(list, Vulnerability{Name: name})
 		case e.What == retested && i >= 0:
-			list[i] = Vulnerability{name, e.At, e.Said["result"] == "passed", c.mask(e.Text)}
+			list[i] = Vulnerability{name, e.At, e.Attrs["result"] == "passed", c.mask(e.Text)}
 		}
 	}
 	return list
@@ -62,8 +62,8 @@ func sealDigest(events []*event) string {
 	return sm3Of(text)
 }
 
-func (c *course) seal() *seal {
-	shared := slices.DeleteFunc(slices.Clone(c.held), func(e *event) bool {
+func (c *caseState) computeSeal() *seal {
+	shared := slices.DeleteFunc(slices.Clone(c.allEvents), func(e *event) bool {
 		return e.act.Place == 0 || e.What == "" || e.act.Case.Topic != topicShared || e.act.Case.Home != c.Site
 	})
 	shared = shared[max(0, len(shared)-sealedMax):]
@@ -74,13 +74,13 @@ func (c *course) seal() *seal {
 	return s
 }
 
-func (c *course) checkSeal() Seal {
-	end := c.end()
+func (c *caseState) checkSeal() Seal {
+	end := c.closingEvent()
 	if end == nil || end.Seal == nil {
 		return Seal{}
 	}
-	held := make(map[string]*event, len(c.held))
-	for _, e := range c.held {
+	held := make(map[string]*event, len(c.allEvents))
+	for _, e := range c.allEvents {
 		held[shortID(e)] = e
 	}
 	var found []*event

@@ -16,22 +16,24 @@ type InCharge struct {
 	Since     time.Time `json:"since,omitzero"`
 }
 
-func (c *course) responding() bool { return follows(c.last(responseStarted), c.last(responseEnded)) }
+func (c *caseState) isResponding() bool {
+	return follows(c.last(responseStarted), c.last(responseEnded))
+}
 
-func (c *course) inCharge() InCharge {
+func (c *caseState) inCharge() InCharge {
 	roles := c.plan.Notify.Standing
-	if c.responding() {
+	if c.isResponding() {
 		roles = c.plan.Notify.Emergency
 	}
 	if c.Kind != KindIncident || len(roles) == 0 {
 		return InCharge{}
 	}
-	return InCharge{c.responding(), c.offices(roles), c.last(responseStarted, responseEnded).time()}
+	return InCharge{c.isResponding(), c.officeNames(roles), c.last(responseStarted, responseEnded).time()}
 }
 
-// handovers tell both bodies when one takes over from the other, and the handlers of the tasks that a level brings.
-func (c *course) handovers() (list []chore) {
-	if c.Kind != KindIncident || c.here != c.Site || c.end() != nil {
+// handoverJobs tell both bodies when one takes over from the other, and the handlers of the tasks that a level brings.
+func (c *caseState) handoverJobs() (list []job) {
+	if c.Kind != KindIncident || c.here != c.Site || c.closingEvent() != nil {
 		return nil
 	}
 	bodies := c.plan.Notify
@@ -40,37 +42,37 @@ func (c *course) handovers() (list []chore) {
 		if e.What == responseStarted {
 			title = Word{"响应启动，转入应急指挥机构", "the response has started: the emergency body is in charge"}
 		}
-		n := c.tell(title, slices.Concat(bodies.Emergency, bodies.Standing)...)
+		n := c.noticeFor(title, slices.Concat(bodies.Emergency, bodies.Standing)...)
 		n.Urgent = e.What == responseStarted && len(n.Roles) > 0
-		list = append(list, chore{key: "body/" + e.id(), notice: n})
+		list = append(list, job{key: "body/" + e.id(), notice: n})
 	}
 	grading := c.grading()
 	for _, d := range c.view.Duties {
 		if role := c.leadingRole(d.ZH); role != "" && grading != nil && d.Since.Equal(grading.At) {
-			n := c.tell(c.withOffice(Word{d.ZH, d.EN}), role)
-			list = append(list, chore{key: "handler/" + grading.id() + "/" + d.EN, notice: n})
+			n := c.noticeFor(c.renameLeadingOffice(Word{d.ZH, d.EN}), role)
+			list = append(list, job{key: "handler/" + grading.id() + "/" + d.EN, notice: n})
 		}
 	}
 	return list
 }
 
-// fromRegister makes a member of the working group of the record that an entry names: an expert, a team, or equipment.
-func (e *Engine) fromRegister(ctx context.Context, who Caller, in Entry) (Entry, error) {
-	if in.What != MemberJoined || in.Said["record"] == "" {
+// fillMemberFromRegister makes a member of the working group of the record that an entry names: an expert, a team, or equipment.
+func (e *Engine) fillMemberFromRegister(ctx context.Context, who Caller, in Entry) (Entry, error) {
+	if in.What != MemberJoined || in.Attrs["record"] == "" {
 		return in, nil
 	}
-	r, err := e.Register(ctx, who, "", in.Said["register"])
+	r, err := e.Register(ctx, who, "", in.Attrs["register"])
 	if err != nil {
 		return in, err
 	}
-	i := slices.IndexFunc(r.Records, func(record Record) bool { return record.ID == in.Said["record"] })
+	i := slices.IndexFunc(r.Records, func(record Record) bool { return record.ID == in.Attrs["record"] })
 	if i < 0 {
-		return in, fmt.Errorf("%w: the register %s has no record %.40q", ErrUnknown, r.ID, in.Said["record"])
+		return in, fmt.Errorf("%w: the register %s has no record %.40q", ErrUnknown, r.ID, in.Attrs["record"])
 	}
-	fields, said := r.Records[i].Fields, maps.Clone(in.Said)
-	delete(said, "record")
-	said["name"], said["duty"] = fields[cmp.Or(r.Fields...)], cmp.Or(said["duty"], fields["专长"], r.What.ZH)
-	said["office"], said["phone"] = cmp.Or(fields["联系人"], fields["存放地点"]), fields["电话"]
-	in.Said = said
+	fields, attrs := r.Records[i].Fields, maps.Clone(in.Attrs)
+	delete(attrs, "record")
+	attrs["name"], attrs["duty"] = fields[cmp.Or(r.Fields...)], cmp.Or(attrs["duty"], fields["专长"], r.What.ZH)
+	attrs["office"], attrs["phone"] = cmp.Or(fields["联系人"], fields["存放地点"]), fields["电话"]
+	in.Attrs = attrs
 	return in, nil
 }

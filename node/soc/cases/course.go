@@ -15,8 +15,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// course is a case as one site sees it at one moment.
-type course struct {
+// caseState is a case as one site sees it at one moment.
+type caseState struct {
 	*head
 	number    string
 	here      identity.Site
@@ -34,45 +34,45 @@ type course struct {
 	siteName  func(identity.Site) string
 	installed time.Time
 
-	held   []*event // all that name the case
-	events []*event // those that count, corrected and in order
-	byID   map[string]*event
-	shares map[share]int
-	played eval.Case
-	view   *eval.View
+	allEvents []*event // all that name the case
+	events    []*event // those that count, corrected and in order
+	byID      map[string]*event
+	shares    map[quotaKey]int
+	evalCase  eval.Case
+	view      *eval.View
 
 	preview Reach // only where it is shown
 }
 
-// opening returns the event that says what the case is. Only the site in its number can say that.
-func opening(number string, events []*event) (first *event) {
+// findOpening returns the event that says what the case is. Only the site in its number can say that.
+func findOpening(number string, events []*event) (first *event) {
 	for _, e := range events {
 		h := e.Head
-		if h == nil || h.Site != e.act.Case.Home || !credible(h.Opened) || !oneOf(h.Kind, KindIncident, KindTicket, KindWarning, KindPeriod, KindRegister) {
+		if h == nil || h.Site != e.act.Case.Home || !isPlausibleTime(h.Opened) || !oneOf(h.Kind, KindIncident, KindTicket, KindWarning, KindPeriod, KindRegister) {
 			continue
 		}
 		opener := e.origin()
-		if h.Kind.descends() { // a site above may issue what was drafted below
+		if h.Kind.isBroadcast() { // a site above may issue what was drafted below
 			opener = h.Site
 		}
-		if strings.HasPrefix(number, opener.String()+"-") && (first == nil || inOrder(e, first) < 0) {
+		if strings.HasPrefix(number, opener.String()+"-") && (first == nil || compareEvents(e, first) < 0) {
 			first = e
 		}
 	}
 	return first
 }
 
-// openedOnce voids the openings that another site has sent afterwards and dated before its first: it could make a drill of an incident, or choose a milder
+// voidBackdatedOpenings voids the openings that another site has sent afterwards and dated before its first: it could make a drill of an incident, or choose a milder
 // plan. The events are in the order in which they came.
-func openedOnce(number string, events []*event, here identity.Site) []*event {
+func voidBackdatedOpenings(number string, events []*event, here identity.Site) []*event {
 	events = slices.Clone(events)
 	var first *event
 	for i, e := range events {
 		switch {
-		case opening(number, events[i:i+1]) == nil:
+		case findOpening(number, events[i:i+1]) == nil:
 		case first == nil:
 			first = e
-		case e.origin() != here && inOrder(e, first) < 0:
+		case e.origin() != here && compareEvents(e, first) < 0:
 			void := *e
 			if void.Head = nil; void.What == opened {
 				void.What = ""
@@ -95,150 +95,150 @@ func (h *head) planOf(edition *activeplan.Edition) *plan.Plan {
 	return &p
 }
 
-func (e *Engine) newCourse(number string, h *head, edition *activeplan.Edition, events []*event) *course {
-	c := &course{
+func (e *Engine) newCaseState(number string, h *head, edition *activeplan.Edition, events []*event) *caseState {
+	c := &caseState{
 		head: h, number: number, here: e.Log.Site, now: time.Now().In(edition.Zone), edition: edition, plan: h.planOf(edition), calendar: e.Plans.Calendar(),
-		tree: e.Lineage, directory: e.Directory, mask: e.Mask, verify: e.Verify, held: slices.Clone(events),
+		tree: e.Lineage, directory: e.Directory, mask: e.Mask, verify: e.Verify, allEvents: slices.Clone(events),
 		messenger: e.Messenger, notified: e.Notified, siteName: e.SiteName, installed: e.Installed, guard: e.Clock,
 	}
-	c.play()
+	c.replay()
 	return c
 }
 
-func (c *course) play() {
-	slices.SortFunc(c.held, inOrder)
-	c.events, c.byID = nil, make(map[string]*event, len(c.held))
-	c.shares = map[share]int{}
-	for _, e := range c.held {
-		if c.byID[e.id()] != nil || !c.believes(e) {
+func (c *caseState) replay() {
+	slices.SortFunc(c.allEvents, compareEvents)
+	c.events, c.byID = nil, make(map[string]*event, len(c.allEvents))
+	c.shares = map[quotaKey]int{}
+	for _, e := range c.allEvents {
+		if c.byID[e.id()] != nil || !c.isTrusted(e) {
 			continue
 		}
-		s, most := c.shareOf(e.origin(), e)
-		if c.shares[s]++; c.shares[s] > most {
+		s, limit := c.quotaOf(e.origin(), e)
+		if c.shares[s]++; c.shares[s] > limit {
 			continue
 		}
 		c.events, c.byID[e.id()] = append(c.events, e), e
 	}
-	c.correct()
+	c.applyCorrections()
 
 	// The judge takes the first event for granted with all that had to come before it, so that is none of anybody's choosing.
-	c.played = eval.Case{Facts: map[string]string{}, Events: []eval.Event{{What: opened, At: c.Opened.In(c.plan.Zone)}}}
-	maps.Copy(c.played.Facts, c.Facts)
+	c.evalCase = eval.Case{Facts: map[string]string{}, Events: []eval.Event{{What: opened, At: c.Opened.In(c.plan.Zone)}}}
+	maps.Copy(c.evalCase.Facts, c.Facts)
 	until := c.now
 	for _, e := range c.events {
-		if !c.plays(e) {
+		if !c.isEvaluated(e) {
 			continue
 		}
-		j := c.forJudge(e)
-		c.played.Events[0].At, until = earliest(c.played.Events[0].At, j.At), latest(until, j.At)
-		c.played.Events = append(c.played.Events, j)
-		if class := e.Said["class"]; class != "" {
-			c.played.Facts["class"] = class
+		j := c.toEvalEvent(e)
+		c.evalCase.Events[0].At, until = earliest(c.evalCase.Events[0].At, j.At), latest(until, j.At)
+		c.evalCase.Events = append(c.evalCase.Events, j)
+		if class := e.Attrs["class"]; class != "" {
+			c.evalCase.Facts["class"] = class
 		}
 	}
 	if c.Kind == KindPeriod {
-		c.played.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
+		c.evalCase.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
 	}
-	c.played.Since = earliest(c.played.Events[0].At, c.installed) // also for a site below, whose own day of installation is not known here
+	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed) // also for a site below, whose own day of installation is not known here
 	for _, r := range c.plan.Registers {
-		for _, u := range c.directory.Units(c.seat(), r.From...) {
-			c.played.Units = append(c.played.Units, u.ID)
+		for _, u := range c.directory.Units(c.actingSite(), r.From...) {
+			c.evalCase.Units = append(c.evalCase.Units, u.ID)
 		}
 	}
-	c.view = eval.Derive(c.plan, c.calendar, c.played, until)
+	c.view = eval.Derive(c.plan, c.calendar, c.evalCase, until)
 }
 
-// believes tells whether an event's site may say it. What the plan allows was judged there, by what was known there.
-func (c *course) believes(e *event) bool {
-	if home := e.act.Case.Home; home != c.Site && (!c.Kind.descends() || !c.wasAbove(c.Site, home) || !isAnswer(e.What) || e.isPaper()) {
+// isTrusted tells whether an event's site may say it. What the plan allows was judged there, by what was known there.
+func (c *caseState) isTrusted(e *event) bool {
+	if home := e.act.Case.Home; home != c.Site && (!c.Kind.isBroadcast() || !c.wasAbove(c.Site, home) || !isAnswer(e.What) || e.hasForm()) {
 		return false
 	}
 	switch {
 	case e.What == "", oneOf(e.What, drafted, notified) && e.origin() != c.here:
 		return false
-	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister, e.isPaper() && ownEvents[e.What] != "":
+	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister, e.hasForm() && builtinEvents[e.What] != "":
 		return false
-	case e.Signature != nil && (e.Stated != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > saidMax): // the next approval quotes it
+	case e.Signature != nil && (e.Stated != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax): // the next approval quotes it
 		return false
 	case e.What == Faulted:
 		return c.wasAbove(e.origin(), c.Site)
-	case !c.signerFits(e):
+	case !c.hasValidSigner(e):
 		return false
 	}
-	return e.By == "" || e.Stated != "" || c.sitsAt(e.By, e.origin())
+	return e.By == "" || e.Stated != "" || c.isRoleAt(e.By, e.origin())
 }
 
 // wasAbove holds for a site from which the other has been moved away since, too.
-func (c *course) wasAbove(a, b identity.Site) bool { return a != b && c.tree.Carried(a, b) }
+func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.Carried(a, b) }
 
 // isAnswer tells what the sites below may add to a warning or period.
 func isAnswer(what string) bool {
 	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, Recorded, Receipted, FileWithdrawn, fileAdded, delivered, notified)
 }
 
-// seat is the site whose duties are shown. Each site below owes its own in a warning or period.
-func (c *course) seat() identity.Site {
+// actingSite is the site whose duties are shown. Each site below owes its own in a warning or period.
+func (c *caseState) actingSite() identity.Site {
 	if c.wasAbove(c.Site, c.here) {
 		return c.here
 	}
 	return c.Site
 }
 
-// plays tells whether the plan's rules look at an event.
-func (c *course) plays(e *event) bool {
+// isEvaluated tells whether the plan's rules look at an event.
+func (c *caseState) isEvaluated(e *event) bool {
 	switch {
-	case c.Kind.descends() && oneOf(e.What, reported, Recorded):
-		return e.origin() == c.seat()
+	case c.Kind.isBroadcast() && oneOf(e.What, reported, Recorded):
+		return e.origin() == c.actingSite()
 	case e.What == Recorded:
-		return e.Said["replaces"] == ""
+		return e.Attrs["replaces"] == ""
 	}
-	return !oneOf(e.What, confirmed, opened, drafted, fileAdded, delivered, notified) && ownEvents[e.What] == ""
+	return !oneOf(e.What, confirmed, opened, drafted, fileAdded, delivered, notified) && builtinEvents[e.What] == ""
 }
 
-func (c *course) forJudge(e *event) eval.Event {
-	j := eval.Event{ID: e.id(), Number: uint64(len(c.played.Events)), At: e.At.In(c.plan.Zone), What: e.What, By: e.By, To: e.To, Said: e.Said}
-	if r := registerOf(c.plan, e.Said["register"]); r != nil && e.What == Recorded {
-		if j.By = cmp.Or(e.Said["unit"], e.By); len(r.Done) > 0 {
+func (c *caseState) toEvalEvent(e *event) eval.Event {
+	j := eval.Event{ID: e.id(), Number: uint64(len(c.evalCase.Events)), At: e.At.In(c.plan.Zone), What: e.What, By: e.By, To: e.To, Said: e.Attrs}
+	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == Recorded {
+		if j.By = cmp.Or(e.Attrs["unit"], e.By); len(r.Done) > 0 {
 			j.What = r.Done[0].Event
 		}
 	}
 	return j
 }
 
-// correct puts what corrections say over the events they name. A site corrects only its own.
-func (c *course) correct() {
+// applyCorrections puts what corrections say over the events they name. A site corrects only its own.
+func (c *caseState) applyCorrections() {
 	fixes := c.all(Corrected)
 	for _, fix := range fixes {
-		old := c.byID[fix.Said["event"]]
+		old := c.byID[fix.Attrs["event"]]
 		if old == nil || old.origin() != fix.origin() {
 			continue
 		}
 		e := *old
-		e.corrected, e.Said = true, maps.Clone(e.Said)
-		for key, v := range fix.Said {
-			if !c.correctable(old, key) {
+		e.corrected, e.Attrs = true, maps.Clone(e.Attrs)
+		for key, v := range fix.Attrs {
+			if !c.isCorrectable(old, key) {
 				continue
 			}
 			if key != "at" {
-				e.set(key, v)
-			} else if at, ok := parseMoment(v, c.plan.Zone); ok {
+				e.setAttr(key, v)
+			} else if at, ok := parseDueTime(v, c.plan.Zone); ok {
 				e.At = at.At
 			}
 		}
 		c.events[slices.Index(c.events, old)], c.byID[e.id()] = &e, &e
 	}
 	if len(fixes) > 0 {
-		slices.SortFunc(c.events, inOrder)
+		slices.SortFunc(c.events, compareEvents)
 	}
 }
 
-// correctable leaves out what gates and chains were judged by. A paper is corrected by a new version.
-func (c *course) correctable(e *event, key string) bool {
+// isCorrectable leaves out what gates and chains were judged by. A paper is corrected by a new version.
+func (c *caseState) isCorrectable(e *event, key string) bool {
 	_, fact := c.plan.Fact(key)
-	return c.plays(e) && !e.isPaper() && !c.inChain(e.What) && (fact || oneOf(key, "at", "class", "answered") || key == "level" && e.Said[key] != "")
+	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) && (fact || oneOf(key, "at", "class", "answered") || key == "level" && e.Attrs[key] != "")
 }
 
-func (c *course) all(kinds ...string) (list []*event) {
+func (c *caseState) all(kinds ...string) (list []*event) {
 	for _, e := range c.events {
 		if oneOf(e.What, kinds...) {
 			list = append(list, e)
@@ -247,18 +247,18 @@ func (c *course) all(kinds ...string) (list []*event) {
 	return list
 }
 
-func (c *course) first(kinds ...string) *event {
+func (c *caseState) first(kinds ...string) *event {
 	if i := slices.IndexFunc(c.events, func(e *event) bool { return oneOf(e.What, kinds...) }); i >= 0 {
 		return c.events[i]
 	}
 	return nil
 }
 
-func (c *course) last(kinds ...string) *event {
-	return c.lastThat(func(e *event) bool { return oneOf(e.What, kinds...) })
+func (c *caseState) last(kinds ...string) *event {
+	return c.lastMatching(func(e *event) bool { return oneOf(e.What, kinds...) })
 }
 
-func (c *course) lastThat(fits func(*event) bool) *event {
+func (c *caseState) lastMatching(fits func(*event) bool) *event {
 	for _, e := range slices.Backward(c.events) {
 		if fits(e) {
 			return e
@@ -268,24 +268,24 @@ func (c *course) lastThat(fits func(*event) bool) *event {
 }
 
 // follows tells that a has happened, and b before it or not at all.
-func follows(a, b *event) bool { return a != nil && (b == nil || inOrder(a, b) > 0) }
+func follows(a, b *event) bool { return a != nil && (b == nil || compareEvents(a, b) > 0) }
 
-// end is the event that closed the case.
-func (c *course) end() *event { return c.first(closed, Dismissed, warningCleared) }
+// closingEvent is the event that closed the case.
+func (c *caseState) closingEvent() *event { return c.first(closed, Dismissed, warningCleared) }
 
 // grading is the event that last decided the level.
-func (c *course) grading() *event {
-	return c.lastThat(func(e *event) bool { return e.Said["level"] != "" && names(c.plan.Levels.DecidedBy, e.What) })
+func (c *caseState) grading() *event {
+	return c.lastMatching(func(e *event) bool { return e.Attrs["level"] != "" && matchesEvent(c.plan.Levels.DecidedBy, e.What) })
 }
 
-func names(patterns []plan.Pattern, what string) bool {
+func matchesEvent(patterns []plan.Pattern, what string) bool {
 	return slices.ContainsFunc(patterns, func(p plan.Pattern) bool { return p.Event == what })
 }
 
 // facts returns the newest answer to each of the plan's questions.
-func (c *course) facts() map[string]string {
-	facts := maps.Clone(c.played.Facts)
-	for _, e := range c.played.Events {
+func (c *caseState) facts() map[string]string {
+	facts := maps.Clone(c.evalCase.Facts)
+	for _, e := range c.evalCase.Events {
 		for key, v := range e.Said {
 			if _, ok := c.plan.Fact(key); ok {
 				facts[key] = v
@@ -295,7 +295,7 @@ func (c *course) facts() map[string]string {
 	return facts
 }
 
-func (c *course) say(chapter, name string) Word { return say(c.plan, chapter, name) }
+func (c *caseState) localize(chapter, name string) Word { return localize(c.plan, chapter, name) }
 
 // earliest passes over a zero time.
 func earliest(a, b time.Time) time.Time {

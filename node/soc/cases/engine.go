@@ -23,8 +23,8 @@ type Directory interface {
 	// Units returns those of this site or one below that have one of the roles; without roles, all.
 	Units(site identity.Site, roles ...string) []Unit
 	Asset(site identity.Site, address string) Asset
-	// Held tells whether somebody at this site holds a role.
-	Held(role string) bool
+	// HasHolder tells whether somebody at this site holds a role.
+	HasHolder(role string) bool
 }
 
 // Tree is the sites around this one.
@@ -53,63 +53,63 @@ type Notice struct {
 	Left     string      // of a deadline: plan.HalfLeft or plan.NoneLeft
 }
 
-// Config is what an Engine needs. All but Clock, Lineage, Restored, Messenger, Notified, Groups, SiteName, Installed, Sign, Verify and Vouch is required.
+// Config is what an Engine needs. All but Clock, Lineage, Restored, Messenger, Notified, Groups, SiteName, Installed, Sign, Verify and SignReceipt is required.
 type Config struct {
-	Log       *acts.Log // a lasting one
-	Clock     *clockguard.Guard
-	Plans     *activeplan.Service
-	Vault     *archive.Vault
-	Directory Directory
-	Lineage   *topology.Lineage
-	Tree      func() (Tree, error)
-	Leads     func() bool
-	Restored  func() (time.Time, error) // when the site last began anew; zero: never
-	Settle    func(context.Context)     // waits until this node has what its site has committed
-	Offset    func() time.Duration      // of this site's clock against its parent's
-	Mask      func(text string) string
-	Alerts    func(ctx context.Context, group string) (Hop, identity.Site, error)
-	Notify    func(context.Context, []Notice) error
-	Messenger Messenger
-	Notified  func(key string) ([]Addressee, error) // to whom a notice has gone
-	Groups    func(context.Context, GroupQuery) ([]Hop, error)
-	SiteName  func(identity.Site) string // "": not known
-	Installed time.Time                  // of this site: registers owe nothing that was due before
-	Sign      func(ctx context.Context, who Caller, p Document) (Signature, error)
-	Verify    func(Document, *Signature) error
-	Vouch     func(receipt []byte) ([]byte, error) // signs in the name of the site
+	Log         *acts.Log // a lasting one
+	Clock       *clockguard.Guard
+	Plans       *activeplan.Service
+	Vault       *archive.Vault
+	Directory   Directory
+	Lineage     *topology.Lineage
+	Tree        func() (Tree, error)
+	IsLeader    func() bool
+	Restored    func() (time.Time, error) // when the site last began anew; zero: never
+	Settle      func(context.Context)     // waits until this node has what its site has committed
+	Offset      func() time.Duration      // of this site's clock against its parent's
+	Mask        func(text string) string
+	Alerts      func(ctx context.Context, group string) (Hop, identity.Site, error)
+	Notify      func(context.Context, []Notice) error
+	Messenger   Messenger
+	Notified    func(key string) ([]Addressee, error) // to whom a notice has gone
+	Groups      func(context.Context, GroupQuery) ([]Hop, error)
+	SiteName    func(identity.Site) string // "": not known
+	Installed   time.Time                  // of this site: registers owe nothing that was due before
+	Sign        func(ctx context.Context, who Caller, p Document) (Signature, error)
+	Verify      func(Document, *Signature) error
+	SignReceipt func(receipt []byte) ([]byte, error) // signs in the name of the site
 }
 
 // Engine is the cases of a site, at one of its nodes.
 type Engine struct {
 	Config
 	index    index
-	writing  turn
+	writeMu  ctxMutex
 	editions editions
-	pace     pace
-	doubted  atomic.Uint64
+	limiter  jobLimiter
+	ignored  atomic.Uint64
 }
 
 // New returns an Engine. Nobody is reminded of anything before Run.
 func New(cfg Config) *Engine {
-	return &Engine{Config: cfg, writing: make(turn, 1), index: newIndex(), pace: pace{}}
+	return &Engine{Config: cfg, writeMu: make(ctxMutex, 1), index: newIndex(), limiter: jobLimiter{}}
 }
 
-// Doubted counts events that could not be read, or were not their site's to say.
-func (e *Engine) Doubted() uint64 { return e.doubted.Load() }
+// IgnoredEvents counts events that could not be read, or were not their site's to say.
+func (e *Engine) IgnoredEvents() uint64 { return e.ignored.Load() }
 
-// turn is a lock that is given up on when the context ends.
-type turn chan struct{}
+// ctxMutex is a lock that is given up on when the context ends.
+type ctxMutex chan struct{}
 
-func (t turn) take(ctx context.Context) error {
+func (m ctxMutex) lock(ctx context.Context) error {
 	select {
-	case t <- struct{}{}:
+	case m <- struct{}{}:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-func (t turn) leave() { <-t }
+func (m ctxMutex) unlock() { <-m }
 
 // editionsMax bounds the plans that are kept parsed.
 const editionsMax = 256
@@ -119,7 +119,7 @@ type editions struct {
 	byDigest map[string]*activeplan.Edition
 }
 
-func planPlace(opening *event) acts.Case {
+func planKey(opening *event) acts.Case {
 	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Head.Site, Key: opening.Head.Plan}
 }
 
@@ -134,7 +134,7 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	if known := e.editions.byDigest[h.Plan]; known != nil {
 		return known, nil
 	}
-	copies, err := e.Log.Read(planPlace(opening))
+	copies, err := e.Log.Read(planKey(opening))
 	if err != nil {
 		return nil, err
 	}
@@ -157,49 +157,49 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	return nil, fmt.Errorf("read the plan of %s: %w", opening.act.Case.Key, err)
 }
 
-func unknown(number string) error {
+func unknownCase(number string) error {
 	return fmt.Errorf("%w: there is no case %q here", ErrUnknown, number)
 }
 
-// play returns the course of the events that the ledger has of a case, together with those in the archive.
-func (e *Engine) play(ctx context.Context, number string, events []*event) (*course, error) {
-	archived, err := e.archived(ctx, number)
+// replayCase returns the course of the events that the ledger has of a case, together with those in the archive.
+func (e *Engine) replayCase(ctx context.Context, number string, events []*event) (*caseState, error) {
+	archived, err := e.archivedEvents(ctx, number)
 	if err != nil {
 		return nil, err
 	}
 	if len(archived) > 0 {
-		events = union(events, archived)
+		events = mergeEvents(events, archived)
 	}
-	events = openedOnce(number, events, e.Log.Site)
-	first := opening(number, events)
+	events = voidBackdatedOpenings(number, events, e.Log.Site)
+	first := findOpening(number, events)
 	if first == nil {
-		return nil, unknown(number)
+		return nil, unknownCase(number)
 	}
 	edition, err := e.edition(first)
 	if err != nil {
 		return nil, err
 	}
-	return e.newCourse(number, first.Head, edition, events), nil
+	return e.newCaseState(number, first.Head, edition, events), nil
 }
 
 // load returns a case. One that the caller may not see is as unknown as one that is not there.
-func (e *Engine) load(ctx context.Context, who Caller, number string) (*course, error) {
+func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseState, error) {
 	events, err := e.eventsOf(ctx, number)
-	if err == nil && opening(number, events) == nil {
+	if err == nil && findOpening(number, events) == nil {
 		err = e.Vault.Update(ctx)
 	}
 	if err != nil {
 		return nil, err
 	}
-	c, err := e.play(ctx, number, events)
-	if err == nil && (!c.concerns(c.here) || !who.Staff && !e.sees(who, new(c.row(nil)))) {
-		return nil, unknown(number)
+	c, err := e.replayCase(ctx, number, events)
+	if err == nil && (!c.concerns(c.here) || !who.Staff && !e.canSee(who, new(c.row(nil)))) {
+		return nil, unknownCase(number)
 	}
 	return c, err
 }
 
-// likeMax is how many closed incidents are offered.
-const likeMax = 3
+// similarCasesMax is how many closed incidents are offered.
+const similarCasesMax = 3
 
 // View returns how a case stands.
 func (e *Engine) View(ctx context.Context, who Caller, number string) (View, error) {
@@ -208,7 +208,7 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		return View{}, err
 	}
 	var tree Tree
-	if who.Staff && c.Kind.descends() {
+	if who.Staff && c.Kind.isBroadcast() {
 		if tree, err = e.Tree(); err != nil {
 			return View{}, err
 		}
@@ -226,28 +226,28 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 	}
 	if who.Staff && c.Kind == KindIncident && v.Closed.IsZero() && v.Class.EN != "" {
 		// Not Each: an incident must be shown while the archive is being catalogued.
-		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN}, cardsAtOnce, func(r *Row) bool {
+		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN}, maxArchiveRowsPerPage, func(r *Row) bool {
 			if r.Outcome == "" {
 				v.Like = append(v.Like, *r)
 			}
-			return len(v.Like) < likeMax
+			return len(v.Like) < similarCasesMax
 		})
 	}
 	return v, err
 }
 
-// Paper returns what is printed of a case: a draft by the name of its form, a report or an approval by the ID of its event.
-func (e *Engine) Paper(ctx context.Context, who Caller, number, which string) (Document, error) {
+// Document returns what is printed of a case: a draft by the name of its form, a report or an approval by the ID of its event.
+func (e *Engine) Document(ctx context.Context, who Caller, number, which string) (Document, error) {
 	c, err := e.load(ctx, who, number)
 	if err != nil {
 		return Document{}, err
 	}
 	v := c.show(who, nil)
 	if i := slices.IndexFunc(v.Reports, func(r Report) bool { return r.ID == which }); i >= 0 {
-		return c.paper(v.Reports[i]), nil
+		return c.document(v.Reports[i]), nil
 	}
 	if approval := c.byID[which]; approval != nil && who.Staff && takesSignature(approval.What) {
-		p := c.paperOf(approval)
+		p := c.documentToSign(approval)
 		p.Approvals = []Step{c.stepOf(who, approval)}
 		return p, nil
 	}
@@ -255,10 +255,10 @@ func (e *Engine) Paper(ctx context.Context, who Caller, number, which string) (D
 		if !oneOf(which, f.Name.ZH, f.Name.EN) {
 			continue
 		}
-		text, _ := c.fairCopy(f.Fields, nil)
-		p := c.paper(Report{Form: f.Name, At: c.now, Site: c.here, Who: who.Person, Fields: inFormOrder(c.form(which), text), Approvals: f.Approvals})
+		text, _ := c.finalText(f.Fields, nil)
+		p := c.document(Report{Form: f.Name, At: c.now, Site: c.here, Who: who.Person, Fields: inFormOrder(c.form(which), text), Approvals: f.Approvals})
 		for _, o := range f.Send {
-			p.By, p.To = c.office(o.Entry.By), append(p.To, c.offices(o.Entry.To)...)
+			p.By, p.To = c.officeName(o.Entry.By), append(p.To, c.officeNames(o.Entry.To)...)
 		}
 		p.Draft = true
 		return p, nil
@@ -274,7 +274,7 @@ func (e *Engine) Vocabulary(ctx context.Context, who Caller, number string) (Voc
 	}
 	v := vocabulary(c.edition)
 	for i, r := range v.Roles {
-		v.Roles[i].Name = c.office(r.Name.EN)
+		v.Roles[i].Name = c.officeName(r.Name.EN)
 	}
 	return v, nil
 }
@@ -288,15 +288,15 @@ func (e *Engine) Advise(ctx context.Context, who Caller, number string, facts ma
 	if err != nil {
 		return Advice{}, err
 	}
-	given, err := storedNames(c.plan, facts)
+	given, err := normalizeAttrs(c.plan, facts)
 	all := c.facts()
 	maps.Copy(all, given)
 	return advise(c.plan, c.tables(), all), err
 }
 
-func (e *Engine) loadOrBlank(ctx context.Context, who Caller, number string) (*course, error) {
+func (e *Engine) loadOrBlank(ctx context.Context, who Caller, number string) (*caseState, error) {
 	if number == "" {
-		return e.newCourse("", &head{Kind: KindIncident, Site: e.Log.Site}, e.Plans.InForce(), nil), nil
+		return e.newCaseState("", &head{Kind: KindIncident, Site: e.Log.Site}, e.Plans.InForce(), nil), nil
 	}
 	return e.load(ctx, who, number)
 }
@@ -308,9 +308,9 @@ type clockWatch struct {
 	refreshed time.Time
 }
 
-// outdatesRows reports whether all rows must be computed again. That is so after a jump, after its correction or confirmation, and every minute
+// needsRefresh reports whether all rows must be computed again. That is so after a jump, after its correction or confirmation, and every minute
 // in between, because the deadlines that the guard holds back are on no schedule.
-func (w *clockWatch) outdatesRows(guard *clockguard.Guard) bool {
+func (w *clockWatch) needsRefresh(guard *clockguard.Guard) bool {
 	untrusted := !guard.Trusted()
 	changed := untrusted != w.untrusted
 	w.untrusted = untrusted

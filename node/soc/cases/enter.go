@@ -16,64 +16,64 @@ const attemptsMax = 8
 
 // change is what one call writes, all or nothing.
 type change struct {
-	*course
-	added  []*event
-	beside []acts.Draft // the content of a file
+	*caseState
+	added     []*event
+	extraActs []acts.Draft // the content of a file
 }
 
 // add places an event in the log.
 func (ch *change) add(e *event) {
 	if e.At.IsZero() {
-		e.At = ch.moment(time.Time{})
+		e.At = ch.eventTime(time.Time{})
 	}
-	e.Turn = uint32(len(ch.held))
-	for _, seen := range ch.held { // it may not know as many as their writers did
-		e.Turn = max(e.Turn, min(seen.Turn, math.MaxUint32-1)+1)
+	e.Order = uint32(len(ch.allEvents))
+	for _, seen := range ch.allEvents { // it may not know as many as their writers did
+		e.Order = max(e.Order, min(seen.Order, math.MaxUint32-1)+1)
 	}
-	e.act = acts.Act{ID: strconv.Itoa(len(ch.added)), Origin: ch.here, At: ch.now, Case: acts.Case{Topic: ch.topicOf(e), Home: ch.seat(), Key: ch.number}}
+	e.act = acts.Act{ID: strconv.Itoa(len(ch.added)), Origin: ch.here, At: ch.now, Case: acts.Case{Topic: ch.topicOf(e), Home: ch.actingSite(), Key: ch.number}}
 	if oneOf(e.What, opened, warningIssued) { // the sites below have not seen the draft
 		e.Head = ch.head
 	}
-	if oneOf(e.What, closed, Dismissed) && !ch.Kind.descends() {
-		e.Seal = ch.seal()
+	if oneOf(e.What, closed, Dismissed) && !ch.Kind.isBroadcast() {
+		e.Seal = ch.computeSeal()
 	}
 	if takesSignature(e.What) {
-		e.Basis = ch.basis()
+		e.Basis = ch.currentBasis()
 	}
-	ch.added, ch.held = append(ch.added, e), append(ch.held, e)
+	ch.added, ch.allEvents = append(ch.added, e), append(ch.allEvents, e)
 }
 
-func (c *course) topicOf(e *event) string {
+func (c *caseState) topicOf(e *event) string {
 	switch {
 	case oneOf(e.What, drafted, notified):
 		return topicLocal
 	case isAnnouncement(e.What), c.Kind == KindPeriod && e.What == opened:
 		return topicDown
-	case c.Kind.descends() && c.announcement() != nil && (oneOf(e.What, TaskAdded, Reminded, Signed, closed) || e.What == confirmed && len(e.To) > 0):
+	case c.Kind.isBroadcast() && c.announcement() != nil && (oneOf(e.What, TaskAdded, Reminded, Signed, closed) || e.What == confirmed && len(e.To) > 0):
 		return topicDown
 	}
 	return topicShared
 }
 
-// commutes tells an event that holds whatever else is entered meanwhile: a thousand units confirm at once.
-func commutes(what string) bool {
+// isCommutative tells an event that holds whatever else is entered meanwhile: a thousand units confirm at once.
+func isCommutative(what string) bool {
 	return oneOf(what, confirmed, Noted, AlertsAdded, delivered, notified)
 }
 
-// drafts returns a change as acts. A plan goes ahead of the first case that names it.
-func (e *Engine) drafts(ch *change) ([]acts.Draft, error) {
-	drafts := ch.beside
+// toActs returns a change as acts. A plan goes ahead of the first case that names it.
+func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
+	drafts := ch.extraActs
 	for _, ev := range ch.added {
 		if ev.Head != nil {
-			known, err := e.Log.Holds(planPlace(ev))
+			known, err := e.Log.Holds(planKey(ev))
 			if err != nil {
 				return nil, err
 			}
 			if !known {
-				drafts = append(drafts, acts.Draft{Case: planPlace(ev), Body: ch.edition.Pack(), Unjudged: true})
+				drafts = append(drafts, acts.Draft{Case: planKey(ev), Body: ch.edition.Pack(), Unjudged: true})
 			}
 		}
-		if err := e.vouch(ch.course, ev); err != nil {
+		if err := e.signReceipt(ch.caseState, ev); err != nil {
 			return nil, err
 		}
 		ev.Error = e.Offset().Abs().Round(time.Second)
@@ -81,8 +81,8 @@ func (e *Engine) drafts(ch *change) ([]acts.Draft, error) {
 		if err != nil {
 			return nil, err
 		}
-		d := acts.Draft{Case: ev.act.Case, Body: body, Unjudged: commutes(ev.What)}
-		for _, seen := range ch.held {
+		d := acts.Draft{Case: ev.act.Case, Body: body, Unjudged: isCommutative(ev.What)}
+		for _, seen := range ch.allEvents {
 			if !d.Unjudged && seen.act.Place > 0 && seen.act.Case == d.Case {
 				d.Seen = append(d.Seen, seen.act)
 			}
@@ -93,27 +93,27 @@ func (e *Engine) drafts(ch *change) ([]acts.Draft, error) {
 }
 
 // write commits what decide returns, which is asked again when the case has changed under it. what is for the audit.
-func (e *Engine) write(ctx context.Context, what string, decide func() (*change, error)) error {
-	if !commutes(what) { // the ledger would sort them out too, by refusing all but one each time
-		if err := e.writing.take(ctx); err != nil {
+func (e *Engine) write(ctx context.Context, action string, decide func() (*change, error)) error {
+	if !isCommutative(action) { // the ledger would sort them out too, by refusing all but one each time
+		if err := e.writeMu.lock(ctx); err != nil {
 			return err
 		}
-		defer e.writing.leave()
+		defer e.writeMu.unlock()
 	}
 	e.Settle(ctx)
 	for attempt := 1; ; attempt++ {
 		ch, err := decide()
 		if err == nil {
-			err = e.checkWeight(ctx, ch)
+			err = e.checkStorageQuota(ctx, ch)
 		}
 		if err != nil {
 			return err
 		}
-		drafts, err := e.drafts(ch)
+		drafts, err := e.toActs(ch)
 		if err != nil {
 			return err
 		}
-		_, err = e.Log.Append(ctx, string(ch.Kind)+": "+what, drafts...)
+		_, err = e.Log.Append(ctx, string(ch.Kind)+": "+action, drafts...)
 		if e.Settle(ctx); !errors.Is(err, acts.ErrChanged) || attempt == attemptsMax {
 			return err
 		}
@@ -121,13 +121,13 @@ func (e *Engine) write(ctx context.Context, what string, decide func() (*change,
 }
 
 // amend writes into a case that is there, and returns it.
-func (e *Engine) amend(ctx context.Context, who Caller, number, what string, decide func(*change) error) (View, error) {
-	if err := e.write(ctx, what, func() (*change, error) {
+func (e *Engine) amend(ctx context.Context, who Caller, number, action string, decide func(*change) error) (View, error) {
+	if err := e.write(ctx, action, func() (*change, error) {
 		c, err := e.load(ctx, who, number)
 		if err != nil {
 			return nil, err
 		}
-		ch := &change{course: c}
+		ch := &change{caseState: c}
 		return ch, decide(ch)
 	}); err != nil {
 		return View{}, err
@@ -137,7 +137,7 @@ func (e *Engine) amend(ctx context.Context, who Caller, number, what string, dec
 
 // Enter writes down what has happened, if the plan lets it.
 func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry) (View, error) {
-	in, err := e.fromRegister(ctx, who, in)
+	in, err := e.fillMemberFromRegister(ctx, who, in)
 	if err != nil {
 		return View{}, err
 	}
@@ -147,7 +147,7 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 			return err
 		}
 		if ev.What == AlertsAdded {
-			hops, _, err := e.hops(ctx, ch.Site, in.Groups)
+			hops, _, err := e.hopsOfGroups(ctx, ch.Site, in.Groups)
 			if err == nil && len(hops) == 0 {
 				err = invalidf("%q wants its groups", ev.What)
 			}
@@ -155,25 +155,25 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 			return err
 		}
 		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 { // the next version begins with them
-			ch.add(&event{What: drafted, Who: who.Person, texts: texts{Said: map[string]string{"form": f.EN}, Fields: in.Fields}})
+			ch.add(&event{What: drafted, Who: who.Person, texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: in.Fields}})
 		}
 		ch.add(ev)
-		return e.sign(ctx, who, ch.course, ev)
+		return e.sign(ctx, who, ch.caseState, ev)
 	})
 }
 
 // sign puts the caller's signature under an approval of their own, or under one that waits for it.
-func (e *Engine) sign(ctx context.Context, who Caller, c *course, ev *event) error {
-	about, able := ev, who.Signs && e.Sign != nil
+func (e *Engine) sign(ctx context.Context, who Caller, c *caseState, ev *event) error {
+	approval, canSign := ev, who.CanSign && e.Sign != nil
 	switch {
-	case ev.What == Signed && !able:
+	case ev.What == Signed && !canSign:
 		return refusal("签名要本人登录", "a signature takes a person who has logged in")
 	case ev.What == Signed:
-		about = c.byID[ev.Said["event"]]
-	case !able || ev.Stated != "" || !takesSignature(ev.What):
+		approval = c.byID[ev.Attrs["event"]]
+	case !canSign || ev.Stated != "" || !takesSignature(ev.What):
 		return nil
 	}
-	signature, err := e.Sign(ctx, who, c.paperOf(about))
+	signature, err := e.Sign(ctx, who, c.documentToSign(approval))
 	ev.Signature = &signature
 	return err
 }
@@ -185,7 +185,7 @@ func (e *Engine) Edit(ctx context.Context, who Caller, number, form string, in E
 		if f == nil {
 			return fmt.Errorf("%w: %s has no form %q", ErrUnknown, number, form)
 		}
-		ev := ch.edit(who, f, in)
+		ev := ch.editEvent(who, f, in)
 		if r := ch.refuse(who, ev); r != nil {
 			return r
 		}

@@ -19,8 +19,8 @@ const (
 	topicShared = "case"                // held from the case's site up
 	topicDown   = acts.Down + "case"    // what a warning or period says to all below
 	topicLocal  = acts.Local + "case"   // drafts, and whom this site has told
-	topicFile   = acts.Local + "file"   // key: see filePlace
-	topicNumber = acts.Local + "number" // see claimOf
+	topicFile   = acts.Local + "file"   // key: see fileKey
+	topicNumber = acts.Local + "number" // see numberClaim
 	planSuffix  = ".plan"               // behind the topic of an opening; key: the plan's digest
 )
 
@@ -55,7 +55,7 @@ type texts struct {
 	Text      string            `json:"text,omitempty"`
 	Stated    string            `json:"stated,omitempty"`
 	Informant string            `json:"informant,omitempty"`
-	Said      map[string]string `json:"said,omitempty"`
+	Attrs     map[string]string `json:"said,omitempty"`
 	Fields    map[string]string `json:"fields,omitempty"`
 	People    []Recipient       `json:"people,omitempty"` // with Reach. Like the informant, they do not leave the site
 }
@@ -64,29 +64,29 @@ type texts struct {
 type event struct {
 	What  string        `json:"what"`
 	At    time.Time     `json:"at"`
-	Turn  uint32        `json:"turn"`            // how many events its site knew: the order within one moment
+	Order uint32        `json:"turn"`            // how many events its site knew: the order within one moment
 	Error time.Duration `json:"error,omitempty"` // of its site's clock
 	By    string        `json:"by,omitempty"`
 	To    []string      `json:"to,omitempty"`
 	Who   Person        `json:"who,omitzero"`
 	Unit  string        `json:"unit,omitempty"` // whose user entered it
 	texts
-	Unmasked  []byte       `json:"unmasked,omitempty"` // the texts as they were typed, sealed with the key of its site
-	Head      *head        `json:"head,omitempty"`
-	Hop       *Hop         `json:"hop,omitempty"`
-	File      *File        `json:"file,omitempty"`
-	Units     []Unit       `json:"units,omitempty"`  // to which a site has delivered
-	Merged    []string     `json:"merged,omitempty"` // fields of a draft
-	Signature *Signature   `json:"signature,omitempty"`
-	Basis     basis        `json:"basis,omitzero"`
-	Voucher   []byte       `json:"voucher,omitempty"` // its site's signature, of a receipt
-	Reach     *reachReport `json:"reach,omitempty"`   // of a ticket's receipt
-	Chore     string       `json:"chore,omitempty"`   // that it has done
-	Deliver   bool         `json:"deliver,omitempty"` // its site passes it on to the units that it names
-	Seal      *seal        `json:"seal,omitempty"`    // of a closing
+	Unmasked      []byte       `json:"unmasked,omitempty"` // the texts as they were typed, sealed with the key of its site
+	Head          *head        `json:"head,omitempty"`
+	Hop           *Hop         `json:"hop,omitempty"`
+	File          *File        `json:"file,omitempty"`
+	Units         []Unit       `json:"units,omitempty"`  // to which a site has delivered
+	Merged        []string     `json:"merged,omitempty"` // fields of a draft
+	Signature     *Signature   `json:"signature,omitempty"`
+	Basis         basis        `json:"basis,omitzero"`
+	SiteSignature []byte       `json:"voucher,omitempty"` // its site's signature, of a receipt
+	Reach         *reachReport `json:"reach,omitempty"`   // of a ticket's receipt
+	JobKey        string       `json:"chore,omitempty"`   // that it has done
+	Deliver       bool         `json:"deliver,omitempty"` // its site passes it on to the units that it names
+	Seal          *seal        `json:"seal,omitempty"`    // of a closing
 
-	act       acts.Act // without its body
-	weight    weight   // of what a unit of this site has entered
+	act       acts.Act     // without its body
+	usage     storageUsage // of what a unit of this site has entered
 	corrected bool
 }
 
@@ -101,21 +101,23 @@ func (e *event) time() time.Time {
 	return e.At
 }
 
-// isPaper tells an event that was sent with a form.
-func (e *event) isPaper() bool { return e.Said["form"] != "" && !oneOf(e.What, drafted, PaperApproved) }
-
-func (e *event) set(key, value string) {
-	if e.Said == nil {
-		e.Said = map[string]string{}
-	}
-	e.Said[key] = value
+// hasForm tells an event that was sent with a form.
+func (e *event) hasForm() bool {
+	return e.Attrs["form"] != "" && !oneOf(e.What, drafted, DocumentApproved)
 }
 
-func inOrder(a, b *event) int {
+func (e *event) setAttr(key, value string) {
+	if e.Attrs == nil {
+		e.Attrs = map[string]string{}
+	}
+	e.Attrs[key] = value
+}
+
+func compareEvents(a, b *event) int {
 	if by := a.At.Compare(b.At); by != 0 {
 		return by
 	}
-	return cmp.Or(cmp.Compare(a.Turn, b.Turn), cmp.Compare(a.id(), b.id()))
+	return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(a.id(), b.id()))
 }
 
 func unmaskedContext(number string) []byte { return []byte("fengsui case v1 " + number) }
@@ -137,10 +139,10 @@ func (e *Engine) encode(ev event) ([]byte, error) {
 }
 
 func (e *Engine) maskTexts(t texts) texts {
-	out := texts{Text: e.Mask(t.Text), Stated: e.Mask(t.Stated), Said: maps.Clone(t.Said), Fields: maps.Clone(t.Fields)}
-	for key, v := range t.Said {
+	out := texts{Text: e.Mask(t.Text), Stated: e.Mask(t.Stated), Attrs: maps.Clone(t.Attrs), Fields: maps.Clone(t.Fields)}
+	for key, v := range t.Attrs {
 		if !oneOf(key, "event", "task", "needs", "digest", "sm3", "replaces") { // digits in these may look like a telephone number
-			out.Said[key] = e.Mask(v)
+			out.Attrs[key] = e.Mask(v)
 		}
 	}
 	for name, v := range t.Fields {
@@ -154,7 +156,7 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 	if err := json.Unmarshal(a.Body, ev); err != nil {
 		return nil, err
 	}
-	if !credible(ev.At) || ev.At.After(a.At.Add(2*clockSlack)) {
+	if !isPlausibleTime(ev.At) || ev.At.After(a.At.Add(2*clockSlack)) {
 		return nil, errors.New("it cannot have happened then")
 	}
 	if a.Origin != e.Log.Site {
@@ -162,8 +164,8 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 			return nil, err
 		}
 	} else if ev.Unit != "" {
-		if ev.weight.events = int64(len(a.Body)); ev.File != nil && ev.File.Here {
-			ev.weight.files = ev.File.Bytes
+		if ev.usage.events = int64(len(a.Body)); ev.File != nil && ev.File.Here {
+			ev.usage.files = ev.File.Bytes
 		}
 	}
 	if a.Origin == e.Log.Site && ev.Unmasked != nil {
@@ -178,17 +180,17 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 	return ev, nil
 }
 
-func credible(t time.Time) bool { return t.Year() >= 1990 && t.Year() < 2200 }
+func isPlausibleTime(t time.Time) bool { return t.Year() >= 1990 && t.Year() < 2200 }
 
 // clockSlack is how far the clocks of two sites, or of a browser and its node, may differ.
 const clockSlack = 5 * time.Minute
 
 const minuteLayout = "2006-01-02 15:04"
 
-// parseMoment reads a day, which counts to its end, or a time.
-func parseMoment(text string, zone *time.Location) (plan.Due, bool) {
+// parseDueTime reads a day, which counts to its end, or a time.
+func parseDueTime(text string, zone *time.Location) (plan.Due, bool) {
 	for _, layout := range []string{time.DateOnly, minuteLayout, time.RFC3339} {
-		if t, err := time.ParseInLocation(layout, text, zone); err == nil && credible(t) {
+		if t, err := time.ParseInLocation(layout, text, zone); err == nil && isPlausibleTime(t) {
 			return plan.Due{At: t.In(zone), Dated: layout == time.DateOnly}, true
 		}
 	}

@@ -15,12 +15,12 @@ import (
 
 // Export is all that a case's verdicts follow from, as one site held it. The names in JSON are a file format.
 type Export struct {
-	Number   string        `json:"number"`
-	Site     identity.Site `json:"site"`
-	At       time.Time     `json:"at"`
-	Events   []kept        `json:"events"`
-	Calendar string        `json:"calendar"`
-	Plan     []byte        `json:"plan"` // packed; the opening names its digest
+	Number   string          `json:"number"`
+	Site     identity.Site   `json:"site"`
+	At       time.Time       `json:"at"`
+	Events   []archivedEvent `json:"events"`
+	Calendar string          `json:"calendar"`
+	Plan     []byte          `json:"plan"` // packed; the opening names its digest
 }
 
 // Export returns a case as it may leave the site: masked, and without drafts.
@@ -33,10 +33,10 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 		return nil, err
 	}
 	x := &Export{Number: number, Site: c.here, At: c.now, Calendar: c.calendar.Text(), Plan: c.edition.Pack()}
-	for _, ev := range c.held {
+	for _, ev := range c.allEvents {
 		// Any county can write under this number, and a false receipt would fail the whole file.
 		if a := ev.act; a.Case.Topic != topicLocal && (a.Case.Home == c.Site || c.byID[a.ID] != nil) {
-			k := kept{ID: a.ID, Topic: a.Case.Topic, Home: a.Case.Home, Origin: a.Origin, Entered: a.At, Event: *ev}
+			k := archivedEvent{ID: a.ID, Topic: a.Case.Topic, Home: a.Case.Home, Origin: a.Origin, Entered: a.At, Event: *ev}
 			k.Event.texts = e.maskTexts(ev.texts)
 			x.Events = append(x.Events, k)
 		}
@@ -44,31 +44,31 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	return x, nil
 }
 
-// Judge plays the case as its site did at the moment of the export. It asks nothing else.
-func (x *Export) Judge() (Row, []Clock, error) {
-	sites := []identity.Site{x.Site}
+// Evaluate plays the case as its site did at the moment of the export. It asks nothing else.
+func (e *Export) Evaluate() (Row, []Clock, error) {
+	sites := []identity.Site{e.Site}
 	var events []*event
-	for _, k := range x.Events {
-		k.Event.act = acts.Act{ID: k.ID, Case: acts.Case{Topic: k.Topic, Home: k.Home, Key: x.Number}, Origin: k.Origin, At: k.Entered}
+	for _, k := range e.Events {
+		k.Event.act = acts.Act{ID: k.ID, Case: acts.Case{Topic: k.Topic, Home: k.Home, Key: e.Number}, Origin: k.Origin, At: k.Entered}
 		events, sites = append(events, &k.Event), append(sites, k.Home, k.Origin)
 	}
 	if slices.ContainsFunc(sites, func(s identity.Site) bool { _, err := identity.ParseSite(s.String()); return err != nil }) {
 		return Row{}, nil, invalidf("the export names a site that cannot be")
 	}
-	first := opening(x.Number, events)
+	first := findOpening(e.Number, events)
 	if first == nil {
 		return Row{}, nil, invalidf("the export lacks the opening of its case")
 	}
-	edition, err := activeplan.Unpack(x.Plan, first.Head.Plan)
-	calendar, errCalendar := plan.ReadCalendar("its calendar", strings.NewReader(x.Calendar))
+	edition, err := activeplan.Unpack(e.Plan, first.Head.Plan)
+	calendar, errCalendar := plan.ReadCalendar("its calendar", strings.NewReader(e.Calendar))
 	if err := errors.Join(err, errCalendar); err != nil {
 		return Row{}, nil, err
 	}
-	c := &course{
-		head: first.Head, number: x.Number, here: x.Site, now: x.At.In(edition.Zone), edition: edition, plan: first.Head.planOf(edition), calendar: calendar,
-		directory: noDirectory{}, mask: func(text string) string { return text }, held: events,
+	c := &caseState{
+		head: first.Head, number: e.Number, here: e.Site, now: e.At.In(edition.Zone), edition: edition, plan: first.Head.planOf(edition), calendar: calendar,
+		directory: noDirectory{}, mask: func(text string) string { return text }, allEvents: events,
 	}
-	c.play()
+	c.replay()
 	var list []Clock
 	clocks := c.clocks()
 	for _, k := range clocks {
@@ -81,4 +81,4 @@ type noDirectory struct{}
 
 func (noDirectory) Units(identity.Site, ...string) []Unit { return nil }
 func (noDirectory) Asset(identity.Site, string) Asset     { return Asset{} }
-func (noDirectory) Held(string) bool                      { return false }
+func (noDirectory) HasHolder(string) bool                 { return false }

@@ -24,12 +24,12 @@ const (
 	pieceBytes = wire.ActBodyBytesMax - 1
 )
 
-// beginnings says how files begin whose names promise something.
-var beginnings = map[string]string{
+// magicNumbers says how files begin whose names promise something.
+var magicNumbers = map[string]string{
 	".png": "\x89PNG", ".jpg": "\xff\xd8\xff", ".jpeg": "\xff\xd8\xff", ".gif": "GIF8", ".pdf": "%PDF-", ".zip": "PK", ".docx": "PK", ".xlsx": "PK", ".gz": "\x1f\x8b",
 }
 
-func (c *course) filePlace(sm3 string) acts.Case {
+func (c *caseState) fileKey(sm3 string) acts.Case {
 	return acts.Case{Topic: topicFile, Home: c.here, Key: fmt.Sprintf("%s/%.32s", c.number, sm3)}
 }
 
@@ -49,7 +49,7 @@ func (u Upload) check() (*File, error) {
 		return nil, invalidf("%s is empty: give its content, or its digest", u.Name)
 	case !oneOf(u.SM3, "", f.SM3):
 		return nil, invalidf("%s has the digest %s, not the one given", u.Name, f.SM3)
-	case f.Here && !bytes.HasPrefix(u.Content, []byte(beginnings[strings.ToLower(path.Ext(u.Name))])):
+	case f.Here && !bytes.HasPrefix(u.Content, []byte(magicNumbers[strings.ToLower(path.Ext(u.Name))])):
 		return nil, invalidf("%s is not what its name says: if it is a sample, let the name end in .bin", u.Name)
 	}
 	return f, nil
@@ -62,7 +62,7 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 		return View{}, err
 	}
 	return e.amend(ctx, who, number, fileAdded, func(ch *change) error {
-		ev := &event{What: fileAdded, Who: who.Person, Unit: ch.unitOf(who), File: f, texts: texts{Text: u.Text, Said: map[string]string{"name": u.Name, "sm3": f.SM3}}}
+		ev := &event{What: fileAdded, Who: who.Person, Unit: ch.unitOf(who), File: f, texts: texts{Text: u.Text, Attrs: map[string]string{"name": u.Name, "sm3": f.SM3}}}
 		if r := ch.refuse(who, ev); r != nil {
 			return r
 		}
@@ -71,40 +71,40 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 			return invalidf("a site's staff add at most %d files to a case, a unit %d, and nobody any to a register", filesMax, unitFilesMax)
 		}
 		ch.add(ev)
-		known, err := e.Log.Holds(ch.filePlace(f.SM3))
+		known, err := e.Log.Holds(ch.fileKey(f.SM3))
 		for piece := range slices.Chunk(u.Content, pieceBytes) {
 			if !known {
-				ch.beside = append(ch.beside, acts.Draft{Case: ch.filePlace(f.SM3), Body: append([]byte{byte(len(ch.beside))}, piece...)})
+				ch.extraActs = append(ch.extraActs, acts.Draft{Case: ch.fileKey(f.SM3), Body: append([]byte{byte(len(ch.extraActs))}, piece...)})
 			}
 		}
 		return err
 	})
 }
 
-func (c *course) ownFiles() []*event {
+func (c *caseState) ownFiles() []*event {
 	return slices.DeleteFunc(c.all(fileAdded), func(e *event) bool { return e.origin() != c.here || e.File == nil })
 }
 
-func (c *course) fileAdded(sm3 string) *event {
-	return c.lastThat(func(e *event) bool { return e.What == fileAdded && e.origin() == c.here && e.Said["sm3"] == sm3 })
+func (c *caseState) fileEvent(sm3 string) *event {
+	return c.lastMatching(func(e *event) bool { return e.What == fileAdded && e.origin() == c.here && e.Attrs["sm3"] == sm3 })
 }
 
 // files leaves out those that were withdrawn. They stay on the timeline, and can be fetched.
-func (c *course) files(who Caller) (list []File) {
+func (c *caseState) files(who Caller) (list []File) {
 	for _, e := range c.all(fileAdded, FileWithdrawn) {
-		if !c.shows(who, e) {
+		if !c.canRead(who, e) {
 			continue
 		}
-		list = slices.DeleteFunc(list, func(f File) bool { return f.Site == e.origin() && f.SM3 == e.Said["sm3"] })
+		list = slices.DeleteFunc(list, func(f File) bool { return f.Site == e.origin() && f.SM3 == e.Attrs["sm3"] })
 		if f := e.File; f != nil {
-			list = append(list, File{Name: e.Said["name"], SM3: f.SM3, Bytes: f.Bytes, Text: e.Text, At: e.At, Who: e.Who, Site: e.origin(), Here: f.Here && e.origin() == c.here})
+			list = append(list, File{Name: e.Attrs["name"], SM3: f.SM3, Bytes: f.Bytes, Text: e.Text, At: e.At, Who: e.Who, Site: e.origin(), Here: f.Here && e.origin() == c.here})
 		}
 	}
 	return list
 }
 
-// content joins the pieces of a file that the ledger has, each of which begins with its number.
-func (e *Engine) content(place acts.Case) (content []byte, pieces []acts.Act, err error) {
+// readFileContent joins the pieces of a file that the ledger has, each of which begins with its number.
+func (e *Engine) readFileContent(place acts.Case) (content []byte, pieces []acts.Act, err error) {
 	read, err := e.Log.Read(place)
 	if err != nil {
 		return nil, nil, err
@@ -123,12 +123,12 @@ func (e *Engine) File(ctx context.Context, who Caller, number, sm3 string) (Uplo
 		return Upload{}, err
 	}
 	for _, added := range c.ownFiles() {
-		if added.File.SM3 != sm3 || !added.File.Here || !c.shows(who, added) {
+		if added.File.SM3 != sm3 || !added.File.Here || !c.canRead(who, added) {
 			continue
 		}
-		content, _, err := e.content(c.filePlace(sm3))
+		content, _, err := e.readFileContent(c.fileKey(sm3))
 		if err == nil && content == nil {
-			content, err = e.Vault.Get(ctx, c.filePlace(sm3).Key)
+			content, err = e.Vault.Get(ctx, c.fileKey(sm3).Key)
 		}
 		if err == nil && sm3Of(content) != sm3 {
 			err = errors.New("it has not its digest")
@@ -136,7 +136,7 @@ func (e *Engine) File(ctx context.Context, who Caller, number, sm3 string) (Uplo
 		if err != nil {
 			return Upload{}, fmt.Errorf("read the file %s of %s: %w", sm3, number, err)
 		}
-		return Upload{Name: added.Said["name"], Content: content, SM3: sm3, Bytes: added.File.Bytes, Text: added.Text}, nil
+		return Upload{Name: added.Attrs["name"], Content: content, SM3: sm3, Bytes: added.File.Bytes, Text: added.Text}, nil
 	}
 	return Upload{}, fmt.Errorf("%w: this site keeps no file %q of %s", ErrUnknown, sm3, number)
 }

@@ -18,15 +18,15 @@ import (
 // kindOf says which cases a form serves.
 func kindOf(f *plan.Form) Kind {
 	switch {
-	case names(f.For, warningIssued):
+	case matchesEvent(f.For, warningIssued):
 		return KindWarning
-	case names(f.For, noticeSent):
+	case matchesEvent(f.For, noticeSent):
 		return KindTicket
 	}
 	return KindIncident
 }
 
-func (c *course) forms() (list []*plan.Form) {
+func (c *caseState) forms() (list []*plan.Form) {
 	for i := range c.plan.Forms {
 		if f := &c.plan.Forms[i]; kindOf(f) == c.Kind && len(f.For) > 0 {
 			list = append(list, f)
@@ -35,7 +35,7 @@ func (c *course) forms() (list []*plan.Form) {
 	return list
 }
 
-func (c *course) form(name string) *plan.Form {
+func (c *caseState) form(name string) *plan.Form {
 	for _, f := range c.forms() {
 		if oneOf(name, f.ZH, f.EN) {
 			return f
@@ -45,8 +45,8 @@ func (c *course) form(name string) *plan.Form {
 }
 
 // formOf returns the form that an event must bring. A call needs none, nor does what a unit has written on its own paper.
-func (c *course) formOf(e *event) *plan.Form {
-	if e.What == reported && (e.Said["via"] != inWriting || c.isUnits(e.By) && e.Said["form"] == "") {
+func (c *caseState) formOf(e *event) *plan.Form {
+	if e.What == reported && (e.Attrs["via"] != inWriting || c.isUnitRole(e.By) && e.Attrs["form"] == "") {
 		return nil
 	}
 	what := e.What
@@ -54,7 +54,7 @@ func (c *course) formOf(e *event) *plan.Form {
 		what = warningRaised
 	}
 	for _, f := range c.forms() {
-		if oneOf(e.Said["form"], "", f.EN) && (what == PaperApproved || names(f.For, what)) {
+		if oneOf(e.Attrs["form"], "", f.EN) && (what == DocumentApproved || matchesEvent(f.For, what)) {
 			return f
 		}
 	}
@@ -63,30 +63,30 @@ func (c *course) formOf(e *event) *plan.Form {
 
 // draft returns this site's text of a form, as it would go with an event. What was taken from the case stands still from the first approval on, until the
 // case is graded or corrected: else a task ticked off elsewhere would undo the signatures.
-func (c *course) draft(f *plan.Form, with *event) []FormItem {
+func (c *caseState) draft(f *plan.Form, with *event) []FormItem {
 	var frozen map[string]string
 	fields := make([]FormItem, len(f.Fields))
 	for _, e := range c.events {
-		ours := e.origin() == c.here && e.Said["form"] == f.EN
+		ours := e.origin() == c.here && e.Attrs["form"] == f.EN
 		switch {
 		case oneOf(e.What, regraded, Corrected) || isAnnouncement(e.What):
 			frozen = nil
-		case e.What == PaperApproved && ours:
+		case e.What == DocumentApproved && ours:
 			frozen = e.Fields
 		}
 		for i, field := range f.Fields {
 			switch v, ok := e.Fields[field.Name]; {
-			case !ok || e.Said["form"] != f.EN:
+			case !ok || e.Attrs["form"] != f.EN:
 			case e.What == drafted:
 				fields[i] = FormItem{Value: v, Who: e.Who, At: e.At, Version: fields[i].Version + 1, Merged: oneOf(field.Name, e.Merged...)}
-			case e.isPaper() && fields[i].Version == 0: // a site that passes a paper on begins with what it got
+			case e.hasForm() && fields[i].Version == 0: // a site that passes a paper on begins with what it got
 				fields[i].Value = v
 			}
 		}
 	}
 	for i, field := range f.Fields {
 		if fields[i].Name = field.Name; fields[i].Version == 0 {
-			fields[i].Value, fields[i].Source = cmp.Or(frozen[field.Name], c.source(field.From, with), fields[i].Value), field.From
+			fields[i].Value, fields[i].Source = cmp.Or(frozen[field.Name], c.fieldValue(field.From, with), fields[i].Value), field.From
 		}
 	}
 	return fields
@@ -94,8 +94,8 @@ func (c *course) draft(f *plan.Form, with *event) []FormItem {
 
 var severities = map[int]string{1: "危急", 2: "高危", 3: "中危", 4: "低危"}
 
-// source returns what the case knows for a field. Papers are Chinese.
-func (c *course) source(from string, with *event) string {
+// fieldValue returns what the case knows for a field. Papers are Chinese.
+func (c *caseState) fieldValue(from string, with *event) string {
 	var parts []string
 	add := func(texts ...string) {
 		for _, text := range texts {
@@ -114,19 +114,19 @@ func (c *course) source(from string, with *event) string {
 	case "事件.说明":
 		add(c.opening().Text)
 	case "事件.类别":
-		class, _ := c.plan.Class(c.played.Facts["class"])
+		class, _ := c.plan.Class(c.evalCase.Facts["class"])
 		add(class.Group.ZH, class.ZH)
 		return strings.Join(parts, " / ")
 	case "事件.等级":
 		add(cmp.Or(c.level().printed(), severities[c.Severity]))
 	case "预警.级别":
-		if colour, ok := c.plan.Colour(cmp.Or(with.Said["colour"], c.nextColour().EN)); ok {
+		if colour, ok := c.plan.Colour(cmp.Or(with.Attrs["colour"], c.nextColour().EN)); ok {
 			add(colour.ZH + "色，" + levelOf(c.plan, colour.Level).printed())
 		}
 	case "预警.起始":
-		add(c.minute(earliest(c.first(warningIssued).time(), c.now)))
+		add(c.formatMinute(earliest(c.first(warningIssued).time(), c.now)))
 	case "预警.发布机关":
-		add(c.office(cmp.Or(with.By, c.issuer())).ZH)
+		add(c.officeName(cmp.Or(with.By, c.issuer())).ZH)
 	case "任务.已完成", "任务.全部":
 		for _, t := range c.tasks("") {
 			if from == "任务.全部" || !t.Done.IsZero() {
@@ -152,7 +152,7 @@ func (c *course) source(from string, with *event) string {
 		}
 	default:
 		if name, ok := strings.CutPrefix(from, "经过."); ok {
-			add(c.minute(c.first(c.plan.Named("event", name)).time()))
+			add(c.formatMinute(c.first(c.plan.Named("event", name)).time()))
 		}
 	}
 	return strings.Join(parts, "；")
@@ -165,18 +165,18 @@ func (l Level) printed() string {
 	return cmp.Or(map[string]string{"I": "Ⅰ", "II": "Ⅱ", "III": "Ⅲ", "IV": "Ⅳ"}[l.Key], l.Key) + "级（" + l.Name.ZH + "）"
 }
 
-func (c *course) minute(t time.Time) string {
+func (c *caseState) formatMinute(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
 	return t.In(c.plan.Zone).Format(minuteLayout)
 }
 
-// fairCopy returns the text that leaves the site, which is the one that is signed, and the fields that are empty.
-func (c *course) fairCopy(draft []FormItem, over map[string]string) (text map[string]string, missing []string) {
+// finalText returns the text that leaves the site, which is the one that is signed, and the fields that are empty.
+func (c *caseState) finalText(draft []FormItem, overrides map[string]string) (text map[string]string, missing []string) {
 	text = map[string]string{}
 	for _, f := range draft {
-		if text[f.Name] = c.mask(strings.TrimSpace(cmp.Or(over[f.Name], f.Value))); text[f.Name] == "" {
+		if text[f.Name] = c.mask(strings.TrimSpace(cmp.Or(overrides[f.Name], f.Value))); text[f.Name] == "" {
 			missing = append(missing, f.Name)
 		}
 	}
@@ -206,59 +206,59 @@ func checkFields(given map[string]string, known []string) error {
 	return nil
 }
 
-// fill gives an event its form. It refuses one with gaps, and one that lacks an approval.
-func (c *course) fill(e *event, over map[string]string) error {
+// fillForm gives an event its form. It refuses one with gaps, and one that lacks an approval.
+func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	if e.What == Recorded {
-		return c.fillRecord(e, over)
+		return c.fillRecord(e, overrides)
 	}
 	f := c.formOf(e)
 	if f == nil {
-		if len(over) > 0 || e.Said["form"] != "" {
+		if len(overrides) > 0 || e.Attrs["form"] != "" {
 			return invalidf("%q takes no such form", e.What)
 		}
 		return nil
 	}
-	if err := checkFields(over, fieldNames(f)); err != nil {
+	if err := checkFields(overrides, fieldNames(f)); err != nil {
 		return err
 	}
-	if e.set("form", f.EN); e.What == reported && c.isOffice(e.By) { // it goes by this program, which knows when
-		e.At = c.moment(time.Time{})
+	if e.setAttr("form", f.EN); e.What == reported && c.isOffice(e.By) { // it goes by this program, which knows when
+		e.At = c.eventTime(time.Time{})
 	}
 	var missing []string
-	if e.Fields, missing = c.fairCopy(c.draft(f, e), over); missing != nil {
-		return c.translate(&eval.Refusal{Why: eval.FieldMissing, Missing: missing, Clause: f.Clause})
+	if e.Fields, missing = c.finalText(c.draft(f, e), overrides); missing != nil {
+		return c.fromPlanRefusal(&eval.Refusal{Why: eval.FieldMissing, Missing: missing, Clause: f.Clause})
 	}
-	if !oneOf(e.Said["digest"], "", digestOf(e.Fields)) {
+	if !oneOf(e.Attrs["digest"], "", digestOf(e.Fields)) {
 		return refusal("内容刚被改过，请再看一遍", "the text has changed: read it again")
 	}
 	steps, given := c.approvals(f, c.here, e.Fields)
 	switch {
-	case len(given) == len(steps) && e.What == PaperApproved:
-		return again()
-	case len(given) == len(steps), e.What == reported && c.isUnits(e.By):
+	case len(given) == len(steps) && e.What == DocumentApproved:
+		return alreadyDone()
+	case len(given) == len(steps), e.What == reported && c.isUnitRole(e.By):
 		return nil
 	}
 	next := steps[len(given)]
-	if e.What == PaperApproved && oneOf(e.By, "", next.Who) {
+	if e.What == DocumentApproved && oneOf(e.By, "", next.Who) {
 		e.By = next.Who
-		if unchanged, _ := c.fairCopy(c.draft(f, e), nil); e.Stated == "" && e.Who.Name != Operator && !maps.Equal(unchanged, e.Fields) {
-			return ownApproval()
+		if unchanged, _ := c.finalText(c.draft(f, e), nil); e.Stated == "" && e.Who.Name != Operator && !maps.Equal(unchanged, e.Fields) {
+			return selfApprovalRefusal()
 		}
 		return nil
 	}
-	r := c.translate(&eval.Refusal{Why: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
+	r := c.fromPlanRefusal(&eval.Refusal{Why: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
 	r.Needs.ZH += next.Event.ZH
 	return r
 }
 
 // approvals returns the steps that a form takes at a site, and the events of those that were taken over a text.
-func (c *course) approvals(f *plan.Form, site identity.Site, text map[string]string) (steps []plan.Sign, given []*event) {
+func (c *caseState) approvals(f *plan.Form, site identity.Site, text map[string]string) (steps []plan.Sign, given []*event) {
 	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.Sign) bool {
-		return !c.sitsAt(s.Who, site) || s.Who == plan.NoticeApprover && !c.wantsApprover(site, text)
+		return !c.isRoleAt(s.Who, site) || s.Who == plan.NoticeApprover && !c.needsApprover(site, text)
 	})
 	for _, s := range steps {
-		e := c.lastThat(func(e *event) bool {
-			return e.What == PaperApproved && e.origin() == site && e.By == s.Who && maps.Equal(e.Fields, text) && !oneOf(e, given...)
+		e := c.lastMatching(func(e *event) bool {
+			return e.What == DocumentApproved && e.origin() == site && e.By == s.Who && maps.Equal(e.Fields, text) && !oneOf(e, given...)
 		})
 		if e == nil {
 			break
@@ -268,23 +268,23 @@ func (c *course) approvals(f *plan.Form, site identity.Site, text map[string]str
 	return steps, given
 }
 
-func (c *course) approvalSteps(who Caller, f *plan.Form, site identity.Site, text map[string]string) (list []Step) {
+func (c *caseState) approvalSteps(who Caller, f *plan.Form, site identity.Site, text map[string]string) (list []Step) {
 	steps, given := c.approvals(f, site, text)
 	given = append(given, make([]*event, len(steps)-len(given))...)
 	for i, s := range steps {
-		list = append(list, c.step(who, s, given[i]))
+		list = append(list, c.showStep(who, s, given[i]))
 	}
 	return list
 }
 
-func (c *course) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
+func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 	out := Form{Name: Word(f.Word), Clause: f.Clause, Fields: c.draft(f, &event{})}
 	out.Begun = slices.ContainsFunc(out.Fields, func(f FormItem) bool { return f.Version > 0 })
-	text, missing := c.fairCopy(out.Fields, nil)
+	text, missing := c.finalText(out.Fields, nil)
 	out.Missing, out.Digest, out.Approvals = missing, digestOf(text), c.approvalSteps(who, f, c.here, text)
 	if i := slices.IndexFunc(out.Approvals, func(s Step) bool { return s.At.IsZero() }); i >= 0 {
 		next := &out.Approvals[i]
-		next.Offer = c.offer(who, Entry{What: PaperApproved, By: next.Role.EN, Said: map[string]string{"form": f.EN, "digest": out.Digest}})
+		next.Offer = c.offer(who, Entry{What: DocumentApproved, By: next.Role.EN, Attrs: map[string]string{"form": f.EN, "digest": out.Digest}})
 	}
 	send := func(in Entry) {
 		if !slices.ContainsFunc(out.Send, func(o Offer) bool { return o.Entry.By == in.By && slices.Equal(o.Entry.To, in.To) }) {
@@ -300,20 +300,20 @@ func (c *course) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 	}
 	written := map[string]string{"via": inWriting, "form": f.EN}
 	for _, k := range clocks {
-		if k.Offer != nil && k.Offer.Form == f.EN && c.sitsAt(k.From.EN, c.here) {
+		if k.Offer != nil && k.Offer.Form == f.EN && c.isRoleAt(k.From.EN, c.here) {
 			send(k.Offer.Entry)
 		}
 	}
 	for _, e := range c.all(reported) {
-		if e.origin() == c.here && e.Said["form"] == f.EN && !c.wasSent(e.By, text) {
-			send(Entry{What: reported, By: e.By, To: e.To, Said: written})
+		if e.origin() == c.here && e.Attrs["form"] == f.EN && !c.wasSent(e.By, text) {
+			send(Entry{What: reported, By: e.By, To: e.To, Attrs: written})
 		}
 	}
 	return out
 }
 
-func (c *course) wasSent(by string, text map[string]string) bool {
-	return c.lastThat(func(e *event) bool { return e.What == reported && e.By == by && maps.Equal(e.Fields, text) }) != nil
+func (c *caseState) wasSent(by string, text map[string]string) bool {
+	return c.lastMatching(func(e *event) bool { return e.What == reported && e.By == by && maps.Equal(e.Fields, text) }) != nil
 }
 
 func inFormOrder(f *plan.Form, text map[string]string) (fields []FormItem) {
@@ -324,13 +324,13 @@ func inFormOrder(f *plan.Form, text map[string]string) (fields []FormItem) {
 }
 
 // reports lists the papers that were sent. One text is one version, to however many it goes.
-func (c *course) reports(who Caller) (list []Report) {
+func (c *caseState) reports(who Caller) (list []Report) {
 	before := map[string]Report{}
 	for _, e := range c.events {
-		if !e.isPaper() || c.form(e.Said["form"]) == nil {
+		if !e.hasForm() || c.form(e.Attrs["form"]) == nil {
 			continue
 		}
-		f := c.form(e.Said["form"])
+		f := c.form(e.Attrs["form"])
 		r := c.report(e)
 		r.Form, r.Fields = Word(f.Word), inFormOrder(f, e.Fields)
 		old := before[f.EN]
@@ -349,7 +349,7 @@ func (c *course) reports(who Caller) (list []Report) {
 		if e.What == reported {
 			r.Receipts = c.receipts(e)
 			if c.tree.Above(c.here, e.origin()) && !slices.ContainsFunc(r.Receipts, func(r Receipt) bool { return r.Site == c.here && r.Who != Person{} }) {
-				r.Offer = c.offer(who, Entry{What: Receipted, Said: map[string]string{"event": e.id()}})
+				r.Offer = c.offer(who, Entry{What: Receipted, Attrs: map[string]string{"event": e.id()}})
 			}
 		}
 		list, before[f.EN] = append(list, r), r
@@ -357,13 +357,13 @@ func (c *course) reports(who Caller) (list []Report) {
 	return list
 }
 
-func (c *course) report(e *event) Report {
-	return Report{ID: e.id(), Version: 1, At: e.At.In(c.plan.Zone), Site: e.origin(), Who: e.Who, By: c.office(e.By), To: c.offices(e.To)}
+func (c *caseState) report(e *event) Report {
+	return Report{ID: e.id(), Version: 1, At: e.At.In(c.plan.Zone), Site: e.origin(), Who: e.Who, By: c.officeName(e.By), To: c.officeNames(e.To)}
 }
 
-func (c *course) paper(r Report) Document {
+func (c *caseState) document(r Report) Document {
 	p := Document{Report: r, Case: c.row(c.clocks())}
-	if f := c.form(r.Form.EN); f != nil && names(f.For, reviewFinished) {
+	if f := c.form(r.Form.EN); f != nil && matchesEvent(f.For, reviewFinished) {
 		p.Path, p.Vulnerabilities = c.path(), c.vulnerabilities()
 	}
 	for _, t := range c.plan.Texts {
@@ -380,21 +380,21 @@ type basis struct {
 	Signature string `json:"signature,omitempty"` // the digest under the last one
 }
 
-func (c *course) basis() basis {
+func (c *caseState) currentBasis() basis {
 	b := basis{Level: c.level().printed()}
-	if e := c.lastThat(func(e *event) bool { return e.Signature != nil }); e != nil {
+	if e := c.lastMatching(func(e *event) bool { return e.Signature != nil }); e != nil {
 		b.Signature = e.Signature.Digest
 	}
 	return b
 }
 
-// paperOf is what is signed with an event: its form, or else the decision with the signature before it. Nothing in it may change when the
+// documentToSign is what is signed with an event: its form, or else the decision with the signature before it. Nothing in it may change when the
 // case goes on or late events arrive, or the signature would no longer fit.
-func (c *course) paperOf(e *event) Document {
+func (c *caseState) documentToSign(e *event) Document {
 	r := c.report(e)
-	if f := c.form(e.Said["form"]); f != nil {
+	if f := c.form(e.Attrs["form"]); f != nil {
 		r.Form, r.Fields = Word(f.Word), inFormOrder(f, e.Fields)
-		return c.paper(r)
+		return c.document(r)
 	}
 	opinion := e.Text
 	if e.origin() == c.here { // other sites have it masked already
@@ -404,9 +404,9 @@ func (c *course) paperOf(e *event) Document {
 	for _, f := range [][2]string{
 		{"编号", c.number},
 		{"事由", c.Title},
-		{"事项", c.say("subject", e.Said["subject"]).ZH},
+		{"事项", c.localize("subject", e.Attrs["subject"]).ZH},
 		{"级别", e.Basis.Level},
-		{"决定", c.say("role", e.By).ZH + c.say("event", e.What).ZH}, // as the plan names the office: a site can be renamed
+		{"决定", c.localize("role", e.By).ZH + c.localize("event", e.What).ZH}, // as the plan names the office: a site can be renamed
 		{"意见", opinion},
 		{"前一签名", e.Basis.Signature},
 	} {
@@ -414,12 +414,12 @@ func (c *course) paperOf(e *event) Document {
 			r.Fields = append(r.Fields, FormItem{Name: f[0], Value: f[1]})
 		}
 	}
-	return c.paper(r)
+	return c.document(r)
 }
 
-// edit returns the event of a change to a draft. Text that its writer has not seen is kept above the new one.
-func (c *course) edit(who Caller, f *plan.Form, in Edit) *event {
-	e := &event{What: drafted, Who: who.Person, texts: texts{Said: map[string]string{"form": f.EN}, Fields: maps.Clone(in.Fields)}}
+// editEvent returns the event of a change to a draft. Text that its writer has not seen is kept above the new one.
+func (c *caseState) editEvent(who Caller, f *plan.Form, in Edit) *event {
+	e := &event{What: drafted, Who: who.Person, texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: maps.Clone(in.Fields)}}
 	for _, now := range c.draft(f, e) {
 		v, edited := in.Fields[now.Name]
 		if edited && in.Seen[now.Name] < now.Version && (now.Who != who.Person || now.Merged) && !strings.Contains(v, now.Value) {

@@ -12,10 +12,10 @@ import (
 // userWarningsMax is how often a unit may warn all its people in one incident.
 const userWarningsMax = 10
 
-// delivers tells whether an event is to be passed on to the units that it names. A report is, where the plan owes it to them: a unit's user must not be
+// shouldForward tells whether an event is to be passed on to the units that it names. A report is, where the plan owes it to them: a unit's user must not be
 // able to write to any other unit.
-func (c *course) delivers(who Caller, e *event) bool {
-	units := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnits(role) })
+func (c *caseState) shouldForward(who Caller, e *event) bool {
+	units := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
 	switch {
 	case c.Kind != KindIncident || c.here != c.Site || len(units) == 0:
 		return false
@@ -27,29 +27,29 @@ func (c *course) delivers(who Caller, e *event) bool {
 	})
 }
 
-// forwards are the notices of releases and reports to units, and of a unit's warnings to its own people. A drill is for those who take part.
-func (c *course) forwards(done map[string]bool) (list []chore) {
+// forwardJobs are the notices of releases and reports to units, and of a unit's warnings to its own people. A drill is for those who take part.
+func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	for _, e := range c.events {
 		if e.origin() != c.here || !e.Deliver && e.What != UsersWarned || done["forward/"+e.id()] || c.Drill {
 			continue
 		}
-		n := &Notice{Title: c.say("event", e.What), Text: e.Text}
+		n := &Notice{Title: c.localize("event", e.What), Text: e.Text}
 		switch e.What {
 		case UsersWarned:
 			n.Title, n.Units, n.Everyone, n.Urgent = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}, []string{c.Unit.ID}, true, true
 		case reported:
-			n.Text, n.Units = c.number+" "+cmp.Or(c.Unit.Name, c.office(e.By).ZH)+"："+c.Title+"\n"+c.mask(e.Text), c.unitsIn(e.To)
+			n.Text, n.Units = c.number+" "+cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)+"："+c.Title+"\n"+c.mask(e.Text), c.unitsIn(e.To)
 		default:
 			n.Text, n.Units = c.mask(e.Text), c.unitsIn(e.To)
 		}
-		list = append(list, chore{key: "forward/" + e.id(), notice: n})
+		list = append(list, job{key: "forward/" + e.id(), notice: n})
 	}
 	return list
 }
 
 // unitsIn returns the IDs of this site's units that have one of some roles.
-func (c *course) unitsIn(roles []string) (ids []string) {
-	if roles = slices.DeleteFunc(slices.Clone(roles), func(role string) bool { return !c.isUnits(role) }); len(roles) == 0 {
+func (c *caseState) unitsIn(roles []string) (ids []string) {
+	if roles = slices.DeleteFunc(slices.Clone(roles), func(role string) bool { return !c.isUnitRole(role) }); len(roles) == 0 {
 		return nil
 	}
 	if oneOf(plan.AllUnits, roles...) {
@@ -70,19 +70,19 @@ type Acknowledgement struct {
 }
 
 // acknowledgements lists those of a report that has gone to some receiver that is no site, and so gives no receipt by itself.
-func (c *course) acknowledgements(who Caller, k *eval.Clock) (list []Acknowledgement) {
+func (c *caseState) acknowledgements(who Caller, k *eval.Clock) (list []Acknowledgement) {
 	report := c.byID[k.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {
 		return nil
 	}
 	for _, to := range report.To {
-		a := Acknowledgement{To: c.office(to)}
-		if e := c.lastThat(func(e *event) bool {
-			return e.What == Receipted && e.Said["event"] == report.id() && oneOf(to, e.To...)
+		a := Acknowledgement{To: c.officeName(to)}
+		if e := c.lastMatching(func(e *event) bool {
+			return e.What == Receipted && e.Attrs["event"] == report.id() && oneOf(to, e.To...)
 		}); e != nil {
-			a.At, a.Who = e.At, cmp.Or(e.Said["answered"], e.Who.Full, e.Who.Name)
+			a.At, a.Who = e.At, cmp.Or(e.Attrs["answered"], e.Who.Full, e.Who.Name)
 		} else {
-			a.Offer = c.offer(who, Entry{What: Receipted, To: []string{to}, Said: map[string]string{"event": report.id()}}, "answered")
+			a.Offer = c.offer(who, Entry{What: Receipted, To: []string{to}, Attrs: map[string]string{"event": report.id()}}, "answered")
 		}
 		list = append(list, a)
 	}

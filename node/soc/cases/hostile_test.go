@@ -25,13 +25,13 @@ func (s *site) lie(number string, bodies ...[]byte) {
 func copies(n int, e event) (bodies [][]byte) {
 	for i := range n {
 		e.At = earliest(e.At, time.Now())
-		e.Turn = uint32(i)
+		e.Order = uint32(i)
 		bodies = append(bodies, must(json.Marshal(e)))
 	}
 	return bodies
 }
 
-func withSaid(pairs ...string) texts { return texts{Said: entry("", pairs...).Said} }
+func withSaid(pairs ...string) texts { return texts{Attrs: entry("", pairs...).Attrs} }
 
 func (s *site) warn() string {
 	number := s.open(Opening{Kind: KindWarning, Title: "Log4j", Text: "出现扫描", Colour: "蓝"})
@@ -54,8 +54,8 @@ func TestALiarDoesNotTurnAnIncidentIntoADrill(t *testing.T) {
 		n := home.incident()
 		h := &head{Kind: KindIncident, Site: county, Plan: home.Plans.InForce().Digest, Opened: time.Now(), Drill: true}
 		home.lie(n, copies(1, event{What: opened, At: time.Now().Add(-day), Head: h})...)
-		exported, _, err := must(above.Export(t.Context(), officer, n)).Judge()
-		is(t, "["+n+"] 1 false <nil>", above.list(officer, Filter{}), above.Doubted(), exported.Drill, err)
+		exported, _, err := must(above.Export(t.Context(), officer, n)).Evaluate()
+		is(t, "["+n+"] 1 false <nil>", above.list(officer, Filter{}), above.IgnoredEvents(), exported.Drill, err)
 	})
 }
 
@@ -76,16 +76,16 @@ func TestALiarSignsForNoOtherTier(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
 		home.lie(n, copies(1, event{What: approved, By: "vice mayor in charge", texts: texts{Stated: "副市长"}, Signature: &Signature{}})...)
-		home.lie(n, copies(1, event{What: PaperApproved, Signature: &Signature{Digest: strings.Repeat("0", 65_300)}})...)
-		is(t, "2", above.Doubted())
+		home.lie(n, copies(1, event{What: DocumentApproved, Signature: &Signature{Digest: strings.Repeat("0", 65_300)}})...)
+		is(t, "2", above.IgnoredEvents())
 	})
 }
 
 func TestALiarsFloodIsNotPlayed(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
-		home.lie(n, append(copies(playedMax+3, event{What: MemberJoined}), copies(1, event{What: Recorded})...)...)
-		is(t, "4", above.Doubted())
+		home.lie(n, append(copies(costlyEventsMax+3, event{What: MemberJoined}), copies(1, event{What: Recorded})...)...)
+		is(t, "4", above.IgnoredEvents())
 		home.refuses(officer, n, entry(MemberJoined, "name", "周"), "as many")
 	})
 }
@@ -129,7 +129,7 @@ func TestAUnitLeavesRoomInTheLedger(t *testing.T) {
 		_, err := home.Attach(t.Context(), archives, n, proof)
 		is(t, "true", strings.Contains(fmt.Sprint(err), "its share"))
 		home.enter(officer, full, entry(retested, "result", "passed"), entry(closed))
-		pass(archiveAfter + 2*longRest)
+		pass(archiveAfter + 2*archiveRetryDelay)
 		must(home.Attach(t.Context(), archives, n, proof))
 	})
 }
@@ -163,6 +163,6 @@ func TestALiarAddsNothingToItsNeighboursExport(t *testing.T) {
 		n := home.incident()
 		before := len(must(above.Export(t.Context(), officer, n)).Events)
 		newSite(t, sibling, defaultPlans(), above).lie(n, copies(1, event{What: delivered})...)
-		is(t, "1 0", above.Doubted(), len(must(above.Export(t.Context(), officer, n)).Events)-before)
+		is(t, "1 0", above.IgnoredEvents(), len(must(above.Export(t.Context(), officer, n)).Events)-before)
 	})
 }

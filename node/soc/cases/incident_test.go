@@ -68,7 +68,7 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 			conduct = append(conduct, fmt.Sprint(c.Who.ZH, c.OnTime, c.Late, c.Missing, c.Withheld))
 		}
 		is(t, "[县委办公室0 1 1 0 档案馆0 0 1 1 县政府2 0 0 0]", conduct)
-		is(t, n+" 0", home.view(home.incident()).Like[0].Number, above.Doubted()+home.Doubted())
+		is(t, n+" 0", home.view(home.incident()).Like[0].Number, above.IgnoredEvents()+home.IgnoredEvents())
 	})
 }
 
@@ -97,13 +97,13 @@ func TestACountyIsCutOffForThreeDays(t *testing.T) {
 		is(t, string(must(json.Marshal(home.view(n).Row))), string(must(json.Marshal(above.view(n).Row))))
 
 		home.enter(officer, n, entry(regraded, "level", "II"))
-		is(t, step.Signature.Digest, sm3Of(fmt.Append(nil, must(home.Paper(t.Context(), officer, n, sign.Said["event"])).Fields)))
+		is(t, step.Signature.Digest, sm3Of(fmt.Append(nil, must(home.Document(t.Context(), officer, n, sign.Attrs["event"])).Fields)))
 
 		c := must(above.load(t.Context(), officer, n))
 		want := string(must(json.Marshal(c.show(officer, nil))))
 		for range 3 {
-			rand.Shuffle(len(c.held), reflect.Swapper(c.held))
-			is(t, want, string(must(json.Marshal(must(above.play(t.Context(), n, c.held)).show(officer, nil)))))
+			rand.Shuffle(len(c.allEvents), reflect.Swapper(c.allEvents))
+			is(t, want, string(must(json.Marshal(must(above.replayCase(t.Context(), n, c.allEvents)).show(officer, nil)))))
 		}
 	})
 }
@@ -140,7 +140,7 @@ func TestNobodyActsInARoleThatIsNotTheirs(t *testing.T) {
 		forge(other, event{What: reported, By: government, To: []string{cityGovernment}})
 		forge(other, event{What: opened, Head: &head{Kind: KindIncident, Site: sibling, Opened: time.Now()}})
 		pass(time.Second)
-		is(t, "0 7", len(above.view(n).Timeline)-before, above.Doubted())
+		is(t, "0 7", len(above.view(n).Timeline)-before, above.IgnoredEvents())
 		home.enter(holder, n, call)
 		above.enter(officer, n, entry("proposed", "subject", "start response"))
 	})
@@ -150,7 +150,7 @@ func TestRegradingAndCorrectionsMoveClocks(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		n := home.incident()
 		home.enter(officer, n, entry(reported, "via", byPhone).by(government))
-		skip := Entry{What: reported, By: government, To: []string{"省政府总值班室"}, Said: map[string]string{"via": byPhone}}
+		skip := Entry{What: reported, By: government, To: []string{"省政府总值班室"}, Attrs: map[string]string{"via": byPhone}}
 		home.refuses(officer, n, skip, "not open at this level")
 		fix := entry(Corrected, "event", home.view(n).line(verified).ID, "at", "2000-01-01 07:00", "reason", "记错了")
 		above.refuses(officer, n, fix, "names nothing")
@@ -277,8 +277,8 @@ func TestOffersHold(t *testing.T) {
 				}
 				s.enter(officer, n, o.Entry)
 			}
-			if len(taken) < 6 || s.Doubted() > 0 {
-				t.Errorf("%s: %d events were doubted of %v", id, s.Doubted(), taken)
+			if len(taken) < 6 || s.IgnoredEvents() > 0 {
+				t.Errorf("%s: %d events were doubted of %v", id, s.IgnoredEvents(), taken)
 			}
 		})
 	}
@@ -286,7 +286,7 @@ func TestOffersHold(t *testing.T) {
 
 // Whatever another site sends, the case can be shown and its chores can be listed.
 func FuzzEvent(f *testing.F) {
-	for i, what := range append(slices.Sorted(maps.Keys(wanted)), opened, closed, confirmed, delivered, fileAdded, warningCleared, PublicCleared) {
+	for i, what := range append(slices.Sorted(maps.Keys(requiredAttrs)), opened, closed, confirmed, delivered, fileAdded, warningCleared, PublicCleared) {
 		f.Add(byte(i), fmt.Appendf(nil, `{"what":%q,"at":"2020-01-01T00:00:00Z","by":"x","stated":"x","said":{"form":"warning","event":"1"}}`, what))
 	}
 	s := newSite(f, city, defaultPlans())
@@ -296,9 +296,9 @@ func FuzzEvent(f *testing.F) {
 			return
 		}
 		h := &head{Kind: []Kind{KindIncident, KindTicket, KindWarning, KindPeriod}[kind%4], Site: county}
-		c := s.newCourse("440106-1", cmp.Or(opening("440106-1", []*event{ev}), &event{Head: h}).Head, s.Plans.InForce(), []*event{ev})
+		c := s.newCaseState("440106-1", cmp.Or(findOpening("440106-1", []*event{ev}), &event{Head: h}).Head, s.Plans.InForce(), []*event{ev})
 		c.show(officer, nil)
 		c.show(archives, nil)
-		c.agenda(c.clocks())
+		c.dueJobs(c.clocks())
 	})
 }

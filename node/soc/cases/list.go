@@ -18,14 +18,14 @@ import (
 )
 
 const (
-	pageDefault = 50
-	cardsAtOnce = 2000 // rows of the archive that one page opens in search of a text
-	faultsNamed = 20
+	pageDefault           = 50
+	maxArchiveRowsPerPage = 2000 // rows of the archive that one page opens in search of a text
+	maxFaultyCases        = 20
 )
 
-func orderAt(t time.Time) string { return fmt.Sprintf("%016x", max(0, t.UnixNano())) }
+func sortKeyAt(t time.Time) string { return fmt.Sprintf("%016x", max(0, t.UnixNano())) }
 
-func (r *Row) order() string { return orderAt(r.Opened) + r.Number }
+func (r *Row) sortKey() string { return sortKeyAt(r.Opened) + r.Number }
 
 // tags are what the archive finds a row by without opening it.
 func (r *Row) tags() []string {
@@ -38,7 +38,7 @@ func (r *Row) tags() []string {
 
 func (f *Filter) tags(who Caller) []string {
 	tags := []string{"group " + f.Group, "unit " + f.Unit, "class " + f.Class, "kind " + string(f.Kind), "drill " + strconv.FormatBool(f.Drill)}
-	if f.Kind != "" && !f.Kind.descends() { // what descends is for all sites and units below it
+	if f.Kind != "" && !f.Kind.isBroadcast() { // what descends is for all sites and units below it
 		if strings.HasSuffix(f.Scope, "!") || depth(identity.Site(f.Scope)) >= countyDepth { // which counties a city has may change
 			tags = append(tags, fmt.Sprintf("site %.6s", f.Scope))
 		}
@@ -49,15 +49,15 @@ func (f *Filter) tags(who Caller) []string {
 	return slices.DeleteFunc(tags, func(tag string) bool { return strings.HasSuffix(tag, " ") })
 }
 
-func (f *Filter) fits(r *Row, tree *topology.Lineage) bool {
+func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
 	code, alone := strings.CutSuffix(f.Scope, "!")
 	scope := identity.Site(code)
 	return r.Drill == f.Drill && oneOf(f.Kind, "", r.Kind) && oneOf(f.Unit, "", r.Unit.ID) && oneOf(f.Class, "", r.Class.EN) &&
 		(f.State == "" || r.Closed.IsZero() == (f.State == "open")) &&
-		(oneOf(scope, "", r.Site) || !alone && tree.Carried(scope, r.Site) || r.Kind.descends() && tree.Contains(r.Site, scope)) &&
+		(oneOf(scope, "", r.Site) || !alone && tree.Carried(scope, r.Site) || r.Kind.isBroadcast() && tree.Contains(r.Site, scope)) &&
 		!r.Opened.Before(f.From) && (f.To.IsZero() || r.Opened.Before(f.To)) &&
 		(f.Group == "" || oneOf(f.Group, r.Groups...)) && oneOf(f.Level, 0, r.Level.Rank) &&
-		anyIn(f.Source, r.SourceIPs) && (anyIn(f.Target, r.TargetIPs) || anyIn(f.Target, []string{r.Address})) &&
+		containsAny(f.Source, r.SourceIPs) && (containsAny(f.Target, r.TargetIPs) || containsAny(f.Target, []string{r.Address})) &&
 		(oneOf(f.Asset, "", r.Address) || strings.Contains(strings.ToLower(strings.Join(r.AssetNames, "\n")), strings.ToLower(f.Asset))) &&
 		(f.Text == "" || strings.Contains(strings.ToLower(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address), strings.ToLower(f.Text)))
 }
@@ -82,8 +82,8 @@ func networkOf(text string) netip.Prefix {
 	return network
 }
 
-// anyIn tells whether a network has one of the addresses. "" asks for nothing.
-func anyIn(network string, addresses []string) bool {
+// containsAny tells whether a network has one of the addresses. "" asks for nothing.
+func containsAny(network string, addresses []string) bool {
 	if network == "" {
 		return true
 	}
@@ -108,33 +108,35 @@ func (f *Filter) check(who Caller) error {
 }
 
 // walk shows the rows that fit, the newest first, from ledger and archive. It counts the open ones, and says where it gave up after opening so many cards.
-func (e *Engine) walk(ctx context.Context, who Caller, f Filter, cards int, each func(*Row) bool) (open int, gaveUp string, err error) {
+func (e *Engine) walk(ctx context.Context, who Caller, f Filter, maxArchiveRows int, each func(*Row) bool) (open int, stoppedAt string, err error) {
 	if err := f.check(who); err != nil {
 		return 0, "", err
 	}
 	from, before := "", cmp.Or(f.After, "~")
 	if !f.From.IsZero() {
-		from = orderAt(f.From)
+		from = sortKeyAt(f.From)
 	}
 	if !f.To.IsZero() {
-		before = min(before, orderAt(f.To))
+		before = min(before, sortKeyAt(f.To))
 	}
-	wanted := func(r *Row) bool { return r != nil && r.Kind != KindRegister && e.sees(who, r) && f.fits(r, e.Lineage) }
+	wanted := func(r *Row) bool {
+		return r != nil && r.Kind != KindRegister && e.canSee(who, r) && f.matches(r, e.Lineage)
+	}
 	type listed struct {
 		order string
 		row   *Row
 	}
 	var live []listed
-	if err := e.current(ctx, func(x *index) {
-		for _, folder := range x.folders {
-			if !wanted(folder.row) {
+	if err := e.withFreshIndex(ctx, func(x *index) {
+		for _, entry := range x.entries {
+			if !wanted(entry.row) {
 				continue
 			}
-			if folder.row.Closed.IsZero() {
+			if entry.row.Closed.IsZero() {
 				open++
 			}
-			if folder.order < before {
-				live = append(live, listed{folder.order, folder.row})
+			if entry.order < before {
+				live = append(live, listed{entry.order, entry.row})
 			}
 		}
 	}); err != nil {
@@ -144,31 +146,31 @@ func (e *Engine) walk(ctx context.Context, who Caller, f Filter, cards int, each
 	more, shown := true, ""
 	downTo := func(order string) {
 		for ; more && len(live) > 0 && live[0].order >= order; live = live[1:] {
-			more, shown = each(new(live[0].row.shownTo(who))), live[0].order
+			more, shown = each(new(live[0].row.redactFor(who))), live[0].order
 		}
 	}
-	var unread error
+	var readErr error
 	if f.State != "open" {
-		err = e.Vault.Cards(from, before, f.tags(who), func(card []byte) bool {
+		err = e.Vault.Cards(from, before, f.tags(who), func(encoded []byte) bool {
 			var r Row
-			if unread = cmp.Or(json.Unmarshal(card, &r), ctx.Err()); unread != nil {
+			if readErr = cmp.Or(json.Unmarshal(encoded, &r), ctx.Err()); readErr != nil {
 				return false
 			}
-			order := r.order()
+			order := r.sortKey()
 			if downTo(order); more && order != shown && wanted(&r) {
-				more = each(new(r.shownTo(who)))
+				more = each(new(r.redactFor(who)))
 			}
-			if cards--; more && cards == 0 {
-				more, gaveUp = false, order
+			if maxArchiveRows--; more && maxArchiveRows == 0 {
+				more, stoppedAt = false, order
 			}
 			return more
 		})
 	}
 	downTo("")
-	return open, gaveUp, errors.Join(err, unread)
+	return open, stoppedAt, errors.Join(err, readErr)
 }
 
-func (e *Engine) catalogue(ctx context.Context, f Filter) error {
+func (e *Engine) updateArchiveIndex(ctx context.Context, f Filter) error {
 	if f.State == "open" {
 		return nil
 	}
@@ -177,7 +179,7 @@ func (e *Engine) catalogue(ctx context.Context, f Filter) error {
 
 // Each shows all rows that fit, the newest first, while each returns true. each must not call the engine.
 func (e *Engine) Each(ctx context.Context, who Caller, f Filter, each func(*Row) bool) error {
-	if err := e.catalogue(ctx, f); err != nil {
+	if err := e.updateArchiveIndex(ctx, f); err != nil {
 		return err
 	}
 	_, _, err := e.walk(ctx, who, f, math.MaxInt, each)
@@ -187,18 +189,18 @@ func (e *Engine) Each(ctx context.Context, who Caller, f Filter, each func(*Row)
 // List returns a page. One of a search through the archive may be short though there is a next.
 func (e *Engine) List(ctx context.Context, who Caller, f Filter) (Listing, error) {
 	out := Listing{Rows: []Row{}}
-	if err := e.catalogue(ctx, f); err != nil {
+	if err := e.updateArchiveIndex(ctx, f); err != nil {
 		return out, err
 	}
-	open, gaveUp, err := e.walk(ctx, who, f, cardsAtOnce, func(r *Row) bool {
+	open, stoppedAt, err := e.walk(ctx, who, f, maxArchiveRowsPerPage, func(r *Row) bool {
 		if n := len(out.Rows); n == cmp.Or(f.Limit, pageDefault) {
-			out.Next = out.Rows[n-1].order()
+			out.Next = out.Rows[n-1].sortKey()
 			return false
 		}
 		out.Rows = append(out.Rows, *r)
 		return true
 	})
-	out.Open, out.Next = open, cmp.Or(out.Next, gaveUp)
+	out.Open, out.Next = open, cmp.Or(out.Next, stoppedAt)
 	return out, err
 }
 
@@ -216,7 +218,7 @@ func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int)
 		if err != nil {
 			return nil, err
 		}
-		if c.reaches(site) {
+		if c.isAddressedTo(site) {
 			list = append(list, c.show(Caller{}, nil))
 		}
 		if len(list) == limit {
@@ -232,9 +234,9 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 		return nil, err
 	}
 	var rows []*Row
-	if err := e.current(ctx, func(x *index) {
-		for _, folder := range x.folders {
-			if r := folder.row; r != nil && (r.Urgent != nil || r.Active) && e.sees(who, r) && f.fits(r, e.Lineage) {
+	if err := e.withFreshIndex(ctx, func(x *index) {
+		for _, entry := range x.entries {
+			if r := entry.row; r != nil && (r.Urgent != nil || r.Active) && e.canSee(who, r) && f.matches(r, e.Lineage) {
 				rows = append(rows, r)
 			}
 		}
@@ -252,8 +254,8 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 			return nil, err
 		}
 		for _, k := range c.clocksOf(who, c.clocks()) {
-			if k.open() && !k.May {
-				list = append(list, Due{r.shownTo(who), k.Clock})
+			if k.isOpen() && !k.May {
+				list = append(list, Due{r.redactFor(who), k.Clock})
 			}
 		}
 	}
@@ -276,7 +278,7 @@ func (e *Engine) Conduct(ctx context.Context, who Caller, f Filter) ([]Conduct, 
 			sum := &list[places[key]]
 			sum.OnTime, sum.Delayed, sum.Late = sum.OnTime+c.OnTime, sum.Delayed+c.Delayed, sum.Late+c.Late
 			sum.Missing, sum.False, sum.Withheld = sum.Missing+c.Missing, sum.False+c.False, sum.Withheld+c.Withheld
-			if c.faults() > 0 && len(sum.Cases) < faultsNamed {
+			if c.faults() > 0 && len(sum.Cases) < maxFaultyCases {
 				sum.Cases = append(sum.Cases, r.Number)
 			}
 		}

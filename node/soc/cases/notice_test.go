@@ -52,11 +52,11 @@ func TestTheAuthorOfAReportDoesNotApproveIt(t *testing.T) {
 		is(t, "true", offer.Foreign)
 		home.refuses(officer, n, offer.Entry, "drafted it")
 		home.refuses(officer, n, offer.Entry.stated("周晓雯"), "drafted it")
-		rewritten := entry(PaperApproved, "form", reportForm)
+		rewritten := entry(DocumentApproved, "form", reportForm)
 		rewritten.Fields = map[string]string{"地点": "东楼"}
 		home.refuses(analyst, n, rewritten, "drafted it")
 		home.enter(officer, n, offer.Entry.stated("黄伟"))
-		sign := entry(Signed, "event", home.view(n).line(PaperApproved).ID)
+		sign := entry(Signed, "event", home.view(n).line(DocumentApproved).ID)
 		home.refuses(officer, n, sign, "drafted it")
 		home.enter(analyst, n, sign)
 	})
@@ -74,7 +74,7 @@ func TestANoticeHasSevenFieldsAndItsApprover(t *testing.T) {
 		home.refuses(Caller{Person: Person{Name: "luo"}, Staff: true}, n, approve, "not yours")
 		home.enter(approver, n, approve)
 		home.enter(officer, n, entry(noticeSent))
-		p := must(above.Paper(t.Context(), officer, n, above.view(n).Reports[0].ID))
+		p := must(above.Document(t.Context(), officer, n, above.view(n).Reports[0].ID))
 		var filled []string
 		for _, f := range p.Fields {
 			if f.Value != "" {

@@ -11,36 +11,36 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// asked is what a person adds to an offer.
-var asked = map[string][]string{
+// promptedAttrs is what a person adds to an offer.
+var promptedAttrs = map[string][]string{
 	verified: {"class", "facts", "level"}, graded: {"class", "facts", "level"}, regraded: {"facts", "level", "reason"}, retested: {"result"}, "state": {"facts"},
 	released: {"text"}, Summarised: {"text"},
 	extended: {"until", "reason"}, Dismissed: {"outcome", "reason"}, warningProposed: {"colour"}, warningRaised: {"colour"}, warningLowered: {"colour"},
 }
 
 // offer tries an entry, with stand-ins for what the person will add. It is nil for what is not this caller's business.
-func (c *course) offer(who Caller, in Entry, ask ...string) *Offer {
-	o := &Offer{Name: c.say("event", in.What), Entry: in, Ask: append(ask, asked[in.What]...), Sign: takesSignature(in.What) || in.What == Signed}
-	if in.What == reported && in.Said["via"] != inWriting {
+func (c *caseState) offer(who Caller, in Entry, ask ...string) *Offer {
+	o := &Offer{Name: c.localize("event", in.What), Entry: in, Ask: append(ask, promptedAttrs[in.What]...), Sign: takesSignature(in.What) || in.What == Signed}
+	if in.What == reported && in.Attrs["via"] != inWriting {
 		o.Ask = append(o.Ask, "answered")
 	}
-	standIns := map[string]string{
-		"reason": "-", "result": "passed", "outcome": "withdrawn", "until": c.minute(c.now), "level": c.plan.LevelKey(plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)),
+	placeholders := map[string]string{
+		"reason": "-", "result": "passed", "outcome": "withdrawn", "until": c.formatMinute(c.now), "level": c.plan.LevelKey(plan.Level(c.level().Rank%len(c.plan.Levels.Names) + 1)),
 	}
-	maps.DeleteFunc(standIns, func(key, _ string) bool { return !oneOf(key, o.Ask...) })
-	maps.Copy(standIns, in.Said)
-	if in.Said, in.Stated = standIns, "-"; oneOf("text", o.Ask...) {
+	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Ask...) })
+	maps.Copy(placeholders, in.Attrs)
+	if in.Attrs, in.Stated = placeholders, "-"; oneOf("text", o.Ask...) {
 		in.Text = "-"
 	}
 	e, err := c.admit(who, in)
-	if e == nil || !c.permits(who, e) {
+	if e == nil || !c.isPermitted(who, e) {
 		return nil
 	}
-	o.Form, o.Foreign = e.Said["form"], !c.holds(who, e.By)
-	if e.Stated = ""; in.What == PaperApproved && c.refuseAuthor(e) != nil { // its author can only write down another's approval
+	o.Form, o.Foreign = e.Attrs["form"], !c.holdsRole(who, e.By)
+	if e.Stated = ""; in.What == DocumentApproved && c.refuseAuthor(e) != nil { // its author can only write down another's approval
 		o.Foreign = true
 	}
-	if o.Refusal, _ = errors.AsType[*Refusal](err); o.Refusal != nil && (c.end() != nil || in.What == Signed) {
+	if o.Refusal, _ = errors.AsType[*Refusal](err); o.Refusal != nil && (c.closingEvent() != nil || in.What == Signed) {
 		return nil
 	}
 	if !oneOf("colour", o.Ask...) { // else who may depends on the answer
@@ -58,7 +58,7 @@ func appendOffer(list []Offer, o *Offer) []Offer {
 
 // entryOf returns an entry that fits a pattern of the plan.
 func entryOf(p plan.Pattern) Entry {
-	in := Entry{What: p.Event, Said: map[string]string{}}
+	in := Entry{What: p.Event, Attrs: map[string]string{}}
 	for _, cond := range p.Where {
 		switch {
 		case len(cond.In) == 0:
@@ -67,14 +67,14 @@ func entryOf(p plan.Pattern) Entry {
 		case cond.Key == "to":
 			in.To = cond.In[:1]
 		default:
-			in.Said[cond.Key] = cond.In[0]
+			in.Attrs[cond.Key] = cond.In[0]
 		}
 	}
 	return in
 }
 
 // offers lists what can happen beside clocks, tasks and chains.
-func (c *course) offers(who Caller) (list []Offer) {
+func (c *caseState) offers(who Caller) (list []Offer) {
 	add := func(kinds ...string) {
 		for _, what := range kinds {
 			list = appendOffer(list, c.offer(who, Entry{What: what}))
@@ -90,13 +90,13 @@ func (c *course) offers(who Caller) (list []Offer) {
 		} else {
 			add(regraded, retested, closed)
 		}
-		for _, in := range c.awaited() {
+		for _, in := range c.awaitedEntries() {
 			if o := c.offer(who, in); o != nil {
-				for _, key := range slices.Sorted(maps.Keys(in.Said)) {
-					o.Name.ZH += "：" + sayValue(c.plan, key, in.Said[key]).ZH
+				for _, key := range slices.Sorted(maps.Keys(in.Attrs)) {
+					o.Name.ZH += "：" + localizeValue(c.plan, key, in.Attrs[key]).ZH
 				}
 				if in.What == released && len(in.To) > 0 {
-					to := c.office(in.To[0])
+					to := c.officeName(in.To[0])
 					o.Name = Word{o.Name.ZH + "：" + to.ZH, o.Name.EN + ": " + to.EN}
 				}
 				list = append(list, *o)
@@ -118,8 +118,8 @@ func (c *course) offers(who Caller) (list []Offer) {
 	return list
 }
 
-// awaited returns the events that the plan's rules for this incident speak of, and that have not happened.
-func (c *course) awaited() (list []Entry) {
+// awaitedEntries returns the events that the plan's rules for this incident speak of, and that have not happened.
+func (c *caseState) awaitedEntries() (list []Entry) {
 	applies := func(procedure string, levels []plan.Level) bool {
 		return (len(levels) == 0 || oneOf(c.view.Level, levels...)) &&
 			(procedure == "" || slices.ContainsFunc(c.view.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
@@ -130,7 +130,7 @@ func (c *course) awaited() (list []Entry) {
 		patterns = append(patterns, s.After...)
 	}
 	for _, g := range c.plan.Gates {
-		if !applies(g.Procedure, g.Levels) || !slices.ContainsFunc(g.For, func(p plan.Pattern) bool { return c.knows(p.Event) }) {
+		if !applies(g.Procedure, g.Levels) || !slices.ContainsFunc(g.For, func(p plan.Pattern) bool { return c.supportsEvent(p.Event) }) {
 			continue
 		}
 		for _, need := range slices.Concat(g.Needs, slices.Concat(g.NeedsAny...)) {
@@ -157,43 +157,43 @@ func (c *course) awaited() (list []Entry) {
 	return list
 }
 
-func (c *course) lastLike(in Entry) *event {
-	return c.lastThat(func(e *event) bool {
-		return e.What == in.What && oneOf(in.By, "", e.By) && e.Said["subject"] == in.Said["subject"] && oneOf(in.Said["result"], "", e.Said["result"])
+func (c *caseState) lastLike(in Entry) *event {
+	return c.lastMatching(func(e *event) bool {
+		return e.What == in.What && oneOf(in.By, "", e.By) && e.Attrs["subject"] == in.Attrs["subject"] && oneOf(in.Attrs["result"], "", e.Attrs["result"])
 	})
 }
 
 func takesSignature(what string) bool {
-	return oneOf(what, reviewed, approved, PaperApproved, PublicCleared) || isAnnouncement(what)
+	return oneOf(what, reviewed, approved, DocumentApproved, PublicCleared) || isAnnouncement(what)
 }
 
-// signing is the event that holds the signature of an approval: itself, or a later one from the site of its role.
-func (c *course) signing(approval *event) *event {
-	return c.lastThat(func(e *event) bool {
-		return e.Signature != nil && e.Stated == "" && (e == approval || e.What == Signed && e.Said["event"] == approval.id() && e.By == approval.By)
+// signatureEvent is the event that holds the signature of an approval: itself, or a later one from the site of its role.
+func (c *caseState) signatureEvent(approval *event) *event {
+	return c.lastMatching(func(e *event) bool {
+		return e.Signature != nil && e.Stated == "" && (e == approval || e.What == Signed && e.Attrs["event"] == approval.id() && e.By == approval.By)
 	})
 }
 
-// step shows a step of a chain, which e has taken unless it is nil.
-func (c *course) step(who Caller, s plan.Sign, e *event) Step {
-	out := Step{What: Word(s.Event), Role: c.office(s.Who)}
+// showStep shows a step of a chain, which e has taken unless it is nil.
+func (c *caseState) showStep(who Caller, s plan.Sign, e *event) Step {
+	out := Step{What: Word(s.Event), Role: c.officeName(s.Who)}
 	if e == nil {
 		return out
 	}
 	out.At, out.Who, out.Stated = e.At, e.Who, e.Stated
-	if signed := c.signing(e); signed != nil {
+	if signed := c.signatureEvent(e); signed != nil {
 		out.Who, out.Signature = signed.Who, signed.Signature
-		if c.verify != nil && c.verify(c.paperOf(e), signed.Signature) != nil {
+		if c.verify != nil && c.verify(c.documentToSign(e), signed.Signature) != nil {
 			out.Signature, out.Unsigned = nil, true
 		}
 	} else if out.Unsigned = takesSignature(e.What); out.Unsigned {
-		out.Offer = c.offer(who, Entry{What: Signed, Said: map[string]string{"event": e.id()}})
+		out.Offer = c.offer(who, Entry{What: Signed, Attrs: map[string]string{"event": e.id()}})
 	}
 	return out
 }
 
-func (c *course) stepOf(who Caller, e *event) Step {
-	return c.step(who, plan.Sign{Event: plan.Word(c.say("event", e.What)), Who: e.By}, e)
+func (c *caseState) stepOf(who Caller, e *event) Step {
+	return c.showStep(who, plan.Sign{Event: plan.Word(c.localize("event", e.What)), Who: e.By}, e)
 }
 
 // chain is a chain of the plan, and the events that have taken its steps.
@@ -202,10 +202,10 @@ type chain struct {
 	subject Word
 	steps   []plan.Sign
 	taken   []*event
-	said    map[string]string
+	attrs   map[string]string
 }
 
-func (c *course) chains() (list []chain) {
+func (c *caseState) chains() (list []chain) {
 	if c.Kind == KindWarning {
 		return c.warningChains()
 	}
@@ -213,10 +213,10 @@ func (c *course) chains() (list []chain) {
 		if c.Kind != KindIncident || c.grading() == nil || rule.Event == responseEnded && c.first(responseStarted) == nil {
 			continue
 		}
-		ch := chain{Chain: rule.Chain, subject: Word(rule.Subject), steps: slices.Concat(rule.Steps, rule.Then), said: map[string]string{"subject": rule.Subject.EN}}
+		ch := chain{Chain: rule.Chain, subject: Word(rule.Subject), steps: slices.Concat(rule.Steps, rule.Then), attrs: map[string]string{"subject": rule.Subject.EN}}
 		for _, s := range ch.steps {
-			ch.taken = append(ch.taken, c.lastThat(func(e *event) bool {
-				return e.What == s.Event.EN && (e.By == s.Who || e.What == told && oneOf(s.Who, e.To...)) && (e.What == rule.Event || e.Said["subject"] == rule.Subject.EN)
+			ch.taken = append(ch.taken, c.lastMatching(func(e *event) bool {
+				return e.What == s.Event.EN && (e.By == s.Who || e.What == informed && oneOf(s.Who, e.To...)) && (e.What == rule.Event || e.Attrs["subject"] == rule.Subject.EN)
 			}))
 		}
 		list = append(list, ch)
@@ -227,20 +227,20 @@ func (c *course) chains() (list []chain) {
 // next is the step that the chain waits for. Telling and filing hold nothing up.
 func (ch chain) next() int {
 	for i, s := range ch.steps {
-		if ch.taken[i] == nil && !oneOf(s.Event.EN, told, filed) {
+		if ch.taken[i] == nil && !oneOf(s.Event.EN, informed, filed) {
 			return i
 		}
 	}
 	return len(ch.steps)
 }
 
-func (c *course) showChain(who Caller, ch chain) Chain {
+func (c *caseState) showChain(who Caller, ch chain) Chain {
 	out := Chain{Subject: ch.subject, Clause: ch.Clause}
 	for i, s := range ch.steps {
-		step := c.step(who, s, ch.taken[i])
+		step := c.showStep(who, s, ch.taken[i])
 		if ch.taken[i] == nil && i <= ch.next() {
-			in := Entry{What: s.Event.EN, By: s.Who, Said: ch.said}
-			if oneOf(in.What, told, filed) { // the role is who gets it
+			in := Entry{What: s.Event.EN, By: s.Who, Attrs: ch.attrs}
+			if oneOf(in.What, informed, filed) { // the role is who gets it
 				in.By, in.To = "", []string{s.Who}
 			}
 			step.Offer = c.offer(who, in)

@@ -4,10 +4,10 @@ import (
 	"strings"
 )
 
-// office returns a role with the Chinese name that it has for this case. A plan is written for one tier, and its "here" is the site of the case: 县委网信办
+// officeName returns a role with the Chinese name that it has for this case. A plan is written for one tier, and its "here" is the site of the case: 县委网信办
 // is 区委网信办 in a district and 省委网信办 at the province. The English name is the stored one, and stays.
-func (c *course) office(role string) Word {
-	w := c.say("role", role)
+func (c *caseState) officeName(role string) Word {
+	w := c.localize("role", role)
 	tier, rest := tierOf(w.ZH)
 	if tier == "" || !c.isOffice(role) {
 		return w
@@ -25,9 +25,9 @@ func (c *course) office(role string) Word {
 	return w
 }
 
-func (c *course) offices(roles []string) (words []Word) {
+func (c *caseState) officeNames(roles []string) (words []Word) {
 	for _, role := range roles {
-		words = append(words, c.office(role))
+		words = append(words, c.officeName(role))
 	}
 	return words
 }
@@ -43,7 +43,7 @@ func tierOf(name string) (tier, rest string) {
 }
 
 // tierName is what the offices at some depth begin with, by the name of the site there; "" leaves them as the plan has them.
-func (c *course) tierName(at int) string {
+func (c *caseState) tierName(at int) string {
 	if at < 1 {
 		return "上级"
 	}
@@ -51,8 +51,8 @@ func (c *course) tierName(at int) string {
 		return ""
 	}
 	var name string
-	if c.siteName != nil && at <= depth(c.seat()) {
-		name = c.siteName(ancestor(c.seat(), at))
+	if c.siteName != nil && at <= depth(c.actingSite()) {
+		name = c.siteName(ancestor(c.actingSite(), at))
 	}
 	if at == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be taken for the city above it
 		return name
@@ -66,16 +66,16 @@ func (c *course) tierName(at int) string {
 	return endings[0]
 }
 
-// withOffice renames the office with which a Chinese sentence of the plan begins.
-func (c *course) withOffice(w Word) Word {
+// renameLeadingOffice renames the office with which a Chinese sentence of the plan begins.
+func (c *caseState) renameLeadingOffice(w Word) Word {
 	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN { // what a person has typed is the same in both
-		w.ZH = c.office(role.EN).ZH + strings.TrimPrefix(w.ZH, role.ZH)
+		w.ZH = c.officeName(role.EN).ZH + strings.TrimPrefix(w.ZH, role.ZH)
 	}
 	return w
 }
 
 // leadingRole returns the role with which a Chinese sentence of the plan begins, or "".
-func (c *course) leadingRole(sentence string) string {
+func (c *caseState) leadingRole(sentence string) string {
 	var longest Word
 	for _, r := range c.plan.Roles {
 		if strings.HasPrefix(sentence, r.ZH) && len(r.ZH) > len(longest.ZH) {
@@ -85,11 +85,11 @@ func (c *course) leadingRole(sentence string) string {
 	return longest.EN
 }
 
-// roleNamed returns the stored name of a role. The plan's own names come first, then those that the case shows.
-func (c *course) roleNamed(name string) string {
+// storedRoleName returns the stored name of a role. The plan's own names come first, then those that the case shows.
+func (c *caseState) storedRoleName(name string) string {
 	if _, ok := c.plan.Role(name); !ok && name != "" {
 		for _, r := range c.plan.Roles {
-			if c.office(r.EN).ZH == name {
+			if c.officeName(r.EN).ZH == name {
 				return r.EN
 			}
 		}

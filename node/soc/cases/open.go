@@ -31,15 +31,15 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 		}
 		in = report
 	}
-	hops, site, err := e.hops(ctx, cmp.Or(in.Site, e.Log.Site), in.Groups)
+	hops, site, err := e.hopsOfGroups(ctx, cmp.Or(in.Site, e.Log.Site), in.Groups)
 	if err != nil {
 		return View{}, err
 	}
 	if len(hops) > 0 {
 		first := hops[0]
 		in.Title, in.Source, in.Occurred = cmp.Or(in.Title, first.How), cmp.Or(in.Source, "alert"), cmp.Or(in.Occurred, earliest(first.At, time.Now()))
-		if !in.Kind.descends() {
-			in.Address, in.Severity = cmp.Or(in.Address, e.ownEnd(site, first)), cmp.Or(in.Severity, first.Level)
+		if !in.Kind.isBroadcast() {
+			in.Address, in.Severity = cmp.Or(in.Address, e.affectedAddress(site, first)), cmp.Or(in.Severity, first.Level)
 			if in.Site, err = e.handlingSite(cmp.Or(in.Site, site)); err != nil {
 				return View{}, err
 			}
@@ -59,8 +59,8 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 		if number, claim, err = e.nextNumber(ctx, h.Opened); err != nil {
 			return nil, err
 		}
-		ch := &change{course: e.newCourse(number, h, edition, nil), beside: []acts.Draft{claim}}
-		return ch, ch.begin(who, in, hops)
+		ch := &change{caseState: e.newCaseState(number, h, edition, nil), extraActs: []acts.Draft{claim}}
+		return ch, ch.addOpeningEvents(who, in, hops)
 	}); err != nil {
 		return View{}, err
 	}
@@ -82,8 +82,8 @@ func (e *Engine) handlingSite(origin identity.Site) (identity.Site, error) {
 	return lowest, err
 }
 
-// claimOf is where a site takes a number: of two nodes that want the same one, the ledger refuses the second.
-func claimOf(site identity.Site, number string) acts.Case {
+// numberClaim is where a site takes a number: of two nodes that want the same one, the ledger refuses the second.
+func numberClaim(site identity.Site, number string) acts.Case {
 	return acts.Case{Topic: topicNumber, Home: site, Key: number}
 }
 
@@ -93,8 +93,8 @@ func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number strin
 		return "", claim, err
 	}
 	series := fmt.Sprintf("%s-%d-", e.Log.Site, opened.Year())
-	err = e.following(ctx, func(x *index) { number = fmt.Sprintf("%s%04d", series, max(x.highest[series], floor)+1) })
-	return number, acts.Draft{Case: claimOf(e.Log.Site, number)}, err
+	err = e.withIndex(ctx, func(x *index) { number = fmt.Sprintf("%s%04d", series, max(x.highest[series], floor)+1) })
+	return number, acts.Draft{Case: numberClaim(e.Log.Site, number)}, err
 }
 
 func splitNumber(number string) (series string, n int) {
@@ -128,9 +128,9 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 	units := e.Directory.Units(h.Site)
 	var listed bool
 	h.Unit, listed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
-	said := map[string]string{"class": in.Class, "colour": in.Colour}
-	maps.Copy(said, in.Facts)
-	facts, err := storedNames(p.Plan, said)
+	attrs := map[string]string{"class": in.Class, "colour": in.Colour}
+	maps.Copy(attrs, in.Facts)
+	facts, err := normalizeAttrs(p.Plan, attrs)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +154,7 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 		}
 	case KindPeriod:
 		h.Mode, h.From, h.Until = cmp.Or(p.Named("mode", in.Mode), "key_period"), plan.Midnight(cmp.Or(in.From, h.Opened).In(p.Zone)), plan.Midnight(in.Until.In(p.Zone))
-		if !credible(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
+		if !isPlausibleTime(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
 			return nil, invalidf("a period wants its last day, within a year of its first")
 		}
 		if h.Mode == specialCheck && strings.TrimSpace(in.Text) == "" {
@@ -166,7 +166,7 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 	if h.Title == "" {
 		return nil, invalidf("a case wants a title")
 	}
-	if !in.Occurred.IsZero() && (!credible(in.Occurred) || in.Occurred.After(h.Opened.Add(clockSlack))) {
+	if !in.Occurred.IsZero() && (!isPlausibleTime(in.Occurred) || in.Occurred.After(h.Opened.Add(clockSlack))) {
 		return nil, invalidf("it cannot have happened at %s", in.Occurred.Format(time.RFC3339))
 	}
 	return h, nil
@@ -176,7 +176,7 @@ func (e *Engine) checkSites(h *head) error {
 	if h.Site == e.Log.Site && len(h.Targets) == 0 {
 		return nil
 	}
-	if h.Kind.descends() != (h.Site == e.Log.Site) {
+	if h.Kind.isBroadcast() != (h.Site == e.Log.Site) {
 		return invalidf("warnings and periods are this site's own and name targets; other cases name their site")
 	}
 	tree, err := e.Tree()
@@ -203,13 +203,13 @@ func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	return facts
 }
 
-// begin writes the first events of a case.
-func (ch *change) begin(who Caller, in Opening, hops []Hop) error {
+// addOpeningEvents writes the first events of a case.
+func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 	began, unit := earliest(in.Occurred, ch.Opened), ch.unitOf(who)
 	if ch.Kind == KindIncident {
 		ch.add(&event{What: occurred, At: began, Who: who.Person, Unit: unit})
 	}
-	if ch.addHops(hops); !ch.Kind.descends() {
+	if ch.addHops(hops); !ch.Kind.isBroadcast() {
 		if ch.Kind == KindIncident && len(hops) == 0 {
 			began = ch.Opened
 		}
@@ -224,13 +224,13 @@ func (ch *change) begin(who Caller, in Opening, hops []Hop) error {
 		}
 		typed := maps.Clone(in.Fields)
 		maps.DeleteFunc(typed, func(_, v string) bool { return v == "" })
-		ch.add(ch.edit(who, f, Edit{Fields: typed}))
+		ch.add(ch.editEvent(who, f, Edit{Fields: typed}))
 	}
 	next := Entry{What: noticeSent}
 	if unit != "" { // to tell the centre is the unit's first report
-		next = Entry{What: reported, Said: map[string]string{"via": inWriting}}
+		next = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
 	}
-	ch.play()
+	ch.replay()
 	if e, err := ch.admit(who, next); err == nil && !in.Unverified { // else the view offers it, and says what is missing
 		ch.add(e)
 	}

@@ -32,7 +32,7 @@ func TestAServerThatAnswersIsNotNamedAsTheAttacker(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
 		n := home.open(Opening{Kind: KindIncident, Title: "网页后门", Address: "10.0.0.8"})
 		home.enter(officer, n, entry(HopAdded, "source", "10.0.0.8", "target", "198.51.100.88").saying("应答命令"))
-		is(t, "198.51.100.88", must(home.load(t.Context(), officer, n)).source("告警.来源", nil))
+		is(t, "198.51.100.88", must(home.load(t.Context(), officer, n)).fieldValue("告警.来源", nil))
 	})
 }
 

@@ -35,7 +35,7 @@ func parseNetworks(text string) (list []netip.Prefix, err error) {
 }
 
 // attackers are those that were named last.
-func (c *course) attackers() []netip.Prefix {
+func (c *caseState) attackers() []netip.Prefix {
 	e := c.last(AttackersNamed)
 	if e == nil {
 		return nil
@@ -50,7 +50,7 @@ func (e *Engine) markExercises(ctx context.Context) error {
 		return nil
 	}
 	var numbers []string
-	err := e.Each(ctx, program, Filter{Kind: KindPeriod, State: "open"}, func(r *Row) bool {
+	err := e.Each(ctx, systemCaller, Filter{Kind: KindPeriod, State: "open"}, func(r *Row) bool {
 		if r.Mode == exercise && r.Site == e.Log.Site && len(r.Groups) < hopsMax {
 			numbers = append(numbers, r.Number)
 		}
@@ -63,12 +63,12 @@ func (e *Engine) markExercises(ctx context.Context) error {
 }
 
 func (e *Engine) markExercise(ctx context.Context, number string) error {
-	c, err := e.load(ctx, program, number)
+	c, err := e.load(ctx, systemCaller, number)
 	if err != nil {
 		return err
 	}
 	attackers, until := c.attackers(), c.Until.AddDate(0, 0, 1)
-	over := c.now.After(until.Add(groupLife)) && c.now.After(c.last(AttackersNamed).time().Add(groupLife))
+	over := c.now.After(until.Add(maxGroupAge)) && c.now.After(c.last(AttackersNamed).time().Add(maxGroupAge))
 	if attackers == nil || c.now.Before(c.From) || over {
 		return nil
 	}
@@ -86,19 +86,19 @@ func (e *Engine) markExercise(ctx context.Context, number string) error {
 	for i := range groups {
 		groups[i].How = e.Mask(groups[i].How)
 	}
-	ch := &change{course: c}
+	ch := &change{caseState: c}
 	ch.addHops(groups)
-	return e.note(ctx, []*change{ch})
+	return e.commitChanges(ctx, []*change{ch})
 }
 
-// owesSummary tells an exercise or special check without one. A plan without tasks for these, as earlier ones are, asks for none.
-func (c *course) owesSummary() bool {
+// needsSummary tells an exercise or special check without one. A plan without tasks for these, as earlier ones are, asks for none.
+func (c *caseState) needsSummary() bool {
 	return c.Kind == KindPeriod && oneOf(c.Mode, exercise, specialCheck) && c.first(Summarised) == nil &&
 		slices.ContainsFunc(c.plan.Tasks, func(t plan.Task) bool { return t.During == c.Mode })
 }
 
 // summaryOffer drafts a period's summary from its figures. Documents are Chinese.
-func (c *course) summaryOffer(who Caller) *Offer {
+func (c *caseState) summaryOffer(who Caller) *Offer {
 	if c.Kind != KindPeriod || !who.Staff || !c.tree.Contains(c.here, c.Site) {
 		return nil
 	}

@@ -202,7 +202,7 @@ type Line struct {
 	What      Word            `json:"what"`
 	By        Word            `json:"by,omitzero"`
 	To        []Word          `json:"to,omitempty"`
-	Said      map[string]Word `json:"said,omitempty"`
+	Attrs     map[string]Word `json:"said,omitempty"`
 	Text      string          `json:"text,omitempty"`
 	Stated    string          `json:"stated,omitempty"`
 	Corrected bool            `json:"corrected,omitempty"`
@@ -236,8 +236,8 @@ type Task struct {
 	Clause string    `json:"clause,omitempty"`
 	Offer  *Offer    `json:"offer,omitempty" doc:"its refusal is the lock"`
 
-	Act     string    `json:"act,omitempty" enum:"block,isolate" doc:"what the site's devices do when it is ticked off"`
-	Linkage *plan.Act `json:"-"`
+	Act            string    `json:"act,omitempty" enum:"block,isolate" doc:"what the site's devices do when it is ticked off"`
+	ResponseAction *plan.Act `json:"-"`
 }
 
 // Chain is signed from top to bottom.

@@ -67,19 +67,19 @@ type reachReport struct {
 	Next  time.Time `json:"next,omitzero"` // when to look again
 }
 
-// reachLines are for the timeline.
-var reachLines = map[string]Word{
+// reachTexts are for the timeline.
+var reachTexts = map[string]Word{
 	Reached:     {"已通知到单位", "the unit was notified"},
 	ReachNobody: {"未通知到任何人：该单位没有可通知的人员", "nobody was notified: the unit has no person who can be reached"},
 	ReachFailed: {"未通知到任何人：所有通道均发送失败", "nobody was notified: every channel has failed"},
 }
 
-func (c *course) lastReach(sent *event) *event {
-	return c.lastThat(func(e *event) bool { return e.Reach != nil && e.origin() == c.Site && e.Said["event"] == sent.id() })
+func (c *caseState) lastReach(sent *event) *event {
+	return c.lastMatching(func(e *event) bool { return e.Reach != nil && e.origin() == c.Site && e.Attrs["event"] == sent.id() })
 }
 
 // reach is that of the last sending. An answer of the unit, or a call that somebody took, counts as well as a channel.
-func (c *course) reach() Reach {
+func (c *caseState) reach() Reach {
 	sent := c.last(noticeSent)
 	if sent == nil || c.Kind != KindTicket {
 		return Reach{}
@@ -92,40 +92,40 @@ func (c *course) reach() Reach {
 		r = c.preview
 	}
 	if r.State != Reached {
-		answer := c.lastThat(func(e *event) bool {
-			return follows(e, sent) && (e.Unit != "" || e.What == Called && e.Said["answered"] != "")
+		answer := c.lastMatching(func(e *event) bool {
+			return follows(e, sent) && (e.Unit != "" || e.What == Called && e.Attrs["answered"] != "")
 		})
 		switch {
 		case answer == nil:
 		case answer.Unit == "":
-			r = Reach{Reached, []Recipient{{Name: answer.Said["answered"], Via: []string{byPhone}}}}
+			r = Reach{Reached, []Recipient{{Name: answer.Attrs["answered"], Via: []string{byPhone}}}}
 		default:
 			r = Reach{State: Reached}
 		}
 	}
-	if _, ended := reachLines[r.State]; !ended && (r.State != ReachPending || c.end() != nil) {
+	if _, ended := reachTexts[r.State]; !ended && (r.State != ReachPending || c.closingEvent() != nil) {
 		return Reach{}
 	}
 	return r
 }
 
-// reachChore has the ticket's site look at its notice until all deliveries have ended.
-func (c *course) reachChore(done map[string]bool) []chore {
+// reachJobs has the ticket's site look at its notice until all deliveries have ended.
+func (c *caseState) reachJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
-	if sent == nil || c.messenger == nil || c.here != c.Site || c.end() != nil || !done["news/"+sent.id()] {
+	if sent == nil || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {
 		return nil
 	}
-	ch := chore{key: "reach/" + sent.id(), sent: sent}
+	ch := job{key: "reach/" + sent.id(), sent: sent}
 	if report := c.lastReach(sent); report != nil {
 		if ch.at = report.Reach.Next; ch.at.IsZero() {
 			return nil
 		}
 	}
-	return []chore{ch}
+	return []job{ch}
 }
 
 // reachReceipt is nil while there is nothing new: neither another state, nor the end of the deliveries.
-func (c *course) reachReceipt(sent *event) (*event, error) {
+func (c *caseState) reachReceipt(sent *event) (*event, error) {
 	o, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
 	if err != nil {
 		return nil, err
@@ -137,13 +137,13 @@ func (c *course) reachReceipt(sent *event) (*event, error) {
 	if before := c.lastReach(sent); before != nil && before.Reach.State == e.Reach.State && !e.Reach.Next.IsZero() {
 		return nil, nil
 	}
-	e.Text = reachLines[e.Reach.State].ZH // for earlier releases
+	e.Text = reachTexts[e.Reach.State].ZH // for earlier releases
 	return e, nil
 }
 
 // previewReach works out whom an open ticket of this site would reach if it were sent now.
-func (c *course) previewReach() error {
-	if c.Kind != KindTicket || c.messenger == nil || c.here != c.Site || c.end() != nil {
+func (c *caseState) previewReach() error {
+	if c.Kind != KindTicket || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil {
 		return nil
 	}
 	o, err := c.messenger.Preview(Notice{Case: Row{Kind: c.Kind, Drill: c.Drill}, Units: []string{c.Unit.ID}})

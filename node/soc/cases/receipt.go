@@ -10,9 +10,9 @@ import (
 func isReceipt(what string) bool { return oneOf(what, delivered, Receipted) }
 
 // receipts are timed by the receiver. No sender writes its own.
-func (c *course) receipts(report *event) (list []Receipt) {
+func (c *caseState) receipts(report *event) (list []Receipt) {
 	for _, e := range c.all(delivered, Receipted) {
-		if e.Said["event"] == report.id() && c.wasAbove(e.origin(), report.origin()) {
+		if e.Attrs["event"] == report.id() && c.wasAbove(e.origin(), report.origin()) {
 			list = append(list, Receipt{e.origin(), e.At, e.Who})
 		}
 	}
@@ -21,37 +21,37 @@ func (c *course) receipts(report *event) (list []Receipt) {
 
 // receiptText is what a site signs when it has a report, so that the sender can prove it without the receiver's help. The ID is the report's digest.
 func receiptText(number string, receipt, report *event) []byte {
-	return fmt.Appendf(nil, "%q %q %d %q %q %q %d", number, receipt.Said["event"], report.At.UnixNano(), report.By, report.To, report.Said["via"], receipt.At.UnixNano())
+	return fmt.Appendf(nil, "%q %q %d %q %q %q %d", number, receipt.Attrs["event"], report.At.UnixNano(), report.By, report.To, report.Attrs["via"], receipt.At.UnixNano())
 }
 
-// vouch signs an event if it is the receipt of a report.
-func (e *Engine) vouch(c *course, ev *event) (err error) {
-	if e.Vouch == nil || !isReceipt(ev.What) {
+// signReceipt signs an event if it is the receipt of a report.
+func (e *Engine) signReceipt(c *caseState, ev *event) (err error) {
+	if e.SignReceipt == nil || !isReceipt(ev.What) {
 		return nil
 	}
-	for _, report := range c.held { // as it was sent, before any correction
-		if report.What == reported && report.id() == ev.Said["event"] {
-			ev.Voucher, err = e.Vouch(receiptText(c.number, ev, report))
+	for _, report := range c.allEvents { // as it was sent, before any correction
+		if report.What == reported && report.id() == ev.Attrs["event"] {
+			ev.SiteSignature, err = e.SignReceipt(receiptText(c.number, ev, report))
 		}
 	}
 	return err
 }
 
 // CheckReceipts has verify look at each receipt of a report: the exporting site's word is not enough for those.
-func (x *Export) CheckReceipts(verify func(by identity.Site, at time.Time, text, voucher []byte) error) error {
+func (e *Export) CheckReceipts(verify func(by identity.Site, at time.Time, text, signature []byte) error) error {
 	reports := map[string]*event{}
-	for i, k := range x.Events {
+	for i, k := range e.Events {
 		if k.Event.What != reported {
 			continue
 		}
 		if reports[k.ID] != nil {
 			return invalidf("two reports have the ID %.32q", k.ID)
 		}
-		reports[k.ID] = &x.Events[i].Event
+		reports[k.ID] = &e.Events[i].Event
 	}
-	for _, k := range x.Events {
-		if report := reports[k.Event.Said["event"]]; report != nil && isReceipt(k.Event.What) {
-			if err := verify(k.Origin, k.Event.At, receiptText(x.Number, &k.Event, report), k.Event.Voucher); err != nil {
+	for _, k := range e.Events {
+		if report := reports[k.Event.Attrs["event"]]; report != nil && isReceipt(k.Event.What) {
+			if err := verify(k.Origin, k.Event.At, receiptText(e.Number, &k.Event, report), k.Event.SiteSignature); err != nil {
 				return fmt.Errorf("check a receipt: %w", err)
 			}
 		}

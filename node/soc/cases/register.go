@@ -25,17 +25,17 @@ func registerOf(p *plan.Plan, id string) *plan.RecordList {
 	return nil
 }
 
-// openTo tells whether somebody may read and write a register.
-func openTo(who Caller, r *plan.RecordList) bool {
+// mayAccess tells whether somebody may read and write a register.
+func mayAccess(who Caller, r *plan.RecordList) bool {
 	return who.Staff || len(who.Units) > 0 && len(r.Units) > 0 && r.During == ""
 }
 
-// book returns the case that holds a site's register: one of its own, which begins with the first record, or the period during which it is kept.
-func (e *Engine) book(ctx context.Context, who Caller, site identity.Site, id string) (*course, error) {
+// loadRegister returns the case that holds a site's register: one of its own, which begins with the first record, or the period during which it is kept.
+func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Site, id string) (*caseState, error) {
 	edition, site := e.Plans.InForce(), cmp.Or(site, e.Log.Site)
 	r := registerOf(edition.Plan, id)
 	switch _, err := identity.ParseSite(site.String()); {
-	case !who.Staff && (r == nil || !openTo(who, r) || site != e.Log.Site):
+	case !who.Staff && (r == nil || !mayAccess(who, r) || site != e.Log.Site):
 		return nil, staffOnly()
 	case err != nil || !e.Lineage.Contains(e.Log.Site, site):
 		return nil, invalidf("%q is not %s or a site below it", site, e.Log.Site)
@@ -55,7 +55,7 @@ func (e *Engine) book(ctx context.Context, who Caller, site identity.Site, id st
 	}
 	c, err := e.load(ctx, Caller{Staff: true}, number) // Register and Record keep a unit to its own records
 	if errors.Is(err, ErrUnknown) {
-		return e.newCourse(number, &head{Kind: KindRegister, Site: site, Plan: edition.Digest, Opened: time.Now(), Title: r.What.ZH, Register: id}, edition, nil), nil
+		return e.newCaseState(number, &head{Kind: KindRegister, Site: site, Plan: edition.Digest, Opened: time.Now(), Title: r.What.ZH, Register: id}, edition, nil), nil
 	}
 	return c, err
 }
@@ -64,10 +64,10 @@ func (e *Engine) book(ctx context.Context, who Caller, site identity.Site, id st
 func (e *Engine) Registers(ctx context.Context, who Caller, site identity.Site) ([]RecordList, error) {
 	list := []RecordList{}
 	for _, r := range e.Plans.InForce().Registers {
-		if !openTo(who, &r) {
+		if !mayAccess(who, &r) {
 			continue
 		}
-		c, err := e.book(ctx, who, site, r.ID)
+		c, err := e.loadRegister(ctx, who, site, r.ID)
 		if err != nil {
 			return nil, err
 		}
@@ -79,14 +79,14 @@ func (e *Engine) Registers(ctx context.Context, who Caller, site identity.Site) 
 var periods = map[plan.Period]Word{plan.EachDay: {"每日", "daily"}, plan.EachMonth: {"每月", "monthly"}, plan.EachYear: {"每年", "yearly"}}
 
 // showRegister returns a register without its records.
-func (c *course) showRegister(who Caller, site identity.Site, id string) RecordList {
+func (c *caseState) showRegister(who Caller, site identity.Site, id string) RecordList {
 	r := cmp.Or(registerOf(c.plan, id), &plan.RecordList{})
 	out := RecordList{ID: id, What: Word(r.What), Fields: r.Fields, Cycle: periods[r.Each], Clause: r.Clause, Count: len(c.recordsFor(who, site, id))}
 	if !r.Every.IsZero() {
-		out.Cycle = sayCycle(c.plan, r.Every)
+		out.Cycle = localizeCycle(c.plan, r.Every)
 	}
 	for _, k := range c.clocks() {
-		if k.open() && c.seat() == site && (who.Staff && k.ID == id || k.record != nil && mayRead(who, k.record)) {
+		if k.isOpen() && c.actingSite() == site && (who.Staff && k.ID == id || k.record != nil && mayRead(who, k.record)) {
 			out.Clocks = append(out.Clocks, c.showClock(who, k))
 		}
 	}
@@ -95,7 +95,7 @@ func (c *course) showRegister(who Caller, site identity.Site, id string) RecordL
 
 // Register returns one with its records.
 func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, id string) (RecordList, error) {
-	c, err := e.book(ctx, who, site, id)
+	c, err := e.loadRegister(ctx, who, site, id)
 	if err != nil {
 		return RecordList{}, err
 	}
@@ -111,7 +111,7 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 		return out, nil
 	}
 	if r.FilesPlan {
-		newest := c.lastThat(func(e *event) bool { return e.What == Recorded && e.Head != nil && e.Said["replaces"] == "" })
+		newest := c.lastMatching(func(e *event) bool { return e.What == Recorded && e.Head != nil && e.Attrs["replaces"] == "" })
 		out.Unfiled = newest == nil || newest.Head.Plan != c.edition.Digest
 	}
 	out.Columns, err = e.columnsOf(ctx, who, r, units)
@@ -119,15 +119,15 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 }
 
 func mayRead(who Caller, record *event) bool {
-	return who.Staff || oneOf(record.Said["unit"], who.Units...)
+	return who.Staff || oneOf(record.Attrs["unit"], who.Units...)
 }
 
-func (c *course) recordsFor(who Caller, site identity.Site, id string) []*event {
-	return slices.DeleteFunc(c.records(site), func(e *event) bool { return e.Said["register"] != id || !mayRead(who, e) })
+func (c *caseState) recordsFor(who Caller, site identity.Site, id string) []*event {
+	return slices.DeleteFunc(c.records(site), func(e *event) bool { return e.Attrs["register"] != id || !mayRead(who, e) })
 }
 
 // showRecords returns the newest first.
-func (c *course) showRecords(r *plan.RecordList, site identity.Site, who Caller, units []Unit) (list []Record) {
+func (c *caseState) showRecords(r *plan.RecordList, site identity.Site, who Caller, units []Unit) (list []Record) {
 	for _, e := range slices.Backward(c.recordsFor(who, site, r.ID)) {
 		list = append(list, c.showRecord(r, e, units))
 	}
@@ -135,24 +135,24 @@ func (c *course) showRecords(r *plan.RecordList, site identity.Site, who Caller,
 }
 
 // records returns those of a site that no later one replaces.
-func (c *course) records(site identity.Site) []*event {
+func (c *caseState) records(site identity.Site) []*event {
 	all, replaced := c.all(Recorded), map[string]bool{}
 	for _, e := range all {
-		replaced[e.Said["replaces"]] = true
+		replaced[e.Attrs["replaces"]] = true
 	}
 	return slices.DeleteFunc(all, func(e *event) bool { return e.act.Case.Home != site || replaced[e.id()] })
 }
 
 // Record adds a record to a register of this site.
 func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (RecordList, error) {
-	said := map[string]string{}
-	maps.Copy(said, in.Said)
+	attrs := map[string]string{}
+	maps.Copy(attrs, in.Attrs)
 	if unit, ok := findUnit(e.Directory.Units(e.Log.Site), in.By); ok {
-		said["unit"], in.By = unit.ID, ""
+		attrs["unit"], in.By = unit.ID, ""
 	}
-	in.What, in.Said, said["register"] = Recorded, said, id
+	in.What, in.Attrs, attrs["register"] = Recorded, attrs, id
 	if err := e.write(ctx, Recorded, func() (*change, error) {
-		c, err := e.book(ctx, who, "", id)
+		c, err := e.loadRegister(ctx, who, "", id)
 		if err != nil {
 			return nil, err
 		}
@@ -160,8 +160,8 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 		if err != nil {
 			return nil, err
 		}
-		ch := &change{course: c}
-		if len(c.held) == 0 {
+		ch := &change{caseState: c}
+		if len(c.allEvents) == 0 {
 			ch.add(&event{What: opened})
 		}
 		ch.add(ev)
@@ -172,12 +172,12 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 	return e.Register(ctx, who, "", id)
 }
 
-func (e *Engine) admitRecord(ctx context.Context, c *course, who Caller, in Entry) (ev *event, err error) {
-	r := cmp.Or(registerOf(c.plan, in.Said["register"]), &plan.RecordList{})
+func (e *Engine) admitRecord(ctx context.Context, c *caseState, who Caller, in Entry) (ev *event, err error) {
+	r := cmp.Or(registerOf(c.plan, in.Attrs["register"]), &plan.RecordList{})
 	if who.Staff {
 		ev, err = c.admit(who, in)
 	} else {
-		ev, err = c.admitOfUnit(r, who, in)
+		ev, err = c.admitUnitRecord(r, who, in)
 	}
 	if err != nil {
 		return nil, err
@@ -185,14 +185,14 @@ func (e *Engine) admitRecord(ctx context.Context, c *course, who Caller, in Entr
 	return ev, e.checkReferences(ctx, r, ev)
 }
 
-func (c *course) fillRecord(e *event, fields map[string]string) error {
-	r := registerOf(c.plan, e.Said["register"])
-	switch old := e.Said["replaces"]; {
+func (c *caseState) fillRecord(e *event, fields map[string]string) error {
+	r := registerOf(c.plan, e.Attrs["register"])
+	switch old := e.Attrs["replaces"]; {
 	case r == nil:
-		return invalidf("%s keeps no register %q", c.number, e.Said["register"])
+		return invalidf("%s keeps no register %q", c.number, e.Attrs["register"])
 	case r.During != "" && c.Kind != KindPeriod:
-		return &Refusal{Say: Word{"现在不在这个时期", "no such period is in force"}, Needs: c.say("mode", r.During), Clause: r.Clause}
-	case e.isPaper():
+		return &Refusal{Message: Word{"现在不在这个时期", "no such period is in force"}, Needs: c.localize("mode", r.During), Clause: r.Clause}
+	case e.hasForm():
 		return invalidf("a record takes no form")
 	case old != "" && (c.byID[old] == nil || c.byID[old].origin() != c.here):
 		return invalidf("this site has made no record %q", old)
@@ -201,7 +201,7 @@ func (c *course) fillRecord(e *event, fields map[string]string) error {
 		fields = maps.Clone(fields)
 		fields[r.Expires] = storedDate(strings.TrimSpace(typed), c.plan.Zone)
 	}
-	if _, ok := parseMoment(fields[r.Expires], c.plan.Zone); !ok && fields[r.Expires] != "" {
+	if _, ok := parseDueTime(fields[r.Expires], c.plan.Zone); !ok && fields[r.Expires] != "" {
 		return refusal(r.Expires+"要写成 2027-03-31 的样子，没有就空着", r.Expires+" takes a day such as 2027-03-31, or nothing")
 	}
 	if e.By == "" && c.Kind == KindRegister { // a record of nobody would count for all who owe one
@@ -212,15 +212,15 @@ func (c *course) fillRecord(e *event, fields map[string]string) error {
 	}
 	if e.Fields = fields; r.FilesPlan && c.Kind == KindRegister {
 		e.Head = c.filingHead()
-		if old := c.byID[e.Said["replaces"]]; old != nil { // a correction is of the words, not of the plan
+		if old := c.byID[e.Attrs["replaces"]]; old != nil { // a correction is of the words, not of the plan
 			e.Head = old.Head
 		}
 	}
 	return c.applyRules(r, e)
 }
 
-// expiryNotice is the earliest that people hear of a record's end: half the time of a certificate would be years too soon.
-const expiryNotice = 30 * 24 * time.Hour
+// maxExpiryNotice is the earliest that people hear of a record's end: half the time of a certificate would be years too soon.
+const maxExpiryNotice = 30 * 24 * time.Hour
 
 // recordName is a record's first field.
 func recordName(r *plan.RecordList, e *event) string {
@@ -228,16 +228,16 @@ func recordName(r *plan.RecordList, e *event) string {
 }
 
 // expiry is when a record runs out; zero for one that does not.
-func (c *course) expiry(r *plan.RecordList, e *event) plan.Due {
-	if due, ok := parseMoment(e.Fields[r.Expires], c.plan.Zone); ok {
+func (c *caseState) expiry(r *plan.RecordList, e *event) plan.Due {
+	if due, ok := parseDueTime(e.Fields[r.Expires], c.plan.Zone); ok {
 		return due
 	}
 	return c.calendar.After(e.At.In(c.plan.Zone), r.Lasts)
 }
 
 // deadline counts from the time in the record, or else from its first version: a correction gains no time.
-func (c *course) deadline(d plan.Deadline, e *event) (start time.Time, due plan.Due) {
-	if from, ok := parseMoment(e.Fields[d.After], c.plan.Zone); ok {
+func (c *caseState) deadline(d plan.Deadline, e *event) (start time.Time, due plan.Due) {
+	if from, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok {
 		start = from.At
 	} else {
 		start = c.firstVersion(e).At.In(c.plan.Zone)
@@ -245,7 +245,7 @@ func (c *course) deadline(d plan.Deadline, e *event) (start time.Time, due plan.
 	return start, c.calendar.After(start, d.Within)
 }
 
-func (c *course) firstVersion(e *event) *event {
+func (c *caseState) firstVersion(e *event) *event {
 	for old := c.previous(e); old != nil; old = c.previous(e) {
 		e = old
 	}
@@ -253,9 +253,9 @@ func (c *course) firstVersion(e *event) *event {
 }
 
 // missedDeadline tells whether a record names a time that lies after its deadline.
-func (c *course) missedDeadline(r *plan.RecordList, e *event) bool {
+func (c *caseState) missedDeadline(r *plan.RecordList, e *event) bool {
 	for _, d := range r.Deadlines {
-		if done, ok := parseMoment(e.Fields[d.Fill], c.plan.Zone); ok {
+		if done, ok := parseDueTime(e.Fields[d.Fill], c.plan.Zone); ok {
 			if _, due := c.deadline(d, e); done.At.After(due.Ends()) {
 				return true
 			}
@@ -265,19 +265,19 @@ func (c *course) missedDeadline(r *plan.RecordList, e *event) bool {
 }
 
 // recordClocks returns a clock for each record that runs out, and for each of its open deadlines.
-func (c *course) recordClocks() (list []clock) {
+func (c *caseState) recordClocks() (list []clock) {
 	if c.Kind != KindRegister {
 		return nil
 	}
 	for _, e := range c.records(c.Site) {
-		r := registerOf(c.plan, e.Said["register"])
+		r := registerOf(c.plan, e.Attrs["register"])
 		if r == nil || e.Fields[r.Settled] != "" {
 			continue
 		}
 		add := func(suffix, name string, start time.Time, due plan.Due) {
-			k := c.clock(eval.Clock{
+			k := c.newClock(eval.Clock{
 				ID: "record." + e.id() + suffix, What: plan.Word{ZH: r.What.ZH + "（" + name + "）", EN: r.What.EN + " (" + name + ")"}, Period: name, Clause: r.Clause,
-				Start: start, Due: due, Remind: plan.Due{At: due.At.Add(-min(expiryNotice, due.At.Sub(start)/2))}, Open: []string{""},
+				Start: start, Due: due, Remind: plan.Due{At: due.At.Add(-min(maxExpiryNotice, due.At.Sub(start)/2))}, Open: []string{""},
 			})
 			k.record = e
 			list = append(list, k)
@@ -295,30 +295,30 @@ func (c *course) recordClocks() (list []clock) {
 	return list
 }
 
-// recordChores tells this site's people of records that wait for an approval or came from a unit, and escalates those that are overdue.
-func (c *course) recordChores(clocks []clock) (list []chore) {
+// recordJobs tells this site's people of records that wait for an approval or came from a unit, and escalates those that are overdue.
+func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	r := registerOf(c.plan, c.Register)
 	if c.Kind != KindRegister || c.Site != c.here || r == nil {
 		return nil
 	}
 	for _, e := range c.records(c.here) {
 		name := "（" + recordName(r, e) + "）"
-		if r.Approval && e.Said[approves] == "" && len(missingOf(r, e.Fields)) == 0 {
-			list = append(list, chore{key: "approve/" + e.id(), notice: &Notice{Title: Word{r.What.ZH + name + "：等待审批", r.What.EN + ": a record waits for approval"}, Duty: true, Leader: true}})
+		if r.Approval && e.Attrs[attrApproves] == "" && len(missingFields(r, e.Fields)) == 0 {
+			list = append(list, job{key: "approve/" + e.id(), notice: &Notice{Title: Word{r.What.ZH + name + "：等待审批", r.What.EN + ": a record waits for approval"}, Duty: true, Leader: true}})
 		} else if e.Unit != "" {
-			list = append(list, chore{key: "news/" + e.id(), notice: &Notice{Title: Word{r.What.ZH + name + "：单位已提交", r.What.EN + ": a unit has sent a record"}, Duty: true}})
+			list = append(list, job{key: "news/" + e.id(), notice: &Notice{Title: Word{r.What.ZH + name + "：单位已提交", r.What.EN + ": a unit has sent a record"}, Duty: true}})
 		}
 	}
 	for _, k := range clocks {
-		if k.record != nil && k.open() {
-			list = append(list, c.escalations(r, k)...)
+		if k.record != nil && k.isOpen() {
+			list = append(list, c.escalationJobs(r, k)...)
 		}
 	}
 	return list
 }
 
-// escalations go to the holders of a role where the plan has one by that name. The officer on duty always hears, to call whom the program cannot.
-func (c *course) escalations(r *plan.RecordList, k clock) (list []chore) {
+// escalationJobs go to the holders of a role where the plan has one by that name. The officer on duty always hears, to call whom the program cannot.
+func (c *caseState) escalationJobs(r *plan.RecordList, k clock) (list []job) {
 	for i, chain := range r.Escalate {
 		at := k.Due.Add(time.Nanosecond)
 		for step, to := range chain.To {
@@ -326,7 +326,7 @@ func (c *course) escalations(r *plan.RecordList, k clock) (list []chore) {
 			if role, ok := c.plan.Role(to); ok {
 				n.Roles = []string{role.EN}
 			}
-			list = append(list, chore{key: fmt.Sprintf("escalate/%s/%d/%d/%d", c.firstVersion(k.record).id(), k.Due.Unix(), i, step), at: at, notice: n})
+			list = append(list, job{key: fmt.Sprintf("escalate/%s/%d/%d/%d", c.firstVersion(k.record).id(), k.Due.Unix(), i, step), at: at, notice: n})
 			at = c.after(at.Add(-time.Second), chain.Every).Add(time.Second) // not from the first moment of the next day
 		}
 	}

@@ -18,8 +18,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// approves is the key of Said by which a record approves the one that it replaces.
-const approves = "approves"
+// attrApproves is the key of Attrs by which a record approves the one that it replaces.
+const attrApproves = "approves"
 
 // ParseNetwork reads the value of an address column.
 func ParseNetwork(text string) (netip.Prefix, bool) {
@@ -37,7 +37,7 @@ func parseNumber(text string) (float64, bool) {
 
 // storedDate returns a date as people write it, such as 2027年3月31日, in the form that every release reads. Other text comes back as it is.
 func storedDate(text string, zone *time.Location) string {
-	if _, ok := parseMoment(text, zone); ok {
+	if _, ok := parseDueTime(text, zone); ok {
 		return text
 	}
 	switch d, err := document.ParseDate(text, zone); {
@@ -50,18 +50,18 @@ func storedDate(text string, zone *time.Location) string {
 	}
 }
 
-func emptyOf(fields map[string]string, names []string) []string {
+func emptyFields(fields map[string]string, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return fields[name] != "" })
 }
 
-// missingOf lists the fields that keep a record from being complete.
-func missingOf(r *plan.RecordList, fields map[string]string) []string {
-	missing := emptyOf(fields, r.Checklist)
+// missingFields lists the fields that keep a record from being complete.
+func missingFields(r *plan.RecordList, fields map[string]string) []string {
+	missing := emptyFields(fields, r.Checklist)
 	for _, need := range r.Needs {
 		if !need.If.Holds(fields) {
 			continue
 		}
-		missing = append(missing, emptyOf(fields, need.Filled)...)
+		missing = append(missing, emptyFields(fields, need.Filled)...)
 		for _, is := range need.Is {
 			if !is.Holds(fields[is.Key]) {
 				missing = append(missing, is.Key)
@@ -72,7 +72,7 @@ func missingOf(r *plan.RecordList, fields map[string]string) []string {
 }
 
 // currentRecord returns one of this site's records that nothing replaces; nil when there is no such.
-func (c *course) currentRecord(fits func(*event) bool) *event {
+func (c *caseState) currentRecord(fits func(*event) bool) *event {
 	all := c.records(c.here)
 	if i := slices.IndexFunc(all, fits); i >= 0 {
 		return all[i]
@@ -81,12 +81,12 @@ func (c *course) currentRecord(fits func(*event) bool) *event {
 }
 
 // applyRules puts a new record's values into their stored form, and says which rule it breaks.
-func (c *course) applyRules(r *plan.RecordList, e *event) error {
-	old := c.currentRecord(func(o *event) bool { return o.id() == e.Said["replaces"] })
-	if old == nil && e.Said["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
+func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
+	old := c.currentRecord(func(o *event) bool { return o.id() == e.Attrs["replaces"] })
+	if old == nil && e.Attrs["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
 		return invalidf("the record has been changed meanwhile: read it again")
 	}
-	if e.Said[approves] != "" {
+	if e.Attrs[attrApproves] != "" {
 		return approveRecord(r, old, e)
 	}
 	e.Fields = maps.Clone(e.Fields)
@@ -97,8 +97,8 @@ func (c *course) applyRules(r *plan.RecordList, e *event) error {
 			e.Fields[name] = strings.TrimSpace(v)
 		}
 	}
-	if missing := emptyOf(e.Fields, slices.Concat(r.Key, r.Required)); len(missing) > 0 {
-		return &Refusal{Say: Word{"必填项未填写", "required fields are empty"}, Missing: missing, Clause: r.Clause}
+	if missing := emptyFields(e.Fields, slices.Concat(r.Key, r.Required)); len(missing) > 0 {
+		return &Refusal{Message: Word{"必填项未填写", "required fields are empty"}, Missing: missing, Clause: r.Clause}
 	}
 	for _, column := range r.Columns {
 		if err := c.storeColumn(column, e); err != nil {
@@ -106,19 +106,19 @@ func (c *course) applyRules(r *plan.RecordList, e *event) error {
 		}
 	}
 	for _, d := range r.Deadlines { // a mistyped year would put the renewal off for good
-		if since, ok := parseMoment(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
+		if since, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
 			return invalidf("%s cannot be in the future: %s", d.After, e.Fields[d.After])
 		}
 	}
 	if len(r.Key) == 0 {
 		return nil
 	}
-	switch same := c.currentRecord(func(o *event) bool { return o.Said["register"] == r.ID && sameKey(r, o, e) }); {
+	switch same := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, e) }); {
 	case same == nil || same == old:
 	case old != nil:
 		return invalidf("another record has the same %s", strings.Join(r.Key, ", "))
 	default:
-		e.set("replaces", same.id())
+		e.setAttr("replaces", same.id())
 	}
 	return nil
 }
@@ -126,11 +126,11 @@ func (c *course) applyRules(r *plan.RecordList, e *event) error {
 // sameKey compares units by their IDs, so that one which is renamed keeps its record.
 func sameKey(r *plan.RecordList, a, b *event) bool {
 	return !slices.ContainsFunc(r.Key, func(name string) bool {
-		return a.Fields[name] != b.Fields[name] && (name != r.UnitField() || a.Said["unit"] != b.Said["unit"])
+		return a.Fields[name] != b.Fields[name] && (name != r.UnitField() || a.Attrs["unit"] != b.Attrs["unit"])
 	})
 }
 
-func (c *course) storeColumn(column plan.Column, e *event) error {
+func (c *caseState) storeColumn(column plan.Column, e *event) error {
 	name, v := column.Field, strings.TrimSpace(e.Fields[column.Field])
 	if v == "" {
 		return nil
@@ -143,7 +143,7 @@ func (c *course) storeColumn(column plan.Column, e *event) error {
 		}
 	case plan.ColumnDate:
 		v = storedDate(v, c.plan.Zone)
-		if _, ok := parseMoment(v, c.plan.Zone); !ok {
+		if _, ok := parseDueTime(v, c.plan.Zone); !ok {
 			return invalidf("%s takes a time such as 2027-03-31 or 2027-03-31 09:30, not %.60q", name, v)
 		}
 	case plan.ColumnChoice:
@@ -165,7 +165,7 @@ func (c *course) storeColumn(column plan.Column, e *event) error {
 			return invalidf("%s takes a unit of the directory, not %.60q", name, v)
 		}
 		v = unit.Name
-		e.set("unit", unit.ID)
+		e.setAttr("unit", unit.ID)
 	}
 	e.Fields[name] = v
 	return nil
@@ -176,40 +176,40 @@ func approveRecord(r *plan.RecordList, old, e *event) error {
 	switch {
 	case !r.Approval || old == nil:
 		return invalidf("there is no such record to approve")
-	case old.Said[approves] != "":
-		return again()
+	case old.Attrs[attrApproves] != "":
+		return alreadyDone()
 	case old.Who.Name == e.Who.Name:
 		return refusal("起草人不能自己批准", "who has drafted it cannot approve it")
 	}
-	if missing := missingOf(r, old.Fields); len(missing) > 0 {
-		return &Refusal{Say: Word{"这些项没有填写或没有通过", "these items are empty or have not passed"}, Missing: missing, Clause: r.Clause}
+	if missing := missingFields(r, old.Fields); len(missing) > 0 {
+		return &Refusal{Message: Word{"这些项没有填写或没有通过", "these items are empty or have not passed"}, Missing: missing, Clause: r.Clause}
 	}
 	e.Fields, e.Text = old.Fields, old.Text
-	if delete(e.Said, "unit"); old.Said["unit"] != "" {
-		e.set("unit", old.Said["unit"])
+	if delete(e.Attrs, "unit"); old.Attrs["unit"] != "" {
+		e.setAttr("unit", old.Attrs["unit"])
 	}
 	return nil
 }
 
 // previous returns the version that a record replaces. It is always an earlier one, whatever a site below says.
-func (c *course) previous(e *event) *event {
-	if old := c.byID[e.Said["replaces"]]; old != nil && inOrder(old, e) < 0 {
+func (c *caseState) previous(e *event) *event {
+	if old := c.byID[e.Attrs["replaces"]]; old != nil && compareEvents(old, e) < 0 {
 		return old
 	}
 	return nil
 }
 
-// approved judges again: a node of an earlier release writes whatever it is given.
-func (c *course) approved(r *plan.RecordList, e *event) bool {
+// isApproved judges again: a node of an earlier release writes whatever it is given.
+func (c *caseState) isApproved(r *plan.RecordList, e *event) bool {
 	old := c.previous(e)
-	return e.Said[approves] != "" && old != nil && old.Who.Name != e.Who.Name && maps.Equal(old.Fields, e.Fields) && len(missingOf(r, e.Fields)) == 0
+	return e.Attrs[attrApproves] != "" && old != nil && old.Who.Name != e.Who.Name && maps.Equal(old.Fields, e.Fields) && len(missingFields(r, e.Fields)) == 0
 }
 
-// admitOfUnit admits what a unit's user writes: the fields that are open to units, in a record of the unit's own.
-func (c *course) admitOfUnit(r *plan.RecordList, who Caller, in Entry) (*event, error) {
-	unit, replaces, fields := c.unitOf(who), in.Said["replaces"], map[string]string{}
+// admitUnitRecord admits what a unit's user writes: the fields that are open to units, in a record of the unit's own.
+func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*event, error) {
+	unit, replaces, fields := c.unitOf(who), in.Attrs["replaces"], map[string]string{}
 	if replaces != "" {
-		old := c.currentRecord(func(o *event) bool { return o.id() == replaces && o.Said["unit"] == unit })
+		old := c.currentRecord(func(o *event) bool { return o.id() == replaces && o.Attrs["unit"] == unit })
 		if old == nil {
 			return nil, invalidf("the record has been changed meanwhile: read it again")
 		}
@@ -226,7 +226,7 @@ func (c *course) admitOfUnit(r *plan.RecordList, who Caller, in Entry) (*event, 
 		return nil, refusal("单位在这件事里的记录已到上限，请电话联系运营中心", "the unit has entered as many events as a case takes: telephone the centre")
 	}
 	fields[r.UnitField()] = unit
-	e, err := c.admit(Caller{Person: who.Person, Staff: true}, Entry{What: Recorded, Text: in.Text, Fields: fields, Said: map[string]string{"register": r.ID, "replaces": replaces}})
+	e, err := c.admit(Caller{Person: who.Person, Staff: true}, Entry{What: Recorded, Text: in.Text, Fields: fields, Attrs: map[string]string{"register": r.ID, "replaces": replaces}})
 	if err == nil {
 		e.Unit = unit
 	}
@@ -236,9 +236,9 @@ func (c *course) admitOfUnit(r *plan.RecordList, who Caller, in Entry) (*event, 
 // choicesMax bounds the values that a reference offers, the newest first.
 const choicesMax = 500
 
-// referenced returns the values that a reference takes.
-func (e *Engine) referenced(ctx context.Context, column plan.Column) (values []string, _ error) {
-	c, err := e.book(ctx, Caller{Staff: true}, "", column.Register)
+// referenceValues returns the values that a reference takes.
+func (e *Engine) referenceValues(ctx context.Context, column plan.Column) (values []string, _ error) {
+	c, err := e.loadRegister(ctx, Caller{Staff: true}, "", column.Register)
 	if errors.Is(err, ErrUnknown) {
 		return nil, nil
 	} else if err != nil {
@@ -255,10 +255,10 @@ func (e *Engine) referenced(ctx context.Context, column plan.Column) (values []s
 func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record *event) error {
 	for _, column := range r.Columns {
 		v := record.Fields[column.Field]
-		if column.Kind != plan.ColumnReference || v == "" || record.Said[approves] != "" {
+		if column.Kind != plan.ColumnReference || v == "" || record.Attrs[attrApproves] != "" {
 			continue
 		}
-		if values, err := e.referenced(ctx, column); err != nil {
+		if values, err := e.referenceValues(ctx, column); err != nil {
 			return err
 		} else if !slices.Contains(values, v) {
 			return invalidf("%s takes a %s of the register %s, not %.60q", column.Field, column.Other, column.Register, v)
@@ -270,7 +270,7 @@ func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record
 // kindFiling marks the head of a record that files a plan. It opens no case, but makes the plan travel as an opening does.
 const kindFiling Kind = "filing"
 
-func (c *course) filingHead() *head {
+func (c *caseState) filingHead() *head {
 	return &head{Kind: kindFiling, Site: c.here, Plan: c.edition.Digest, Title: fmt.Sprintf("%s（第 %d 版）", c.edition.Name.ZH, c.edition.Version)}
 }
 
@@ -279,7 +279,7 @@ func (e *Engine) FiledPlan(ctx context.Context, who Caller, site identity.Site, 
 	if !who.Staff {
 		return nil, staffOnly()
 	}
-	c, err := e.book(ctx, who, site, id)
+	c, err := e.loadRegister(ctx, who, site, id)
 	if err != nil {
 		return nil, err
 	}

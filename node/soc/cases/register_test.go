@@ -41,7 +41,7 @@ func (s *site) countyRegister(id string) RecordList {
 }
 
 func approvalOf(r RecordList) Entry {
-	return Entry{Said: map[string]string{"replaces": r.Records[0].ID, approves: "true"}}
+	return Entry{Attrs: map[string]string{"replaces": r.Records[0].ID, attrApproves: "true"}}
 }
 
 func sumsText(s RecordSums) (rows []string) {
@@ -69,7 +69,7 @@ func TestADeviceIsAssessedAndApprovedBySomebodyElse(t *testing.T) {
 		home.refusesRecord(analyst, "admission", stale, "changed meanwhile")
 		home.refusesRecord(officer, "admission", approvalOf(r), "cannot approve")
 		home.refusesRecord(archives, "admission", approvalOf(r), "staff")
-		home.refuses(officer, county+"-register-admission", entry(Recorded, "register", "admission", "replaces", r.Records[0].ID, approves, "true"), "cannot approve")
+		home.refuses(officer, county+"-register-admission", entry(Recorded, "register", "admission", "replaces", r.Records[0].ID, attrApproves, "true"), "cannot approve")
 		is(t, "1 false 1", r.Count, r.Records[0].InForce(), len(home.told("approve/")))
 
 		forged := approvalOf(r)
@@ -97,7 +97,7 @@ func TestColumnsRefuseWhatTheyDoNotTake(t *testing.T) {
 		home.refusesRecord(officer, "admission", withFields("设备", "甲", "类别", "单位设备", "IP地址", "10.0.0"), "takes an address")
 		home.addRecord("backup", backup...)
 		clash := withFields(backup...)
-		clash.Said = map[string]string{"replaces": home.addRecord("backup", append(backup, "备份地点", "本地")...).Records[0].ID}
+		clash.Attrs = map[string]string{"replaces": home.addRecord("backup", append(backup, "备份地点", "本地")...).Records[0].ID}
 		home.refusesRecord(officer, "backup", clash, "another record has the same")
 	})
 }
@@ -209,7 +209,7 @@ func TestEachVersionOfAPlanIsFiledWithTheCity(t *testing.T) {
 		_, err := above.FiledPlan(t.Context(), officer, county, "plan-filing", "none")
 		is(t, "true", strings.Contains(fmt.Sprint(err), "has filed no plan"))
 
-		c := must(above.book(t.Context(), officer, county, "plan-filing"))
+		c := must(above.loadRegister(t.Context(), officer, county, "plan-filing"))
 		c.now = c.now.AddDate(1, 0, 1)
 		is(t, Overdue, c.showRegister(officer, county, "plan-filing").Clocks[0].State)
 	})
@@ -218,9 +218,9 @@ func TestEachVersionOfAPlanIsFiledWithTheCity(t *testing.T) {
 func TestASiteWithoutCustomersOwesNoDutyOfAProvider(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
 		for _, id := range []string{"customer", "delivery", "onboarding", "authorisation", "threat-plan", "escort", "assessment-request"} {
-			c := must(home.book(t.Context(), officer, "", id))
+			c := must(home.loadRegister(t.Context(), officer, "", id))
 			c.now = c.now.AddDate(2, 0, 0)
-			c.play()
+			c.replay()
 			is(t, "0", len(c.clocks()))
 		}
 	})
@@ -344,7 +344,7 @@ func TestUnitsReportFlawsAndAskForAssessments(t *testing.T) {
 		_, err := home.Register(ctx, archives, "", "staff")
 		is(t, staffOnly().Error(), err)
 		_, err = home.View(ctx, archives, county+"-register-assessment-request")
-		is(t, unknown(county+"-register-assessment-request").Error(), err)
+		is(t, unknownCase(county+"-register-assessment-request").Error(), err)
 	})
 }
 

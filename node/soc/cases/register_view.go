@@ -74,12 +74,12 @@ type RecordChange struct {
 
 const versionsShown = 20
 
-func (c *course) showRecord(r *plan.RecordList, e *event, units []Unit) Record {
-	unit, _ := findUnit(units, e.Said["unit"])
-	out := Record{ID: e.id(), At: e.At, Who: e.Who, By: cmp.Or(Word{unit.Name, unit.Name}, c.office(e.By)), Text: e.Text, Fields: e.Fields}
-	out.Late = c.view.Verdicts[cmp.Or(e.Said["replaces"], e.id())].Late || c.missedDeadline(r, e)
-	out.Unit, out.Missing = e.Said["unit"], missingOf(r, e.Fields)
-	if r.Approval && c.approved(r, e) {
+func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Record {
+	unit, _ := findUnit(units, e.Attrs["unit"])
+	out := Record{ID: e.id(), At: e.At, Who: e.Who, By: cmp.Or(Word{unit.Name, unit.Name}, c.officeName(e.By)), Text: e.Text, Fields: e.Fields}
+	out.Late = c.view.Verdicts[cmp.Or(e.Attrs["replaces"], e.id())].Late || c.missedDeadline(r, e)
+	out.Unit, out.Missing = e.Attrs["unit"], missingFields(r, e.Fields)
+	if r.Approval && c.isApproved(r, e) {
 		written := c.previous(e)
 		out.Approver, out.Approved, out.Who, out.At = e.Who, e.At, written.Who, written.At
 	}
@@ -87,7 +87,7 @@ func (c *course) showRecord(r *plan.RecordList, e *event, units []Unit) Record {
 		out.Expired = c.now.After(due.Ends())
 	}
 	for _, d := range r.Deadlines {
-		if since, ok := parseMoment(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" {
+		if since, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" {
 			if out.Ages == nil {
 				out.Ages = map[string]int{}
 			}
@@ -98,7 +98,7 @@ func (c *course) showRecord(r *plan.RecordList, e *event, units []Unit) Record {
 		out.Plan = fmt.Sprintf("%.*s", titleMax, h.Title)
 	}
 	for v := e; v != nil; v = c.previous(v) {
-		if v.Said[approves] != "" {
+		if v.Attrs[attrApproves] != "" {
 			continue
 		}
 		if out.Version++; c.previous(v) == nil || out.Version > versionsShown {
@@ -132,7 +132,7 @@ func (e *Engine) columnsOf(ctx context.Context, who Caller, r *plan.RecordList, 
 		column := r.Column(name)
 		out := RecordColumn{Name: name, Kind: column.Kind, Values: valuesOf(column, units), Required: slices.Contains(r.Key, name) || slices.Contains(r.Required, name)}
 		if column.Kind == plan.ColumnReference {
-			if out.Values, err = e.referenced(ctx, column); err != nil {
+			if out.Values, err = e.referenceValues(ctx, column); err != nil {
 				return nil, err
 			}
 		}
@@ -177,7 +177,7 @@ func (e *Engine) KeyedRecords(ctx context.Context, id string) ([]Record, error) 
 	if r == nil || len(r.Key) == 0 {
 		return nil, nil
 	}
-	c, err := e.book(ctx, Caller{Staff: true}, "", id)
+	c, err := e.loadRegister(ctx, Caller{Staff: true}, "", id)
 	if err != nil {
 		return nil, err
 	}
@@ -207,7 +207,7 @@ func (e *Engine) Attachments(ctx context.Context, report string, from time.Time)
 		if len(rules) == 0 {
 			continue
 		}
-		c, err := e.book(ctx, staff, "", r.ID)
+		c, err := e.loadRegister(ctx, staff, "", r.ID)
 		if errors.Is(err, ErrUnknown) { // the plan has just changed
 			continue
 		} else if err != nil {

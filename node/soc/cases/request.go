@@ -22,7 +22,7 @@ const (
 	KindRegister Kind = "register"
 )
 
-func (k Kind) descends() bool { return k == KindWarning || k == KindPeriod }
+func (k Kind) isBroadcast() bool { return k == KindWarning || k == KindPeriod }
 
 // Word is a term in both languages. The English one is what is stored, and what requests say.
 type Word struct {
@@ -39,10 +39,10 @@ type Person struct {
 // Caller is who asks.
 type Caller struct {
 	Person
-	Staff bool     // works at the site's centre; everybody else sees the cases of Units alone
-	Signs bool     // in person, with a key of their own: what others approve is owed a signature
-	Units []string // by ID
-	Roles []string // of the plan, as the directory has them now
+	Staff   bool     // works at the site's centre; everybody else sees the cases of Units alone
+	CanSign bool     // in person, with a key of their own: what others approve is owed a signature
+	Units   []string // by ID
+	Roles   []string // of the plan, as the directory has them now
 
 	// OwnsAddress reports whether an address is the caller's own. If it is nil, none is.
 	OwnsAddress func(netip.Addr) (bool, error)
@@ -87,7 +87,7 @@ type Entry struct {
 	By     string            `json:"by,omitempty" maxLength:"100" doc:"the role in which it was done; default: one of the caller's that may"`
 	To     []string          `json:"to,omitempty" maxItems:"200" doc:"roles; of a reminder or a confirmation by telephone, codes of sites or IDs of units"`
 	At     time.Time         `json:"at,omitzero" doc:"when it happened; default: now"`
-	Said   map[string]string `json:"said,omitempty" maxProperties:"48" doc:"level, class, via, subject, result, colour, reason, until, clock, step, task, event, form, answered, facts …"`
+	Attrs  map[string]string `json:"said,omitempty" maxProperties:"48" doc:"level, class, via, subject, result, colour, reason, until, clock, step, task, event, form, answered, facts …"`
 	Text   string            `json:"text,omitempty" maxLength:"4000"`
 	Stated string            `json:"stated,omitempty" maxLength:"100" doc:"the role is not the caller's: who of that office said so, by telephone or on paper"`
 	Fields map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of its form, over those of the draft"`
@@ -142,25 +142,25 @@ func invalidf(format string, args ...any) error {
 
 // Refusal says why something may not happen, in the words of the plan where it has some.
 type Refusal struct {
-	Say     Word     `json:"say"`
+	Message Word     `json:"say"`
 	Needs   Word     `json:"needs,omitzero" doc:"what must come first"`
 	Missing []string `json:"missing,omitempty" doc:"fields of the form"`
 	Clause  string   `json:"clause,omitempty"`
 }
 
-func refusal(zh, en string) *Refusal { return &Refusal{Say: Word{zh, en}} }
+func refusal(zh, en string) *Refusal { return &Refusal{Message: Word{zh, en}} }
 
-func (r *Refusal) Error() string { return r.sentence(r.Say.EN, ": ", r.Needs.EN, ", ") }
+func (r *Refusal) Error() string { return r.sentence(r.Message.EN, ": ", r.Needs.EN, ", ") }
 
 // Chinese is Error for those who read the plan.
-func (r *Refusal) Chinese() string { return r.sentence(r.Say.ZH, "：", r.Needs.ZH, "、") }
+func (r *Refusal) Chinese() string { return r.sentence(r.Message.ZH, "：", r.Needs.ZH, "、") }
 
-func (r *Refusal) sentence(say, colon, needs, comma string) string {
+func (r *Refusal) sentence(message, colon, needs, comma string) string {
 	if needs += strings.Join(r.Missing, comma); needs != "" {
-		say += colon + needs
+		message += colon + needs
 	}
 	if r.Clause != "" {
-		say += " (" + r.Clause + ")"
+		message += " (" + r.Clause + ")"
 	}
-	return say
+	return message
 }

@@ -18,7 +18,7 @@ func underPlan(t *testing.T, id string, test func(*testing.T, *site)) {
 	synctest.Test(t, func(t *testing.T) { test(t, newSite(t, city, must(activeplan.Open(id)))) })
 }
 
-func (in Entry) to(roles ...string) Entry { in.To = roles; return in }
+func (e Entry) to(roles ...string) Entry { e.To = roles; return e }
 
 func TestAnAnswerThatThePlanDoesNotListIsRefused(t *testing.T) {
 	inTree(t, func(t *testing.T, _, home *site) {
@@ -85,7 +85,7 @@ func TestOneReportReachesTheSuperiorAndTheCityOffice(t *testing.T) {
 		for i, name := range []string{"吴倩", "周敏"} {
 			pass(5 * time.Minute)
 			receipt := met().Receipts[i].Offer.Entry
-			receipt.Said["answered"] = name
+			receipt.Attrs["answered"] = name
 			s.enter(officer, n, receipt)
 		}
 		k := met()
@@ -153,7 +153,7 @@ func TestEachVulnerabilityOfAnIncidentIsRetested(t *testing.T) {
 		home.refuses(officer, n, entry(retested, "result", "passed", "vulnerability", "other"), "names nothing")
 		home.enter(officer, n, entry(retested, "result", "failed", "vulnerability", "默认口令"), entry(retested, "result", "passed", "vulnerability", "Log4j"))
 		home.refuses(officer, n, entry(closed), "not retested: 默认口令")
-		p := must(home.Paper(t.Context(), officer, n, "investigation report"))
+		p := must(home.Document(t.Context(), officer, n, "investigation report"))
 		is(t, "198.51.100.88 true false", p.Path[0].Source, p.Vulnerabilities[0].Passed, p.Vulnerabilities[1].Passed)
 		home.enter(officer, n, entry(retested, "result", "passed", "vulnerability", "默认口令"), entry(closed))
 	})
@@ -165,14 +165,14 @@ func TestTheCityChecksItsArchiveAgainstTheCountysDigest(t *testing.T) {
 		home.open(ticket()) // the newest case stays in the ledger
 		home.enter(officer, n, entry(Noted).saying("电话 13812345678"), entry(retested, "result", "passed"), entry(closed))
 		own := home.view(n).Seal
-		pass(archiveAfter + 2*longRest)
+		pass(archiveAfter + 2*archiveRetryDelay)
 		is(t, "0", len(must(above.eventsOf(t.Context(), n))))
 		is(t, fmt.Sprint(own, own, true), above.view(n).Seal, home.view(n).Seal, own.Here == own.SM3 && own.Events > 5)
 
 		c := must(above.load(t.Context(), officer, n))
 		c.first(retested).At = time.Now()
 		is(t, "false 0", c.checkSeal().Here == own.SM3, c.checkSeal().Missing)
-		c.held = slices.DeleteFunc(c.held, func(e *event) bool { return e.What == Noted })
+		c.allEvents = slices.DeleteFunc(c.allEvents, func(e *event) bool { return e.What == Noted })
 		is(t, "1", c.checkSeal().Missing)
 	})
 }

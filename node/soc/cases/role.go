@@ -26,7 +26,7 @@ func tiersUp(r plan.Role) (n int, office bool) {
 
 // depthOf says at which depth of the tree a role sits. The plan's "here" is the site of the case. A warning comes from above, though: where the plan knows
 // tiers above its own, they are counted from the counties that get it.
-func (c *course) depthOf(role string) int {
+func (c *caseState) depthOf(role string) int {
 	r, _ := c.plan.Role(role)
 	up, _ := tiersUp(r)
 	if c.Kind == KindWarning && slices.ContainsFunc(c.plan.Roles, func(r plan.Role) bool { return r.Tier == "up1" }) {
@@ -35,37 +35,37 @@ func (c *course) depthOf(role string) int {
 	return depth(c.Site) - up
 }
 
-// sitsAt tells whether a site can speak for a role.
-func (c *course) sitsAt(role string, site identity.Site) bool {
+// isRoleAt tells whether a site can speak for a role.
+func (c *caseState) isRoleAt(role string, site identity.Site) bool {
 	_, known := c.plan.Role(role)
 	return known && (!c.isOffice(role) || c.depthOf(role) == depth(site))
 }
 
-func (c *course) isOffice(role string) bool {
+func (c *caseState) isOffice(role string) bool {
 	r, _ := c.plan.Role(role)
 	_, office := tiersUp(r)
 	return office
 }
 
-func (c *course) isUnits(role string) bool {
+func (c *caseState) isUnitRole(role string) bool {
 	r, _ := c.plan.Role(role)
 	return r.Units()
 }
 
-// holds tells whether somebody may act in a role. Staff write down what units and outsiders do, and stand in for an office of their tier that nobody holds.
-func (c *course) holds(who Caller, role string) bool {
+// holdsRole tells whether somebody may act in a role. Staff write down what units and outsiders do, and stand in for an office of their tier that nobody holds.
+func (c *caseState) holdsRole(who Caller, role string) bool {
 	switch {
 	case role == "":
 		return true
 	case !who.Staff:
-		return c.isUnits(role)
+		return c.isUnitRole(role)
 	}
-	return c.sitsAt(role, c.here) && (!c.isOffice(role) || oneOf(role, who.Roles...) || !c.directory.Held(role))
+	return c.isRoleAt(role, c.here) && (!c.isOffice(role) || oneOf(role, who.Roles...) || !c.directory.HasHolder(role))
 }
 
 // signers returns the roles that take an event as a step of some chain.
-func (c *course) signers(what string) (roles []string) {
-	if oneOf(what, told, filed) || isAnswer(what) { // the role of such a step is who gets it
+func (c *caseState) signers(what string) (roles []string) {
+	if oneOf(what, informed, filed) || isAnswer(what) { // the role of such a step is who gets it
 		return nil
 	}
 	if isAnnouncement(what) {
@@ -87,60 +87,60 @@ func (c *course) signers(what string) (roles []string) {
 	return roles
 }
 
-func (c *course) inChain(what string) bool { return len(c.signers(what)) > 0 }
+func (c *caseState) inChain(what string) bool { return len(c.signers(what)) > 0 }
 
-// signerFits tells that an event does not do what only others may. Steps towards it count by their role anyway.
-func (c *course) signerFits(e *event) bool {
+// hasValidSigner tells that an event does not do what only others may. Steps towards it count by their role anyway.
+func (c *caseState) hasValidSigner(e *event) bool {
 	signers := c.signers(e.What)
 	decides := isAnnouncement(e.What) || oneOf(e.What, warningProposed, responseStarted, responseEnded)
 	return len(signers) == 0 || oneOf(e.By, signers...) || e.By != "" && !decides
 }
 
 // roleFor chooses the role of an entry that names none: none where the plan does not care, else one that may, the caller's own first.
-func (c *course) roleFor(who Caller, e *event) string {
-	if !c.mindsRole(e) {
+func (c *caseState) roleFor(who Caller, e *event) string {
+	if !c.roleMatters(e) {
 		return ""
 	}
-	var may []string
-	j := c.forJudge(e)
+	var allowed []string
+	j := c.toEvalEvent(e)
 	for _, r := range c.plan.Roles {
 		j.By = r.EN
-		if no := eval.Refuse(c.plan, c.calendar, c.played, j); no == nil || !oneOf(no.Why, eval.WrongRole, eval.WrongIssuer) {
-			may = append(may, r.EN)
+		if refused := eval.Refuse(c.plan, c.calendar, c.evalCase, j); refused == nil || !oneOf(refused.Why, eval.WrongRole, eval.WrongIssuer) {
+			allowed = append(allowed, r.EN)
 		}
 	}
 	switch {
-	case len(may) == len(c.plan.Roles):
-		if may = c.signers(e.What); len(may) == 0 {
+	case len(allowed) == len(c.plan.Roles):
+		if allowed = c.signers(e.What); len(allowed) == 0 {
 			return ""
 		}
-	case len(may) == 0: // the judge will say why
+	case len(allowed) == 0: // the judge will say why
 		return c.plan.Roles[0].EN
 	}
-	return may[max(0, slices.IndexFunc(may, func(role string) bool { return c.holds(who, role) }))]
+	return allowed[max(0, slices.IndexFunc(allowed, func(role string) bool { return c.holdsRole(who, role) }))]
 }
 
-// mindsRole tells whether any rule could ask who enters an event.
-func (c *course) mindsRole(e *event) bool {
+// roleMatters tells whether any rule could ask who enters an event.
+func (c *caseState) roleMatters(e *event) bool {
 	reserved := func(s plan.Step) bool { return len(s.By) > 0 }
 	return e.What == extended || c.inChain(e.What) ||
-		slices.ContainsFunc(c.plan.Gates, func(g plan.Gate) bool { return len(g.By) > 0 && (names(g.For, e.What) || e.Said["step"] != "") }) ||
-		e.Said["step"] != "" && slices.ContainsFunc(c.plan.Procedures, func(p plan.Procedure) bool { return slices.ContainsFunc(p.Steps, reserved) })
+		slices.ContainsFunc(c.plan.Gates, func(g plan.Gate) bool { return len(g.By) > 0 && (matchesEvent(g.For, e.What) || e.Attrs["step"] != "") }) ||
+		e.Attrs["step"] != "" && slices.ContainsFunc(c.plan.Procedures, func(p plan.Procedure) bool { return slices.ContainsFunc(p.Steps, reserved) })
 }
 
-// sees tells whether somebody may know of a case.
-func (e *Engine) sees(who Caller, r *Row) bool {
+// canSee tells whether somebody may know of a case.
+func (e *Engine) canSee(who Caller, r *Row) bool {
 	switch {
 	case who.Staff:
 		return true
-	case r.Kind.descends():
+	case r.Kind.isBroadcast():
 		return !r.Sent.IsZero() && e.Lineage.Contains(r.Site, e.Log.Site)
 	}
 	return r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, who.Units...) && (r.Kind == KindIncident || !r.Sent.IsZero())
 }
 
 // unitOf is the unit for which a unit's user acts in this case.
-func (c *course) unitOf(who Caller) string {
+func (c *caseState) unitOf(who Caller) string {
 	switch {
 	case who.Staff || len(who.Units) == 0:
 		return ""

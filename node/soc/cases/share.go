@@ -9,43 +9,43 @@ import (
 
 // What one county may have in one case. Its own site refuses more, and no other counts more.
 const (
-	playedMax = 500    // of each costly sort
-	eventsMax = 30_000 // of all others: as many as the log takes under three topics
+	costlyEventsMax = 500    // of each costly sort
+	eventsMax       = 30_000 // of all others: as many as the log takes under three topics
 )
 
 // What one unit may have, so that it leaves room for the staff and for other units.
 const (
-	unitPlayedMax     = 50 // in one case; all units together have half of playedMax
-	unitEventsMax     = 200
-	unitFilesMax      = 20
-	unitUnverifiedMax = 10      // incidents, each of which has called the officer on duty
-	unitEventBytesMax = 8 << 20 // in the ledger
-	unitFileBytesMax  = 128 << 20
+	unitCostlyEventsMax = 50 // in one case; all units together have half of costlyEventsMax
+	unitEventsMax       = 200
+	unitFilesMax        = 20
+	unitUnverifiedMax   = 10      // incidents, each of which has called the officer on duty
+	unitEventBytesMax   = 8 << 20 // in the ledger
+	unitFileBytesMax    = 128 << 20
 )
 
-// share names events that are counted together.
-type share struct {
-	county identity.Site
-	sort   string
+// quotaKey names events that are counted together.
+type quotaKey struct {
+	county   identity.Site
+	category string
 }
 
-// shareOf sets apart the events that take time by their square.
-func (c *course) shareOf(origin identity.Site, e *event) (s share, most int) {
+// quotaOf sets apart the events that take time by their square.
+func (c *caseState) quotaOf(origin identity.Site, e *event) (s quotaKey, limit int) {
 	switch county := origin[:6]; {
-	case c.plays(e) && e.What != Recorded:
-		return share{county, "played"}, playedMax
-	case oneOf(e.What, PaperApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded, VulnerabilityAdded, AttackersNamed):
-		return share{county, e.What}, playedMax
+	case c.isEvaluated(e) && e.What != Recorded:
+		return quotaKey{county, "played"}, costlyEventsMax
+	case oneOf(e.What, DocumentApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded, VulnerabilityAdded, AttackersNamed):
+		return quotaKey{county, e.What}, costlyEventsMax
 	default:
-		return share{county: county}, eventsMax
+		return quotaKey{county: county}, eventsMax
 	}
 }
 
 // refuseExcess never refuses a confirmation of a unit, of which there is one for each person and announcement.
-func (c *course) refuseExcess(e *event) *Refusal {
+func (c *caseState) refuseExcess(e *event) *Refusal {
 	placed := *e
 	placed.act.Origin = c.here
-	if s, most := c.shareOf(c.here, &placed); c.shares[s] >= most {
+	if s, limit := c.quotaOf(c.here, &placed); c.shares[s] >= limit {
 		return refusal("本级在这件事里的记录已到上限", "this site has entered as many events as a case takes")
 	}
 	if e.Unit == "" || e.What == confirmed {
@@ -53,16 +53,16 @@ func (c *course) refuseExcess(e *event) *Refusal {
 	}
 	ofUnits := func(o *event) bool { return o.Unit != "" && o.origin() == c.here }
 	own := func(o *event) bool { return ofUnits(o) && o.Unit == e.Unit }
-	played := func(whose func(*event) bool) int {
-		return c.count(func(o *event) bool { return whose(o) && c.plays(o) })
+	countEvaluated := func(whose func(*event) bool) int {
+		return c.count(func(o *event) bool { return whose(o) && c.isEvaluated(o) })
 	}
-	if c.count(own) >= unitEventsMax || c.plays(&placed) && (played(own) >= unitPlayedMax || played(ofUnits) >= playedMax/2) {
+	if c.count(own) >= unitEventsMax || c.isEvaluated(&placed) && (countEvaluated(own) >= unitCostlyEventsMax || countEvaluated(ofUnits) >= costlyEventsMax/2) {
 		return refusal("单位在这件事里的记录已到上限，请电话联系运营中心", "the unit has entered as many events as a case takes: telephone the centre")
 	}
 	return nil
 }
 
-func (c *course) count(fits func(*event) bool) (n int) {
+func (c *caseState) count(fits func(*event) bool) (n int) {
 	for _, e := range c.events {
 		if fits(e) {
 			n++
@@ -71,25 +71,25 @@ func (c *course) count(fits func(*event) bool) (n int) {
 	return n
 }
 
-// weight is what a unit has in the ledger, in bytes.
-type weight struct{ events, files int64 }
+// storageUsage is what a unit has in the ledger, in bytes.
+type storageUsage struct{ events, files int64 }
 
-// weigh adds an event to its unit's weight, or with -1 takes it away.
-func (x *index) weigh(e *event, sign int64) {
-	if e.weight != (weight{}) {
-		w := x.weights[e.Unit]
-		x.weights[e.Unit] = weight{w.events + sign*e.weight.events, w.files + sign*e.weight.files}
+// addUsage adds an event to its unit's weight, or with -1 takes it away.
+func (i *index) addUsage(e *event, sign int64) {
+	if e.usage != (storageUsage{}) {
+		w := i.unitUsage[e.Unit]
+		i.unitUsage[e.Unit] = storageUsage{w.events + sign*e.usage.events, w.files + sign*e.usage.files}
 	}
 }
 
-// checkWeight refuses a change by a unit that has had its share of the ledger.
-func (e *Engine) checkWeight(ctx context.Context, ch *change) error {
+// checkStorageQuota refuses a change by a unit that has had its share of the ledger.
+func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 	for _, ev := range ch.added {
 		if ev.Unit == "" || ev.What == confirmed {
 			continue
 		}
-		var w weight
-		if err := e.following(ctx, func(x *index) { w = x.weights[ev.Unit] }); err != nil {
+		var w storageUsage
+		if err := e.withIndex(ctx, func(x *index) { w = x.unitUsage[ev.Unit] }); err != nil {
 			return err
 		}
 		if w.events >= unitEventBytesMax || ev.File != nil && ev.File.Here && w.files >= unitFileBytesMax {
@@ -119,18 +119,18 @@ func (e *Engine) checkUnverified(ctx context.Context, who Caller) error {
 
 // A county's cases get 300 receipts and notices at once, and then as many an hour: they take this site's room in the ledger, and its people's attention.
 const (
-	choreCost   = 12 * time.Second
-	choreCredit = time.Hour
+	jobInterval    = 12 * time.Second
+	jobBurstWindow = time.Hour
 )
 
-// pace holds for each county below until when its chores are paid for. Only Run uses it.
-type pace map[identity.Site]time.Time
+// jobLimiter holds for each county below until when its chores are paid for. Only Run uses it.
+type jobLimiter map[identity.Site]time.Time
 
 // wait is positive while a site's chores are put off.
-func (p pace) wait(site identity.Site) time.Duration {
-	return time.Until(p[site[:6]].Add(-choreCredit))
+func (l jobLimiter) wait(site identity.Site) time.Duration {
+	return time.Until(l[site[:6]].Add(-jobBurstWindow))
 }
 
-func (p pace) charge(site identity.Site, chores int) {
-	p[site[:6]] = latest(p[site[:6]], time.Now()).Add(time.Duration(chores) * choreCost)
+func (l jobLimiter) charge(site identity.Site, jobs int) {
+	l[site[:6]] = latest(l[site[:6]], time.Now()).Add(time.Duration(jobs) * jobInterval)
 }

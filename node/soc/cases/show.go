@@ -10,9 +10,9 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-func (c *course) opening() *event { return cmp.Or(c.first(opened), &event{}) }
+func (c *caseState) opening() *event { return cmp.Or(c.first(opened), &event{}) }
 
-func (c *course) level() Level {
+func (c *caseState) level() Level {
 	switch {
 	case c.Kind == KindWarning:
 		return levelOf(c.plan, c.colour().Level)
@@ -22,12 +22,12 @@ func (c *course) level() Level {
 	return levelOf(c.plan, c.view.Level)
 }
 
-func (c *course) row(clocks []clock) Row {
-	class, _ := c.plan.Class(c.played.Facts["class"])
+func (c *caseState) row(clocks []clock) Row {
+	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
 		Number: c.number, Kind: c.Kind, Title: c.Title, Site: c.Site, Unit: c.Unit, Address: c.Address, Source: c.Source, Drill: c.Drill,
 		Class: Word(class.Word), Family: Word(class.Group), Level: c.level(), Severity: c.Severity, Mode: c.Mode, From: c.From, Until: c.Until,
-		Occurred: c.first(occurred, discovered).time(), Opened: c.Opened, Sent: c.first(noticeSent, warningIssued).time(), Closed: c.end().time(),
+		Occurred: c.first(occurred, discovered).time(), Opened: c.Opened, Sent: c.first(noticeSent, warningIssued).time(), Closed: c.closingEvent().time(),
 		Answered: c.first(verified, graded, fixed, retestAsked).time(), Conduct: c.conduct(clocks), Reach: c.reach(),
 	}
 	for _, e := range c.events {
@@ -55,10 +55,10 @@ func (c *course) row(clocks []clock) Row {
 			r.Stage = s.Name
 		}
 	}
-	switch end := c.end(); {
+	switch end := c.closingEvent(); {
 	case end == nil:
 	case end.What == Dismissed:
-		r.Outcome, r.Stage = end.Said["outcome"], c.say("outcome", end.Said["outcome"])
+		r.Outcome, r.Stage = end.Attrs["outcome"], c.localize("outcome", end.Attrs["outcome"])
 	case end.What == warningCleared:
 		r.Stage = Word{"已解除", "cleared"}
 	default:
@@ -68,7 +68,7 @@ func (c *course) row(clocks []clock) Row {
 		if oneOf(k.State, Late, Overdue) {
 			r.Late++
 		}
-		if r.Urgent == nil && k.open() && !k.May {
+		if r.Urgent == nil && k.isOpen() && !k.May {
 			r.Urgent = new(k.Clock)
 		}
 	}
@@ -76,7 +76,7 @@ func (c *course) row(clocks []clock) Row {
 }
 
 // stages are the same under every plan. The present one follows the last that was passed.
-func (c *course) stages() (list []Phase) {
+func (c *caseState) stages() (list []Phase) {
 	add := func(zh, en string, at time.Time) { list = append(list, Phase{Name: Word{zh, en}, At: at}) }
 	switch c.Kind {
 	case KindIncident:
@@ -102,24 +102,24 @@ func (c *course) stages() (list []Phase) {
 	case KindWarning:
 		add("拟稿", "draft", c.first(warningProposed, warningIssued).time())
 		add("审批", "approval", c.first(warningIssued).time())
-		add("生效", "in force", c.end().time())
+		add("生效", "in force", c.closingEvent().time())
 	case KindPeriod:
-		add("准备", "preparation", c.passed(c.From))
-		add("进行", "in force", c.passed(c.Until.AddDate(0, 0, 1)))
-		add("总结", "review", c.end().time())
+		add("准备", "preparation", c.zeroIfFuture(c.From))
+		add("进行", "in force", c.zeroIfFuture(c.Until.AddDate(0, 0, 1)))
+		add("总结", "review", c.closingEvent().time())
 	}
 	now := len(list)
 	for now > 0 && list[now-1].At.IsZero() {
 		now--
 	}
-	if now < len(list) && c.end() == nil {
+	if now < len(list) && c.closingEvent() == nil {
 		list[now].Now = true
 	}
 	return list
 }
 
 // firstReport is when an office first reported the verified incident.
-func (c *course) firstReport() time.Time {
+func (c *caseState) firstReport() time.Time {
 	grading := c.first(verified, graded)
 	for _, e := range c.all(reported) {
 		if grading != nil && follows(e, grading) && c.isOffice(e.By) {
@@ -129,7 +129,7 @@ func (c *course) firstReport() time.Time {
 	return time.Time{}
 }
 
-func (c *course) passed(t time.Time) time.Time {
+func (c *caseState) zeroIfFuture(t time.Time) time.Time {
 	if t.After(c.now) {
 		return time.Time{}
 	}
@@ -140,9 +140,9 @@ func (c *course) passed(t time.Time) time.Time {
 const hopsMax = 200
 
 // path is the attack in the order of its steps. A group that is added again brings its newer count.
-func (c *course) path() (hops []Hop) {
+func (c *caseState) path() (hops []Hop) {
 	for _, e := range c.all(AlertsAdded, HopAdded) {
-		hop := Hop{At: e.At, Source: e.Said["source"], Target: e.Said["target"], How: e.Text}
+		hop := Hop{At: e.At, Source: e.Attrs["source"], Target: e.Attrs["target"], How: e.Text}
 		if e.Hop != nil {
 			hop = *e.Hop
 			hops = slices.DeleteFunc(hops, func(h Hop) bool { return h.Group == hop.Group })
@@ -155,30 +155,30 @@ func (c *course) path() (hops []Hop) {
 	return hops
 }
 
-func (c *course) members() (list []Member) {
+func (c *caseState) members() (list []Member) {
 	for _, e := range c.all(MemberJoined, MemberLeft) {
-		if list = slices.DeleteFunc(list, func(m Member) bool { return m.Name == e.Said["name"] }); e.What == MemberJoined {
-			list = append(list, Member{e.Said["name"], e.Said["duty"], e.Said["office"], e.Said["phone"]})
+		if list = slices.DeleteFunc(list, func(m Member) bool { return m.Name == e.Attrs["name"] }); e.What == MemberJoined {
+			list = append(list, Member{e.Attrs["name"], e.Attrs["duty"], e.Attrs["office"], e.Attrs["phone"]})
 		}
 	}
 	return list
 }
 
-// shows tells whether somebody may read an event. A unit reads its ticket; of other cases what it has said itself, and what was announced to it.
-func (c *course) shows(who Caller, e *event) bool {
+// canRead tells whether somebody may read an event. A unit reads its ticket; of other cases what it has said itself, and what was announced to it.
+func (c *caseState) canRead(who Caller, e *event) bool {
 	return who.Staff || e.What != notified && e.Reach == nil && c.Kind == KindTicket || isAnnouncement(e.What) || e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
 // objections judges each event again by all that came before it, some of which its site may not have known.
-func (c *course) objections() map[string]*Refusal {
+func (c *caseState) objections() map[string]*Refusal {
 	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) { // below a warning its proposals are not known
 		return nil
 	}
-	found, before := map[string]*Refusal{}, c.played
-	for i, e := range c.played.Events {
-		before.Events = c.played.Events[:i]
+	found, before := map[string]*Refusal{}, c.evalCase
+	for i, e := range c.evalCase.Events {
+		before.Events = c.evalCase.Events[:i]
 		if r := eval.Refuse(c.plan, c.calendar, before, e); r != nil {
-			found[e.ID] = c.translate(r)
+			found[e.ID] = c.fromPlanRefusal(r)
 		}
 	}
 	return found
@@ -187,30 +187,30 @@ func (c *course) objections() map[string]*Refusal {
 // reachKey tells one result of a ticket's notice from the next.
 type reachKey struct{ sent, state string }
 
-func (c *course) timeline(who Caller, tasks []task) []Line {
+func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	lines, objections, reach := []Line{}, c.objections(), reachKey{}
 	for _, e := range c.events {
-		amongReceivers := c.Kind.descends() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
-		if amongReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" || !c.shows(who, e) {
+		amongReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
+		if amongReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" || !c.canRead(who, e) {
 			continue
 		}
 		l := Line{
-			ID: e.id(), At: e.At, Entered: e.act.At, Site: e.origin(), Who: e.Who, OfUnit: e.Unit != "", What: c.say("event", e.What), By: c.office(e.By),
-			To: c.offices(e.To), Said: map[string]Word{}, Text: e.Text, Stated: e.Stated, Corrected: e.corrected, Objection: objections[e.id()],
+			ID: e.id(), At: e.At, Entered: e.act.At, Site: e.origin(), Who: e.Who, OfUnit: e.Unit != "", What: c.localize("event", e.What), By: c.officeName(e.By),
+			To: c.officeNames(e.To), Attrs: map[string]Word{}, Text: e.Text, Stated: e.Stated, Corrected: e.corrected, Objection: objections[e.id()],
 			Unsigned: e.act.Unsigned,
 		}
 		if e.Reach != nil {
-			now := reachKey{e.Said["event"], e.Reach.State}
-			if l.What, l.Text = reachLines[now.state], ""; l.What == (Word{}) || now == reach {
+			now := reachKey{e.Attrs["event"], e.Reach.State}
+			if l.What, l.Text = reachTexts[now.state], ""; l.What == (Word{}) || now == reach {
 				continue
 			}
 			reach = now
 		}
-		for key, v := range e.Said {
-			l.Said[key] = sayValue(c.plan, key, v)
+		for key, v := range e.Attrs {
+			l.Attrs[key] = localizeValue(c.plan, key, v)
 		}
-		if i := slices.IndexFunc(tasks, func(t task) bool { return oneOf(t.ID, e.Said["task"], stepPrefix+e.Said["step"]) }); i >= 0 {
-			l.Said["task"] = c.withOffice(tasks[i].Do)
+		if i := slices.IndexFunc(tasks, func(t task) bool { return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"]) }); i >= 0 {
+			l.Attrs["task"] = c.renameLeadingOffice(tasks[i].Do)
 		}
 		lines = append(lines, l)
 	}
@@ -218,10 +218,10 @@ func (c *course) timeline(who Caller, tasks []task) []Line {
 }
 
 // show returns the case as somebody may see it. sites are those from this one down.
-func (c *course) show(who Caller, sites []identity.Site) View {
+func (c *caseState) show(who Caller, sites []identity.Site) View {
 	clocks, tasks := c.clocks(), c.tasks(c.unitOf(who))
 	v := View{
-		Row: c.row(clocks).shownTo(who), Now: c.now, Asset: c.Asset, Plan: nameOf(c.edition), Stages: c.stages(), Timeline: c.timeline(who, tasks), Files: c.files(who),
+		Row: c.row(clocks).redactFor(who), Now: c.now, Asset: c.Asset, Plan: nameOf(c.edition), Stages: c.stages(), Timeline: c.timeline(who, tasks), Files: c.files(who),
 		Indicators: c.Indicators, Offers: c.offers(who),
 	}
 	for _, k := range c.clocksOf(who, clocks) {
@@ -230,7 +230,7 @@ func (c *course) show(who Caller, sites []identity.Site) View {
 	if a := c.announcement(); a != nil {
 		v.ConfirmBy = c.after(a.At, c.plan.Warning.Remind)
 	}
-	if c.Kind == KindPeriod || c.shows(who, c.opening()) {
+	if c.Kind == KindPeriod || c.canRead(who, c.opening()) {
 		v.Text = c.opening().Text
 	}
 	if !who.Staff && c.Kind == KindIncident {
@@ -240,7 +240,7 @@ func (c *course) show(who Caller, sites []identity.Site) View {
 		if t.Done.IsZero() {
 			t.Offer = c.offer(who, t.entry)
 		}
-		t.Do = c.withOffice(t.Do)
+		t.Do = c.renameLeadingOffice(t.Do)
 		v.Tasks = append(v.Tasks, t.Task)
 	}
 	if v.Reports = c.reports(who); who.Staff || c.Kind == KindTicket {
@@ -252,7 +252,7 @@ func (c *course) show(who Caller, sites []identity.Site) View {
 	return v
 }
 
-func (c *course) showStaff(who Caller, v *View, sites []identity.Site) {
+func (c *caseState) showStaff(who Caller, v *View, sites []identity.Site) {
 	v.Informant, v.Facts, v.Members, v.Receivers = c.opening().Informant, c.facts(), c.members(), c.receivers(sites)
 	v.InCharge, v.People, v.Vulnerabilities, v.Seal = c.inCharge(), c.confirmations(), c.vulnerabilities(), c.checkSeal()
 	v.Summary = cmp.Or(c.last(Summarised), &event{}).Text
@@ -261,10 +261,10 @@ func (c *course) showStaff(who Caller, v *View, sites []identity.Site) {
 	}
 	v.Advice, v.Preview = advise(c.plan, c.tables(), v.Facts), c.preview
 	if draft := c.last(PublicDrafted); draft != nil {
-		cleared := c.lastThat(func(e *event) bool { return e.What == PublicCleared && e.Said["event"] == draft.id() })
-		step := c.step(who, plan.Sign{Event: plan.Word(c.say("event", PublicCleared))}, cleared)
+		cleared := c.lastMatching(func(e *event) bool { return e.What == PublicCleared && e.Attrs["event"] == draft.id() })
+		step := c.showStep(who, plan.Sign{Event: plan.Word(c.localize("event", PublicCleared))}, cleared)
 		if cleared == nil {
-			step.Offer = c.offer(who, Entry{What: PublicCleared, Said: map[string]string{"event": draft.id()}})
+			step.Offer = c.offer(who, Entry{What: PublicCleared, Attrs: map[string]string{"event": draft.id()}})
 		}
 		v.Public = Public{draft.Text, draft.Who, &step}
 	}
@@ -275,21 +275,21 @@ func (c *course) showStaff(who Caller, v *View, sites []identity.Site) {
 		v.Chains = append(v.Chains, c.showChain(who, ch))
 	}
 	for _, f := range c.forms() {
-		if c.end() == nil {
+		if c.closingEvent() == nil {
 			v.Forms = append(v.Forms, c.showForm(who, f, v.Clocks))
 		}
 	}
 }
 
-func (c *course) tables() []plan.Table {
+func (c *caseState) tables() []plan.Table {
 	if c.Kind == KindWarning {
 		return c.plan.Warning.Tables
 	}
 	return c.plan.Levels.Tables
 }
 
-// shownTo keeps from a unit how the offices have done, and whom they have reached.
-func (r Row) shownTo(who Caller) Row {
+// redactFor keeps from a unit how the offices have done, and whom they have reached.
+func (r Row) redactFor(who Caller) Row {
 	if !who.Staff {
 		r.Reach, r.SourceIPs, r.TargetIPs, r.AssetNames = Reach{}, nil, nil, nil
 	}

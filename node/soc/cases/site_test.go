@@ -34,8 +34,8 @@ const (
 )
 
 var (
-	officer  = Caller{Person: Person{"zhou", "周晓雯"}, Staff: true, Signs: true}
-	analyst  = Caller{Person: Person{"huang", "黄伟"}, Staff: true, Signs: true}
+	officer  = Caller{Person: Person{"zhou", "周晓雯"}, Staff: true, CanSign: true}
+	analyst  = Caller{Person: Person{"huang", "黄伟"}, Staff: true, CanSign: true}
 	archives = Caller{Person: Person{"li", "李敏"}, Units: []string{"archives"}}
 	school   = Caller{Person: Person{"wu", "吴倩"}, Units: []string{"school"}}
 
@@ -87,7 +87,7 @@ func (s *site) Units(_ identity.Site, roles ...string) []Unit {
 	return s.units
 }
 
-func (s *site) Held(role string) bool { defer s.locked()(); return oneOf(role, s.holders...) }
+func (s *site) HasHolder(role string) bool { defer s.locked()(); return oneOf(role, s.holders...) }
 
 func (s *site) Outcome(string) (*Outcome, error) { defer s.locked()(); return s.outcome, nil }
 func (s *site) Preview(Notice) (*Outcome, error) {
@@ -122,7 +122,7 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 	s.Engine = New(Config{
 		Log:   &acts.Log{Site: code, Ledger: table.Handle, Sealer: sealer, Logger: slog.New(slog.DiscardHandler), Lasting: true},
 		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), s, sealer), Plans: library, Directory: s, Messenger: s,
-		Leads: func() bool { return true }, Settle: func(context.Context) {}, Offset: func() time.Duration { return 0 },
+		IsLeader: func() bool { return true }, Settle: func(context.Context) {}, Offset: func() time.Duration { return 0 },
 		Mask: strings.NewReplacer("13812345678", "138****5678").Replace,
 		Tree: func() (Tree, error) { defer s.locked()(); return s.tree, nil },
 		Alerts: func(_ context.Context, group string) (Hop, identity.Site, error) {
@@ -203,16 +203,16 @@ func pass(d time.Duration) {
 }
 
 func entry(what string, said ...string) Entry {
-	in := Entry{What: what, Said: map[string]string{}}
+	in := Entry{What: what, Attrs: map[string]string{}}
 	for pair := range slices.Chunk(said, 2) {
-		in.Said[pair[0]] = pair[1]
+		in.Attrs[pair[0]] = pair[1]
 	}
 	return in
 }
 
-func (in Entry) by(role string) Entry     { in.By = role; return in }
-func (in Entry) saying(text string) Entry { in.Text = text; return in }
-func (in Entry) stated(name string) Entry { in.Stated = name; return in }
+func (e Entry) by(role string) Entry     { e.By = role; return e }
+func (e Entry) saying(text string) Entry { e.Text = text; return e }
+func (e Entry) stated(name string) Entry { e.Stated = name; return e }
 
 func (s *site) open(in Opening) string {
 	defer pass(time.Second)

@@ -98,13 +98,13 @@ func (s *site) judgesOffline(number string) {
 		want[i].Offer, want[i].Extend, want[i].Receipts = nil, nil, nil
 	}
 	x := decoded[Export](string(must(json.Marshal(must(s.Export(s.t.Context(), officer, number))))))
-	_, clocks, err := x.Judge()
+	_, clocks, err := x.Evaluate()
 	is(s.t, string(must(json.Marshal(want))), string(must(json.Marshal(must(clocks, err)))))
 
 	c := must(s.load(s.t.Context(), officer, number))
 	for round := range uint64(10) {
-		rand.New(rand.NewPCG(round, 0)).Shuffle(len(c.held), reflect.Swapper(c.held))
-		again := must(s.play(s.t.Context(), number, c.held))
+		rand.New(rand.NewPCG(round, 0)).Shuffle(len(c.allEvents), reflect.Swapper(c.allEvents))
+		again := must(s.replayCase(s.t.Context(), number, c.allEvents))
 		is(s.t, string(must(json.Marshal(c.row(c.clocks())))), string(must(json.Marshal(again.row(again.clocks())))))
 	}
 }

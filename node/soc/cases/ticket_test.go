@@ -62,7 +62,7 @@ func TestAClosedCaseLeavesTheLedgerWhenTheCityHasIt(t *testing.T) {
 		pass(archiveAfter + time.Hour)
 		is(t, "true", inLedger(home))
 		home.mend()
-		pass(2 * longRest)
+		pass(2 * archiveRetryDelay)
 		is(t, "false false closed false", inLedger(home), inLedger(above), above.view(n).Stage.EN, above.view(n).Files[0].Here)
 
 		cfg := home.Config // a node that joins later
@@ -112,7 +112,7 @@ func TestTwoNodesTakeDifferentNumbersAndOneLastStep(t *testing.T) {
 func TestRegisters(t *testing.T) {
 	inTree(t, func(t *testing.T, above, home *site) {
 		r := must(home.Record(t.Context(), officer, "week", Entry{Fields: map[string]string{"项目状态": "正"}}))
-		must(home.Record(t.Context(), officer, "week", Entry{Said: map[string]string{"replaces": r.Records[0].ID}, Fields: map[string]string{"项目状态": "正常"}}))
+		must(home.Record(t.Context(), officer, "week", Entry{Attrs: map[string]string{"replaces": r.Records[0].ID}, Fields: map[string]string{"项目状态": "正常"}}))
 		pass(8 * day)
 		r = must(above.Register(t.Context(), officer, county, "week"))
 		is(t, "1 map[项目状态:正常] overdue 1", r.Count, r.Records[0].Fields, r.Clocks[0].State, len(home.told("due/week")))

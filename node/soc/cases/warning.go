@@ -16,15 +16,15 @@ func isAnnouncement(what string) bool {
 }
 
 // announcement is what the sites below were last told, and are to confirm.
-func (c *course) announcement() *event {
+func (c *caseState) announcement() *event {
 	if c.Kind == KindPeriod {
 		return c.first(opened)
 	}
-	return c.lastThat(func(e *event) bool { return isAnnouncement(e.What) })
+	return c.lastMatching(func(e *event) bool { return isAnnouncement(e.What) })
 }
 
 // proposal is the one that waits for a decision.
-func (c *course) proposal() *event {
+func (c *caseState) proposal() *event {
 	if p := c.last(warningProposed); follows(p, c.announcement()) {
 		return p
 	}
@@ -32,21 +32,23 @@ func (c *course) proposal() *event {
 }
 
 // colour is the one in force, or before that the one intended.
-func (c *course) colour() plan.Colour { return c.colourOf(cmp.Or(c.announcement(), c.proposal())) }
+func (c *caseState) colour() plan.Colour { return c.colourOf(cmp.Or(c.announcement(), c.proposal())) }
 
-func (c *course) nextColour() plan.Colour { return c.colourOf(cmp.Or(c.proposal(), c.announcement())) }
+func (c *caseState) nextColour() plan.Colour {
+	return c.colourOf(cmp.Or(c.proposal(), c.announcement()))
+}
 
-func (c *course) colourOf(e *event) plan.Colour {
+func (c *caseState) colourOf(e *event) plan.Colour {
 	name := c.Colour
 	if e != nil {
-		name = e.Said["colour"]
+		name = e.Attrs["colour"]
 	}
 	colour, _ := c.plan.Colour(name)
 	return colour
 }
 
 // nextAnnouncement is what would follow from the proposal. To propose the colour in force is to propose its end.
-func (c *course) nextAnnouncement() string {
+func (c *caseState) nextAnnouncement() string {
 	switch now, next := c.colour().Level, c.nextColour().Level; {
 	case c.announcement() == nil:
 		return warningIssued
@@ -58,55 +60,55 @@ func (c *course) nextAnnouncement() string {
 	return warningCleared
 }
 
-func (c *course) refuseWarning(e *event) *Refusal {
-	if !c.Kind.descends() {
+func (c *caseState) refuseWarning(e *event) *Refusal {
+	if !c.Kind.isBroadcast() {
 		return nil
 	}
 	a := c.announcement()
 	switch {
 	case a == nil && oneOf(e.What, warningRaised, warningLowered, warningCleared, confirmed, Reminded, TaskAdded):
-		return c.notBefore(warningIssued)
+		return c.refuseUntil(warningIssued)
 	case a != nil && oneOf(e.What, warningIssued, Dismissed):
 		return refusal("已经发布了", "it has been issued")
 	case e.What == warningRaised && c.colourOf(e).Level >= c.colour().Level, e.What == warningLowered && c.colourOf(e).Level <= c.colour().Level:
 		return refusal("升级要更高的颜色，降级要更低的", "raising takes a graver colour, lowering a milder one")
-	case e.What == confirmed && e.Said["event"] != a.id():
+	case e.What == confirmed && e.Attrs["event"] != a.id():
 		return refusal("预警刚有变化，请再看一遍", "it has changed: read it again")
 	case e.What == confirmed && len(e.To) > 0 && e.Stated == "":
 		return refusal("代为确认要写明对方是谁", "to confirm for others, state who gave their word")
 	case e.What == confirmed && len(e.To) == 0 && c.hasConfirmed(e.Who, e.Unit):
-		return again()
+		return alreadyDone()
 	}
 	return nil
 }
 
 // confirmation returns that of a unit of this site, or with "" the site's own.
-func (c *course) confirmation(unit string) *event {
+func (c *caseState) confirmation(unit string) *event {
 	a := c.announcement()
-	return c.lastThat(func(e *event) bool {
+	return c.lastMatching(func(e *event) bool {
 		own := e.Unit == unit && e.origin() == c.here && len(e.To) == 0
-		return e.What == confirmed && (own || oneOf(addressee{c.here, unit}, c.named(e)...)) && e.Said["event"] == a.id()
+		return e.What == confirmed && (own || oneOf(addressee{c.here, unit}, c.addresseesOf(e)...)) && e.Attrs["event"] == a.id()
 	})
 }
 
 const confirmClock = "confirm"
 
-// unconfirmed returns the clock of a unit, or of this site, that has yet to confirm.
-func (c *course) unconfirmed(unit string) []clock {
+// confirmationClocks returns the clock of a unit, or of this site, that has yet to confirm.
+func (c *caseState) confirmationClocks(unit string) []clock {
 	a := c.announcement()
-	if a == nil || c.end() != nil || !c.reaches(c.here) || unit == "" && c.here == c.Site || c.confirmation(unit) != nil {
+	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.here) || unit == "" && c.here == c.Site || c.confirmation(unit) != nil {
 		return nil
 	}
 	within := c.plan.Warning.Remind
-	k := c.clock(eval.Clock{
-		ID: confirmClock, What: plan.Word(c.say("event", confirmed)), After: a.What, Start: a.At, Due: plan.Due{At: c.after(a.At, within)}, Open: []string{""},
+	k := c.newClock(eval.Clock{
+		ID: confirmClock, What: plan.Word(c.localize("event", confirmed)), After: a.What, Start: a.At, Due: plan.Due{At: c.after(a.At, within)}, Open: []string{""},
 	})
-	k.Within = saySpan(c.plan, within)
+	k.Within = localizeSpan(c.plan, within)
 	return []clock{k}
 }
 
 // warningChains returns the chain of the change that is under way, or else of the last one.
-func (c *course) warningChains() []chain {
+func (c *caseState) warningChains() []chain {
 	past := c.all(warningIssued, warningRaised, warningLowered, warningCleared)
 	what, colour := c.nextAnnouncement(), c.nextColour()
 	if n := len(past); n > 0 && c.proposal() == nil {
@@ -122,13 +124,13 @@ func (c *course) warningChains() []chain {
 		if !oneOf(level, rule.Levels...) || slices.ContainsFunc(rule.If, func(cond plan.Cond) bool { return !cond.Holds(cmp.Or(facts[cond.Key], "false")) }) {
 			continue
 		}
-		ch := chain{Chain: &c.plan.Warning.Chains[i], subject: c.say("event", what), said: map[string]string{"colour": colour.EN}}
+		ch := chain{Chain: &c.plan.Warning.Chains[i], subject: c.localize("event", what), attrs: map[string]string{"colour": colour.EN}}
 		for _, s := range rule.Steps {
 			if s.Event.EN == warningIssued {
 				s.Event = plan.Word(ch.subject)
 			}
 			ch.steps = append(ch.steps, s)
-			ch.taken = append(ch.taken, c.lastThat(func(e *event) bool { return e.What == s.Event.EN && follows(e, since) }))
+			ch.taken = append(ch.taken, c.lastMatching(func(e *event) bool { return e.What == s.Event.EN && follows(e, since) }))
 		}
 		return []chain{ch}
 	}
@@ -136,7 +138,7 @@ func (c *course) warningChains() []chain {
 }
 
 // issuer is the role that announces the next colour.
-func (c *course) issuer() string {
+func (c *caseState) issuer() string {
 	for _, ch := range c.warningChains() {
 		for _, s := range ch.steps {
 			if isAnnouncement(s.Event.EN) {
@@ -148,7 +150,7 @@ func (c *course) issuer() string {
 }
 
 // warningEntries lists what can be done about a warning or period at this site.
-func (c *course) warningEntries(who Caller) (list []Entry) {
+func (c *caseState) warningEntries(who Caller) (list []Entry) {
 	a := c.announcement()
 	if a == nil {
 		if len(c.warningChains()) == 0 {
@@ -160,7 +162,7 @@ func (c *course) warningEntries(who Caller) (list []Entry) {
 		return append(list, Entry{What: Dismissed})
 	}
 	if (c.tree.Above(c.Site, c.here) || !who.Staff) && !c.hasConfirmed(who.Person, c.unitOf(who)) {
-		list = append(list, Entry{What: confirmed, Said: map[string]string{"event": a.id()}})
+		list = append(list, Entry{What: confirmed, Attrs: map[string]string{"event": a.id()}})
 	}
 	if !who.Staff {
 		return list
@@ -174,21 +176,21 @@ func (c *course) warningEntries(who Caller) (list []Entry) {
 			if c.proposal() != nil && what == c.nextAnnouncement() {
 				colour = c.nextColour()
 			}
-			list = append(list, Entry{What: what, Said: map[string]string{"colour": colour.EN}})
+			list = append(list, Entry{What: what, Attrs: map[string]string{"colour": colour.EN}})
 		}
 	}
 	return list
 }
 
-// reaches tells whether a warning or period is for a site. Those on the way to a target have it too.
-func (c *course) reaches(site identity.Site) bool {
+// isAddressedTo tells whether a warning or period is for a site. Those on the way to a target have it too.
+func (c *caseState) isAddressedTo(site identity.Site) bool {
 	return c.tree.Contains(c.Site, site) &&
 		(len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, func(t identity.Site) bool { return c.tree.Contains(t, site) || c.tree.Contains(site, t) }))
 }
 
 // concerns tells whether a site shows the case at all.
-func (c *course) concerns(site identity.Site) bool {
-	return c.tree.Carried(site, c.Site) || c.reaches(site)
+func (c *caseState) concerns(site identity.Site) bool {
+	return c.tree.Carried(site, c.Site) || c.isAddressedTo(site)
 }
 
 // addressee is a site, or a unit of it.
@@ -197,8 +199,8 @@ type addressee struct {
 	unit string
 }
 
-// named returns whom a confirmation or reminder is about: sites below its own, and units of its own.
-func (c *course) named(e *event) (list []addressee) {
+// addresseesOf returns whom a confirmation or reminder is about: sites below its own, and units of its own.
+func (c *caseState) addresseesOf(e *event) (list []addressee) {
 	for _, to := range e.To {
 		list = append(list, addressee{e.origin(), to})
 		if c.wasAbove(e.origin(), identity.Site(to)) {
@@ -209,14 +211,14 @@ func (c *course) named(e *event) (list []addressee) {
 }
 
 // receivers says how far the last announcement has got at some sites, and at all that have answered.
-func (c *course) receivers(sites []identity.Site) (list []Receiver) {
+func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	a := c.announcement()
 	if a == nil {
 		return nil
 	}
 	all := map[addressee]*Receiver{}
 	add := func(site identity.Site, u Unit, at time.Time) {
-		if c.reaches(site) && (site != c.Site || u.ID != "") {
+		if c.isAddressedTo(site) && (site != c.Site || u.ID != "") {
 			all[addressee{site, u.ID}] = &Receiver{Site: site, Unit: u, Delivered: at}
 		}
 	}
@@ -224,7 +226,7 @@ func (c *course) receivers(sites []identity.Site) (list []Receiver) {
 		add(site, Unit{}, time.Time{})
 	}
 	for _, e := range c.all(delivered) {
-		if e.Said["event"] == a.id() {
+		if e.Attrs["event"] == a.id() {
 			add(e.origin(), Unit{}, e.At)
 			for _, u := range e.Units {
 				add(e.origin(), u, e.At)
@@ -232,9 +234,9 @@ func (c *course) receivers(sites []identity.Site) (list []Receiver) {
 		}
 	}
 	for _, e := range c.all(confirmed, Reminded, TaskDone, TaskReopened) {
-		about := c.named(e)
+		about := c.addresseesOf(e)
 		switch own := (addressee{e.origin(), e.Unit}); {
-		case oneOf(e.What, confirmed, Reminded) && e.Said["event"] != a.id():
+		case oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != a.id():
 			continue
 		case len(about) > 0:
 		case e.What == Reminded:
@@ -246,7 +248,7 @@ func (c *course) receivers(sites []identity.Site) (list []Receiver) {
 		}
 		for _, key := range about {
 			if r := all[key]; r != nil && c.tree.Carried(e.origin(), key.site) {
-				r.note(e)
+				r.apply(e)
 			}
 		}
 	}
@@ -260,17 +262,17 @@ func (c *course) receivers(sites []identity.Site) (list []Receiver) {
 // remindersShown bounds those of one receiver: a single event reminds thousands.
 const remindersShown = 20
 
-func (r *Receiver) note(e *event) {
+func (r *Receiver) apply(e *event) {
 	switch {
 	case oneOf(e.What, TaskDone, TaskReopened):
-		if r.Done = slices.DeleteFunc(r.Done, func(id string) bool { return id == e.Said["task"] }); e.What == TaskDone {
-			r.Done = append(r.Done, e.Said["task"])
+		if r.Done = slices.DeleteFunc(r.Done, func(id string) bool { return id == e.Attrs["task"] }); e.What == TaskDone {
+			r.Done = append(r.Done, e.Attrs["task"])
 		}
 	case !r.Confirmed.IsZero():
 	case e.What == Reminded:
 		r.Reminded = append(r.Reminded[max(0, len(r.Reminded)+1-remindersShown):], e.At)
 	case e.Stated != "":
-		r.Confirmed, r.Who, r.Via = e.At, e.Stated, cmp.Or(e.Said["via"], byPhone)
+		r.Confirmed, r.Who, r.Via = e.At, e.Stated, cmp.Or(e.Attrs["via"], byPhone)
 	default:
 		r.Confirmed, r.Who = e.At, cmp.Or(e.Who.Full, e.Who.Name)
 	}
@@ -297,21 +299,21 @@ type Confirmation struct {
 }
 
 // ownConfirmations returns those of the last announcement that were entered at this site.
-func (c *course) ownConfirmations() []*event {
+func (c *caseState) ownConfirmations() []*event {
 	id := c.announcement().id()
-	return slices.DeleteFunc(c.all(confirmed), func(e *event) bool { return e.origin() != c.here || e.Said["event"] != id })
+	return slices.DeleteFunc(c.all(confirmed), func(e *event) bool { return e.origin() != c.here || e.Attrs["event"] != id })
 }
 
 // hasConfirmed tells whether a person has, for a unit or with "" for the site.
-func (c *course) hasConfirmed(who Person, unit string) bool {
+func (c *caseState) hasConfirmed(who Person, unit string) bool {
 	id := c.announcement().id()
-	return c.lastThat(func(e *event) bool {
-		return e.What == confirmed && e.Who.Name == who.Name && e.Unit == unit && len(e.To) == 0 && e.origin() == c.here && e.Said["event"] == id
+	return c.lastMatching(func(e *event) bool {
+		return e.What == confirmed && e.Who.Name == who.Name && e.Unit == unit && len(e.To) == 0 && e.origin() == c.here && e.Attrs["event"] == id
 	}) != nil
 }
 
 // confirmations lists who was notified of the last announcement at this site, and who else has confirmed it here.
-func (c *course) confirmations() (list []Confirmation) {
+func (c *caseState) confirmations() (list []Confirmation) {
 	a := c.announcement()
 	if a == nil || c.notified == nil {
 		return nil
@@ -340,7 +342,7 @@ func (c *course) confirmations() (list []Confirmation) {
 	for _, e := range c.ownConfirmations() {
 		for _, to := range e.To {
 			if i, ok := byCode[to]; ok {
-				note(i, e.At, cmp.Or(e.Said["via"], byPhone))
+				note(i, e.At, cmp.Or(e.Attrs["via"], byPhone))
 			}
 		}
 		if len(e.To) == 0 {
@@ -355,8 +357,8 @@ func (c *course) confirmations() (list []Confirmation) {
 	return list
 }
 
-// silent returns who was notified and has not confirmed.
-func (c *course) silent() (list []Addressee) {
+// unconfirmedPeople returns who was notified and has not confirmed.
+func (c *caseState) unconfirmedPeople() (list []Addressee) {
 	for _, p := range c.confirmations() {
 		if p.Confirmed.IsZero() {
 			list = append(list, p.addressee)

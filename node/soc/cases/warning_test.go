@@ -62,7 +62,7 @@ func TestAWarningIsIssuedRaisedAndCleared(t *testing.T) {
 		issuer.refuses(officer, n, entry(PublicCleared), "drafted")
 		issuer.enter(analyst, n, entry(PublicCleared))
 		top.enter(officer, n, entry(warningCleared))
-		is(t, "false 黄伟 0", far.view(n).Active, top.view(n).Public.Approval.Who.Full, top.Doubted()+far.Doubted())
+		is(t, "false 黄伟 0", far.view(n).Active, top.view(n).Public.Approval.Who.Full, top.IgnoredEvents()+far.IgnoredEvents())
 	})
 }
 

@@ -13,27 +13,27 @@ import (
 
 // Events of the program's own, which every plan has beside those it names. The comment says what an Entry brings.
 const (
-	Noted         = "noted"          // Text. The talk of a ticket too
-	Decided       = "decided"        // Text
-	Called        = "called"         // Text; said: answered. A call that is no report
-	Dismissed     = "dismissed"      // said: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
-	AlertsAdded   = "alerts added"   // Groups
-	HopAdded      = "hop added"      // Text; said: source, target
-	MemberJoined  = "member joined"  // said: name, duty, office, phone; or register and record
-	MemberLeft    = "member left"    // said: name
-	TaskAdded     = "task added"     // Text; said: owner, until, needs (an event or another task's ID)
-	TaskDone      = "task done"      // said: task
-	TaskReopened  = "task reopened"  // said: task
-	FileWithdrawn = "file withdrawn" // said: sm3
-	PaperApproved = "paper approved" // said: form, digest
-	Signed        = "signed"         // said: event. Signs an approval afterwards
-	Receipted     = "receipted"      // said: event. A person signs for a report
-	Corrected     = "corrected"      // said: event, reason, and what is right: at, level …
-	Faulted       = "faulted"        // said: finding (false, withheld), reason. From above
-	Reminded      = "reminded"       // To; none: all who have not confirmed
-	PublicDrafted = "public drafted" // Text
-	PublicCleared = "public cleared" // by somebody else than who drafted
-	Recorded      = "register entry" // Fields; said: register, day, month, year, replaces
+	Noted            = "noted"          // Text. The talk of a ticket too
+	Decided          = "decided"        // Text
+	Called           = "called"         // Text; said: answered. A call that is no report
+	Dismissed        = "dismissed"      // said: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
+	AlertsAdded      = "alerts added"   // Groups
+	HopAdded         = "hop added"      // Text; said: source, target
+	MemberJoined     = "member joined"  // said: name, duty, office, phone; or register and record
+	MemberLeft       = "member left"    // said: name
+	TaskAdded        = "task added"     // Text; said: owner, until, needs (an event or another task's ID)
+	TaskDone         = "task done"      // said: task
+	TaskReopened     = "task reopened"  // said: task
+	FileWithdrawn    = "file withdrawn" // said: sm3
+	DocumentApproved = "paper approved" // said: form, digest
+	Signed           = "signed"         // said: event. Signs an approval afterwards
+	Receipted        = "receipted"      // said: event. A person signs for a report
+	Corrected        = "corrected"      // said: event, reason, and what is right: at, level …
+	Faulted          = "faulted"        // said: finding (false, withheld), reason. From above
+	Reminded         = "reminded"       // To; none: all who have not confirmed
+	PublicDrafted    = "public drafted" // Text
+	PublicCleared    = "public cleared" // by somebody else than who drafted
+	Recorded         = "register entry" // Fields; said: register, day, month, year, replaces
 
 	UsersWarned        = "users warned"        // Text, for all people of the incident's unit
 	VulnerabilityAdded = "vulnerability added" // said: vulnerability. The incident closes after its own passed retest
@@ -61,7 +61,7 @@ const (
 	assessed        = "assessed"
 	reviewed        = "reviewed"
 	approved        = "approved"
-	told            = "told"
+	informed        = "told"
 	filed           = "filed"
 	extended        = "extended"
 	responseStarted = "response started"
@@ -83,16 +83,16 @@ const (
 	released        = "information released"
 )
 
-// ownEvents is what people read for those of the program's own events that they may enter.
-var ownEvents = map[string]string{
+// builtinEvents is what people read for those of the program's own events that they may enter.
+var builtinEvents = map[string]string{
 	Noted: "添加记录", Decided: "决定", Called: "通话", Dismissed: "排除", AlertsAdded: "关联告警", HopAdded: "补充攻击路径", MemberJoined: "加入工作组",
-	MemberLeft: "退出工作组", TaskAdded: "添加任务", TaskDone: "完成任务", TaskReopened: "重开任务", FileWithdrawn: "撤回文件", PaperApproved: "签批", Signed: "补签",
+	MemberLeft: "退出工作组", TaskAdded: "添加任务", TaskDone: "完成任务", TaskReopened: "重开任务", FileWithdrawn: "撤回文件", DocumentApproved: "签批", Signed: "补签",
 	Receipted: "签收", Corrected: "更正", Faulted: "认定", Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", Recorded: "登记",
 	UsersWarned: "通知本单位用户", VulnerabilityAdded: "登记漏洞", AttackersNamed: "登记攻击队地址", Summarised: "提交总结",
 }
 
-// ownWords is the same for the program's other words.
-var ownWords = map[string]string{
+// builtinTerms is the same for the program's other words.
+var builtinTerms = map[string]string{
 	opened: "建档", fileAdded: "添加文件", delivered: "送达", notified: "提醒",
 	"false alarm": "误报", "handed over": "已转交", "withdrawn": "已撤回", "false": "谎报", "withheld": "瞒报",
 }
@@ -103,16 +103,16 @@ const (
 	inWriting = "written"
 )
 
-// say returns a stored name of one of the plan's chapters in both languages.
-func say(p *plan.Plan, chapter, name string) Word {
+// localize returns a stored name of one of the plan's chapters in both languages.
+func localize(p *plan.Plan, chapter, name string) Word {
 	if zh := p.Say(chapter, name); zh != name {
 		return Word{zh, name}
 	}
-	return Word{cmp.Or(ownEvents[name], ownWords[name], name), name}
+	return Word{cmp.Or(builtinEvents[name], builtinTerms[name], name), name}
 }
 
-// sayValue is say for what an event says under a key.
-func sayValue(p *plan.Plan, key, value string) Word {
+// localizeValue is say for what an event says under a key.
+func localizeValue(p *plan.Plan, key, value string) Word {
 	if f, ok := p.Fact(key); ok {
 		if f.Kind == plan.FactBool {
 			return Word{map[string]string{"true": "是", "false": "否"}[value], value}
@@ -121,24 +121,24 @@ func sayValue(p *plan.Plan, key, value string) Word {
 			return Word(f.Values[i])
 		}
 	}
-	return say(p, key, value)
+	return localize(p, key, value)
 }
 
 var spanUnits = map[plan.Unit]string{plan.Minutes: "分钟", plan.Hours: "小时", plan.Days: "天", plan.Workdays: "个工作日", plan.Months: "个月", plan.Years: "年"}
 
-func saySpan(p *plan.Plan, s plan.Span) Word {
+func localizeSpan(p *plan.Plan, s plan.Span) Word {
 	switch s.N {
 	case 0:
-		return say(p, "due", s.Word)
+		return localize(p, "due", s.Word)
 	case 1:
 		return Word{"1 " + spanUnits[s.Unit], strings.TrimSuffix(s.String(), "s")}
 	}
 	return Word{fmt.Sprintf("%d %s", s.N, spanUnits[s.Unit]), s.String()}
 }
 
-// sayCycle is 每年 for one year, and 每 6 个月 for six months.
-func sayCycle(p *plan.Plan, s plan.Span) Word {
-	every := saySpan(p, s)
+// localizeCycle is 每年 for one year, and 每 6 个月 for six months.
+func localizeCycle(p *plan.Plan, s plan.Span) Word {
+	every := localizeSpan(p, s)
 	if s.N == 1 {
 		return Word{"每" + strings.Replace(spanUnits[s.Unit], "个月", "月", 1), "every " + strings.TrimPrefix(every.EN, "1 ")}
 	}
@@ -163,11 +163,11 @@ func advise(p *plan.Plan, tables []plan.Table, facts map[string]string) Advice {
 	}
 	a := Advice{Level: levelOf(p, row.Level), Clause: row.Clause}
 	for _, key := range eval.Unanswered(p, tables, facts, row.Level) {
-		a.Unanswered = append(a.Unanswered, say(p, "fact", key))
+		a.Unanswered = append(a.Unanswered, localize(p, "fact", key))
 	}
 	for _, c := range row.If {
-		question, answer := say(p, "fact", c.Key), sayValue(p, c.Key, facts[c.Key])
-		a.Because = append(a.Because, Word{question.ZH + "：" + answer.ZH, question.EN + ": " + answer.EN})
+		fact, answer := localize(p, "fact", c.Key), localizeValue(p, c.Key, facts[c.Key])
+		a.Because = append(a.Because, Word{fact.ZH + "：" + answer.ZH, fact.EN + ": " + answer.EN})
 	}
 	return a
 }

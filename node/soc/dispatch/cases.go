@@ -46,8 +46,8 @@ func (o *Service) Asset(site identity.Site, address string) cases.Asset {
 	return known
 }
 
-// Held implements cases.Directory. In doubt a role is held, for anybody may act in one that is not.
-func (o *Service) Held(role string) bool {
+// HasHolder implements cases.Directory. In doubt a role is held, for anybody may act in one that is not.
+func (o *Service) HasHolder(role string) bool {
 	v, err := o.Directory.View()
 	return err != nil || v.Held(role)
 }
@@ -123,7 +123,7 @@ func (o *Service) messageOf(n *cases.Notice) notify.Message {
 		m.To = append(m.To, notify.Address{Post: duty.Leader})
 	}
 	for _, role := range n.Roles {
-		if !n.Duty || o.Held(role) { // otherwise the officer stands in
+		if !n.Duty || o.HasHolder(role) { // otherwise the officer stands in
 			m.To = append(m.To, notify.Address{Role: role})
 		}
 	}

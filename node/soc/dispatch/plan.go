@@ -29,7 +29,7 @@ func (o *Service) follow(m *notify.Message, rules []plan.NotifyRule) {
 			add(notify.Address{Post: post})
 		}
 		for _, role := range r.Roles {
-			if o.Held(role) {
+			if o.HasHolder(role) {
 				add(notify.Address{Role: role})
 			}
 		}

@@ -31,7 +31,7 @@ func (d *Service) refuse(who Caller, c *course, action string) error {
 		return refusal("只有编写单位的人能改", "only the staff of "+c.Site.String()+" works on it")
 	case action == Send && d.sent(c):
 		return refusal("已经发出", "it has been sent")
-	case (action == Review || action == Issue) && !who.Signs:
+	case (action == Review || action == Issue) && !who.CanSign:
 		return refusal("要本人登录控制台签名", "a person signs it, in the console")
 	case action == Issue && !who.Leader:
 		return refusal("要由领导签发", "it takes the role leader to issue it")
@@ -141,7 +141,7 @@ func (d *Service) freeze(ctx context.Context, r *report) error {
 	}
 	for _, s := range r.sections() {
 		if s.Gap != (cases.Word{}) {
-			return &cases.Refusal{Say: s.Gap}
+			return &cases.Refusal{Message: s.Gap}
 		}
 		s.Body = d.Mask(s.Body) // what is signed is what leaves
 		r.Course.Texts[s.ID] = s.Text

@@ -44,7 +44,7 @@ const (
 // ErrUnknown says that there is no such report or section, or none for the caller. What may not be done is a *cases.Refusal.
 var ErrUnknown = errors.New("there is no such report or section")
 
-func refusal(zh, en string) error { return &cases.Refusal{Say: cases.Word{ZH: zh, EN: en}} }
+func refusal(zh, en string) error { return &cases.Refusal{Message: cases.Word{ZH: zh, EN: en}} }
 
 // Caller is who asks.
 type Caller struct {

@@ -36,7 +36,7 @@ func must[T any](v T, err error) T {
 }
 
 func staff(name string) Caller {
-	return Caller{Caller: cases.Caller{Person: cases.Person{Name: name}, Staff: true, Signs: true}, Leader: name == "leader"}
+	return Caller{Caller: cases.Caller{Person: cases.Person{Name: name}, Staff: true, CanSign: true}, Leader: name == "leader"}
 }
 
 func spec() fsm.Spec { return fsm.Spec{Name: "reports", Kinds: Kinds(), Table: NewTable()} }

@@ -75,7 +75,7 @@ func (m *Module) open(h *module.Host) error {
 			return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		},
 		Records: m.cases.Engine.KeyedRecords, UnitAt: func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
-		HasHolder: m.dispatch.Service.Held, Audit: m.auditAct, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send,
+		HasHolder: m.dispatch.Service.HasHolder, Audit: m.auditAct, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send,
 	})
 	m.Counter("fengsui_linkage_acts_total", "Acts that a device has shown to be in force.", m.svc.Done.Load)
 	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.", m.svc.Failures.Load)

@@ -70,7 +70,7 @@ func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
 	engine := cases.New(cases.Config{
 		Log:   &acts.Log{Site: site, Ledger: table.Handle, Sealer: docs.Sealer, Logger: log, Lasting: true},
 		Vault: archive.New(filepath.Join(t.TempDir(), "cases.db"), noArchive{}, docs.Sealer), Plans: Must(defaultPlans()), Directory: &dispatch.Service{Directory: dir},
-		Leads: isLeader, Settle: docs.Settle, Offset: func() time.Duration { return 0 }, Mask: mask,
+		IsLeader: isLeader, Settle: docs.Settle, Offset: func() time.Duration { return 0 }, Mask: mask,
 		Tree: func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{site}}, nil },
 	})
 	t.Cleanup(func() { _ = engine.Vault.Close() })

@@ -1,5 +1,5 @@
 // Package casefile is the file in which a case leaves the program: its export, signed by the site that gave it out. No verdict is in it, since anybody can
-// compute them (cases.Export.Judge). The signature is that site's word on what its ledger holds; each receipt in it is signed by the site that gave it.
+// compute them (cases.Export.Evaluate). The signature is that site's word on what its ledger holds; each receipt in it is signed by the site that gave it.
 //
 // Concurrency: there is no state.
 package casefile

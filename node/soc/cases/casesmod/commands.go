@@ -205,7 +205,7 @@ as 3m for three minutes ago. --stated names the person of another office who rep
 in the console.`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			in := cases.Entry{Said: map[string]string{}}
+			in := cases.Entry{Attrs: map[string]string{}}
 			f.StringVar(&in.By, "by", "", "in which role")
 			f.StringVar(&in.Text, "text", "", "what there is to say")
 			f.StringVar(&in.Stated, "stated", "", "who of that office said so")
@@ -217,7 +217,7 @@ in the console.`,
 				return err
 			}
 			in.What = f.Args[1]
-			if err := assign(in.Said, f.Args[2:]...); err != nil {
+			if err := assign(in.Attrs, f.Args[2:]...); err != nil {
 				return err
 			}
 			if v, err = EnterCase(ctx, c, v.Number, in); err != nil {

@@ -107,12 +107,12 @@ func registerAddCommand() command.Command {
     fengsui register add training 内容=钓鱼邮件识别 参加人=42`, func(f *command.Flags) command.Action {
 			note, by, period, replaces := f.String("text", "", ""), f.String("by", "", ""), f.String("for", "", ""), f.String("replaces", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				entry := cases.Entry{What: cases.Recorded, Text: *note, By: *by, Said: map[string]string{}, Fields: map[string]string{}}
+				entry := cases.Entry{What: cases.Recorded, Text: *note, By: *by, Attrs: map[string]string{}, Fields: map[string]string{}}
 				if *replaces != "" {
-					entry.Said["replaces"] = *replaces
+					entry.Attrs["replaces"] = *replaces
 				}
 				if *period != "" {
-					entry.Said[[]string{"year", "month", "day"}[min(strings.Count(*period, "-"), 2)]] = *period
+					entry.Attrs[[]string{"year", "month", "day"}[min(strings.Count(*period, "-"), 2)]] = *period
 				}
 				for _, pair := range f.Args[1:] {
 					name, value, ok := strings.Cut(pair, "=")
@@ -182,7 +182,7 @@ func planJudgeCommand() command.Command {
 }
 
 func printJudged(f *command.Flags, x *cases.Export, root gmcrypto.Fingerprint) error {
-	row, clocks, err := x.Judge()
+	row, clocks, err := x.Evaluate()
 	if err != nil {
 		return err
 	}

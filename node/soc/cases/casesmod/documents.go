@@ -61,5 +61,5 @@ func (m *Module) Seal(x *cases.Export) ([]byte, error) { return casefile.Seal(x,
 
 // Study shows the plan.
 func (m *Module) Study(q outline.Query) (outline.Study, error) {
-	return (&activeplan.Reader{Service: m.Engine.Plans, Site: m.Site, Documents: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer, Held: m.Engine.Directory.Held}).Study(q)
+	return (&activeplan.Reader{Service: m.Engine.Plans, Site: m.Site, Documents: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer, Held: m.Engine.Directory.HasHolder}).Study(q)
 }

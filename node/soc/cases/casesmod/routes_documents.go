@@ -80,7 +80,7 @@ func paperRoutes(s *api.Router, engine CasesPort, papers *Module) {
 	)
 	HandleFile(s, engine, api.Operation{Path: RouteCasePrint, ID: "print-case-paper", Summary: "A form, warning, notice or approval as an official document"},
 		func(ctx context.Context, who cases.Caller, in *form) (string, []byte, error) {
-			p, err := engine.Paper(ctx, who, in.Number, in.Form)
+			p, err := engine.Document(ctx, who, in.Number, in.Form)
 			if err != nil {
 				return "", nil, err
 			}

@@ -41,13 +41,13 @@ func (m *Module) openCases() error {
 		Log:   &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableCases), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "cases"), Lasting: true},
 		Vault: vault,
 		Clock: m.Clock,
-		Plans: library, Lineage: &m.Lineage, Tree: m.caseTree, Leads: m.Cluster.IsLeader, Settle: m.Settle, Alerts: m.hopOf,
+		Plans: library, Lineage: &m.Lineage, Tree: m.caseTree, IsLeader: m.Cluster.IsLeader, Settle: m.Settle, Alerts: m.hopOf,
 		Directory: m.dispatch.Service, Notify: m.dispatch.Service.Notify, Messenger: m.dispatch.Service, Notified: m.dispatch.Service.Notified,
 		Groups:   m.groups,
 		SiteName: (&siteNames{load: m.siteNames}).of, Installed: m.Cred.SiteCertificate().NotBefore(),
 		Restored: restores.Open(m.Documents()).Last,
 		Sign:     m.signPaper, Verify: m.verifyPaper,
-		Vouch: func(receipt []byte) ([]byte, error) { return casefile.Vouch(receipt, m.Signer()) },
+		SignReceipt: func(receipt []byte) ([]byte, error) { return casefile.Vouch(receipt, m.Signer()) },
 		Mask: func(text string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
 		},
@@ -58,7 +58,7 @@ func (m *Module) openCases() error {
 	})
 	m.Engine.Log.Signatures = m.tree.Signatures
 	m.Counter("fengsui_case_events_refused_total", "Events and sessions of other sites that could not be read or were not theirs to say.",
-		func() uint64 { return m.Engine.Log.Refused() + m.Engine.Doubted() })
+		func() uint64 { return m.Engine.Log.Refused() + m.Engine.IgnoredEvents() })
 	return nil
 }
 
@@ -70,7 +70,7 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	a := c.Session.Account
 	units, roles, err := m.dispatch.Service.Place(&a)
 	return cases.Caller{
-		Person: cases.Person{Name: a.Name, Full: a.Full}, Staff: a.May(user.RightAlerts), Signs: c.Session.Token == "", Units: units, Roles: roles,
+		Person: cases.Person{Name: a.Name, Full: a.Full}, Staff: a.May(user.RightAlerts), CanSign: c.Session.Token == "", Units: units, Roles: roles,
 		OwnsAddress: func(addr netip.Addr) (bool, error) { return m.dispatch.Service.OwnsAddress(&a, addr) },
 	}, err
 }

@@ -199,9 +199,9 @@ func (p printer) timeline(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("at", "site", "who", "what")
 	for _, l := range v.Timeline {
 		what := []string{join(p.T(" to "), p.word(l.What), p.words(l.To))}
-		for _, key := range slices.Sorted(maps.Keys(l.Said)) {
+		for _, key := range slices.Sorted(maps.Keys(l.Attrs)) {
 			if !slices.Contains([]string{"event", "digest", "sm3"}, key) {
-				what = append(what, p.T(key)+"="+p.word(l.Said[key]))
+				what = append(what, p.T(key)+"="+p.word(l.Attrs[key]))
 			}
 		}
 		t.Row(minute(l.At), l.Site, join(p.T(" for "), p.name(l.Who), l.Stated), join(": ", join(", ", what...), l.Text))
@@ -247,9 +247,9 @@ func (p printer) next(v *cases.View) *terminal.Table {
 // arguments writes an offer as it is typed; … is for the person to fill.
 func (p printer) arguments(o *cases.Offer) string {
 	args := []string{quote(o.Entry.What)}
-	for _, key := range slices.Sorted(maps.Keys(o.Entry.Said)) {
+	for _, key := range slices.Sorted(maps.Keys(o.Entry.Attrs)) {
 		if !slices.Contains(o.Ask, key) {
-			args = append(args, quote(key)+"="+quote(o.Entry.Said[key]))
+			args = append(args, quote(key)+"="+quote(o.Entry.Attrs[key]))
 		}
 	}
 	for _, key := range o.Ask {

@@ -104,7 +104,7 @@ func (m *Module) runReports(ctx context.Context) error {
 func (m *Module) register(ctx context.Context, who report.Caller, h report.Head) {
 	entry := cases.Entry{Text: h.Title.ZH}
 	if h.Period.Kind == stats.Month {
-		entry.Said = map[string]string{stats.Month: h.Period.Name}
+		entry.Attrs = map[string]string{stats.Month: h.Period.Name}
 	}
 	if _, err := m.cases.Engine.Record(ctx, who.Caller, h.Period.Kind, entry); err != nil && !errors.Is(err, cases.ErrUnknown) {
 		m.Log.Warn("a report is issued but not in the plan's register: enter it there", "report", h.ID, "error", err)
