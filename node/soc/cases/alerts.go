@@ -11,7 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// hopsOfGroups describes alert groups of a subtree, the earliest first, and returns the site of the first one named.
+// hopsOfGroups returns the attack steps for alert groups within a subtree, the earliest first, and the site of the
+// first group named.
 func (e *Engine) hopsOfGroups(ctx context.Context, within identity.Site, groups []string) (hops []Hop, first identity.Site, err error) {
 	for _, id := range groups {
 		hop, site, err := e.Alerts(ctx, id)
@@ -21,7 +22,7 @@ func (e *Engine) hopsOfGroups(ctx context.Context, within identity.Site, groups 
 		if !e.Lineage.Contains(within, site) {
 			return nil, "", invalidf("the alerts %s are not of %s or below it", id, within)
 		}
-		if e.affectedAddress(site, hop) != hop.Target { // an alert names what stands at its site's end
+		if e.affectedAddress(site, hop) != hop.Target { // an alert names the asset at its own site's end, which is not the target here
 			hop.Asset = ""
 		}
 		hop.Asset, hop.How = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset), e.Mask(hop.How)
@@ -31,7 +32,8 @@ func (e *Engine) hopsOfGroups(ctx context.Context, within identity.Site, groups 
 	return hops, first, nil
 }
 
-// affectedAddress is the address that an attack concerns. Of alerts without roles that is the target, unless only the source is an asset.
+// affectedAddress returns the site's own address in an attack. For alerts without roles that is the target, unless only
+// the source is a known asset.
 func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 	if hop.Own != "" {
 		return hop.Own
@@ -54,10 +56,11 @@ func (ch *change) addHops(hops []Hop) {
 	}
 }
 
-// maxGroupAge is how long an alert group can grow: each is of one day.
+// maxGroupAge is how long an alert group can grow. Each group covers one day.
 const maxGroupAge = 24 * time.Hour
 
-// followAlerts writes on the timelines of this site's open incidents that an attack goes on: each time the alerts of a step have doubled.
+// followAlerts records continuing attacks on the timelines of this site's open incidents. It adds an event each time
+// the alert count of a step has doubled.
 func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
 	err := e.withFreshIndex(ctx, func(x *index) {

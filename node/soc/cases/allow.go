@@ -8,7 +8,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// refuse says why an event may not happen now, whoever holds its role.
+// refuse returns the reason why an event is not allowed now, or nil. It does not check that the caller holds the
+// event's role.
 func (c *caseState) refuse(who Caller, e *event) *Refusal {
 	allowedAfterClose := oneOf(e.What, Signed, Receipted, Faulted) || c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
 	switch {
@@ -38,7 +39,7 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 
 func readOnly() *Refusal { return refusal("已经归档，只能查看", "it is closed and read-only") }
 
-// isPermitted tells what a unit's user may enter.
+// isPermitted reports whether the caller may enter this kind of event. Only a unit's users are restricted.
 func (c *caseState) isPermitted(who Caller, e *event) bool {
 	switch {
 	case who.Staff:
@@ -59,12 +60,12 @@ func (c *caseState) refuseUntil(what string) *Refusal {
 
 func alreadyDone() *Refusal { return refusal("已经做过了", "that has been done") }
 
-// refuseOutOfOrder holds what is true under every plan.
+// refuseOutOfOrder enforces the ordering rules that apply under every plan.
 func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	responding := c.isResponding()
 	switch {
 	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil, e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
-		return alreadyDone() // it would start its clocks anew
+		return alreadyDone() // a repeat would restart its clocks
 	case e.What == responseStarted && responding && !follows(c.last(regraded), c.last(responseStarted)):
 		return alreadyDone()
 	case e.What == regraded && c.grading() != nil && e.Attrs["level"] == c.grading().Attrs["level"]:
@@ -102,7 +103,7 @@ func (c *caseState) checkPreconditions(e *event) *Refusal {
 	return nil
 }
 
-// gradedBy is the event by which the plan has an incident graded first.
+// gradedBy returns the event by which the plan first grades an incident.
 func (c *caseState) gradedBy() string {
 	if matchesEvent(c.plan.Levels.DecidedBy, verified) {
 		return verified
@@ -117,7 +118,8 @@ func (c *caseState) retestPassed() *event {
 	return nil
 }
 
-// refuseClosing wants the work done for which the plan gives a time. Reports that were never made do not hold a case open: they count as missing.
+// refuseClosing requires all work with a deadline in the plan to be done. Reports that were never made do not block
+// closing; they count as missing.
 func (c *caseState) refuseClosing() *Refusal {
 	if c.Kind == KindTicket && c.retestPassed() == nil {
 		return refusal("复测没有通过", "not retested")
@@ -153,7 +155,8 @@ func (c *caseState) fromPlanRefusal(r *eval.Refusal) *Refusal {
 	return out
 }
 
-// admit returns the event of an entry that may be written now. With a Refusal of the plan the event comes too.
+// admit validates an entry and returns its event. If the plan refuses the entry, the event is returned along with the
+// Refusal.
 func (c *caseState) admit(who Caller, in Entry) (*event, error) {
 	e, err := c.parseEntry(who, in)
 	if err != nil {

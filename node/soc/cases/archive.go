@@ -14,10 +14,11 @@ import (
 	"fengsui/node/soc/cases/archive"
 )
 
-// archiveAfter is how long a closed case stays in the ledger. Until then a neighbour that was restored from a backup gets it back.
+// archiveAfter is how long a closed case stays in the ledger. During that time a neighbouring site that was restored
+// from a backup can still get the case back.
 const archiveAfter = 7 * 24 * time.Hour
 
-// archivedEvent is an event in the archive. The names in JSON are a file format.
+// archivedEvent is an event in the archive. Its JSON names are part of the storage format.
 type archivedEvent struct {
 	ID      string        `json:"id"`
 	Topic   string        `json:"topic"`
@@ -44,7 +45,7 @@ func (e *Engine) archivedEvents(ctx context.Context, number string) (events []*e
 	return events, err
 }
 
-// archiveKeyPrefix keeps cases apart from their files.
+// archiveKeyPrefix distinguishes cases from their attached files in the vault.
 const archiveKeyPrefix = "case "
 
 func mergeEvents(live, archived []*event) []*event {
@@ -55,7 +56,8 @@ func mergeEvents(live, archived []*event) []*event {
 	return append(slices.DeleteFunc(archived, func(e *event) bool { return have[e.id()] }), live...)
 }
 
-// archiveCases moves cases out of the ledger, each when the neighbours have all of it and it was read back from the vault.
+// archiveCases moves cases out of the ledger. A case is removed only after the neighbouring sites have all of it and it
+// has been read back from the vault.
 func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 	tree, err := e.Tree()
 	if err != nil {
@@ -69,7 +71,7 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 				continue
 			}
 			f.retryAt, x.stale[f] = time.Now().Add(archiveRetryDelay), true
-			if series, n := splitNumber(c.number); n == 0 || x.highest[series] != n { // the newest stays: the next number follows from it
+			if series, n := splitNumber(c.number); n == 0 || x.highest[series] != n { // the newest case stays, because the next number is derived from it
 				ready[c.number] = f.events
 			}
 		}
@@ -87,7 +89,7 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 	return errors.Join(err, e.Log.Release(ctx, releasable))
 }
 
-// archiveCase returns the acts that the ledger need keep no longer.
+// archiveCase stores a case and its files in the vault, and returns the acts that the ledger no longer needs to keep.
 func (e *Engine) archiveCase(ctx context.Context, number string, events []*event, neighbours []identity.Site) (releasable []acts.Act, err error) {
 	for _, ev := range events {
 		releasable = append(releasable, ev.act)

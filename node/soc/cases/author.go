@@ -8,14 +8,15 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Operator is the name of whoever uses the node's command line. That is no one person, and its approvals are owed a signature.
+// Operator is the name of any user of the node's command line. It is not one person, so its approvals must be signed
+// later.
 const Operator = "(operator)"
 
 func selfApprovalRefusal() *Refusal {
 	return refusal("起草人不能自己批准", "who has drafted it cannot approve it")
 }
 
-// refuseAuthor keeps those who wrote a document, or a text for the public, from approving or signing it.
+// refuseAuthor prevents the authors of a document or of a public text from approving or signing it.
 func (c *caseState) refuseAuthor(e *event) *Refusal {
 	approval := e
 	if e.What == Signed {
@@ -29,7 +30,8 @@ func (c *caseState) refuseAuthor(e *event) *Refusal {
 	return nil
 }
 
-// authors returns the people of this site who wrote what an approval is for. Of one that was given, later edits are no part.
+// authors returns the people of this site who wrote the text that an approval covers. If the approval was already
+// given, later edits are ignored.
 func (c *caseState) authors(approval *event, given bool) (list []Person) {
 	if draft := c.byID[approval.Attrs["event"]]; approval.What == PublicCleared && draft != nil && draft.origin() == c.here {
 		return []Person{draft.Who}
@@ -46,7 +48,8 @@ func (c *caseState) authors(approval *event, given bool) (list []Person) {
 	return list
 }
 
-// needsApprover tells whether a notice takes the approval of plan.NoticeApprover at a site: where somebody holds that role, unless it was sent before.
+// needsApprover reports whether a notice needs the approval of plan.NoticeApprover at a site. It does if the role has a
+// holder there, unless the same text was sent before.
 func (c *caseState) needsApprover(site identity.Site, text map[string]string) bool {
 	same := slices.DeleteFunc(c.all(DocumentApproved, noticeSent), func(e *event) bool { return e.origin() != site || !maps.Equal(e.Fields, text) })
 	if len(same) > 0 {
@@ -55,7 +58,8 @@ func (c *caseState) needsApprover(site identity.Site, text map[string]string) bo
 	return site == c.here && c.directory.HasHolder(plan.NoticeApprover)
 }
 
-// addVerdict records who has verified a ticket or warning at its opening. Where the plan asks for a verdict and there is none yet, its gate holds it back.
+// addVerdict records who verified a ticket or warning when it was opened. If the plan requires a verdict and there is
+// none yet, the plan's gate holds the case back.
 func (ch *change) addVerdict(who Caller, in Opening) {
 	found, asks := in.Text != "" && !in.Unverified, slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verdictAsked })
 	switch {

@@ -8,21 +8,22 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// GroupQuery chooses alert groups of this site and those below it.
+// GroupQuery selects alert groups of this site and the sites below it.
 type GroupQuery struct {
 	From, To   time.Time
 	Severities []int
-	Waiting    time.Duration // if set, only this site's own that nobody has taken for so long
+	Waiting    time.Duration // if set, only this site's groups that have been unclaimed for this long
 }
 
-// systemCaller is the caller of what nobody has asked for.
+// systemCaller is the caller of actions that the program takes by itself.
 var systemCaller = Caller{Staff: true}
 
-// draftsMax is how many tickets from alerts may wait unsent. Beyond it a flood of alerts adds none.
+// draftsMax limits the unsent tickets drafted from alerts, so that a flood of alerts adds no more.
 const draftsMax = 50
 
-// draftTickets opens a ticket for alerts that have waited as long as a rule of the plan says: one for an address, and only where a unit owns it. Nothing
-// goes to the unit before a person has verified it.
+// draftTickets opens tickets for alerts that have been unclaimed for as long as a rule of the plan specifies. It opens
+// one per address, and only if a unit owns the address. A ticket is not sent to the unit until a person has verified
+// it.
 func (e *Engine) draftTickets(ctx context.Context) (err error) {
 	if e.Groups == nil || len(e.Directory.Units(e.Log.Site)) == 0 {
 		return nil

@@ -11,18 +11,19 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// job is something that a site owes a case without being asked. An event of this site with its key says that it was done.
+// job is an automatic action that a site must take for a case. An event of this site with the job's key marks it as
+// done.
 type job struct {
 	key string
-	at  time.Time // zero: at once
+	at  time.Time // zero: immediately
 
-	sent    *event  // whose notice is to be looked at,
-	receipt *event  // or to be entered,
-	notice  *Notice // or to be told; with none, the case is to be archived
+	sent    *event  // if set, check the delivery of this event's notice
+	receipt *event  // if set, enter this receipt
+	notice  *Notice // if set, send this notice; if all three are nil, archive the case
 }
 
-// isDue reports whether the time of a chore has come. A jump of the clock alone makes nobody overdue, but a case that has changed since the jump
-// follows the new time.
+// isDue reports whether a job's time has come. A jump of the system clock alone makes nothing overdue, but a case that
+// has changed since the jump follows the new time.
 func (c *caseState) isDue(at time.Time) bool {
 	if at.After(c.now) {
 		return false
@@ -34,7 +35,7 @@ func (c *caseState) isDue(at time.Time) bool {
 	return c.guard.HasPassed(changed, at)
 }
 
-// dueJobs returns the chores that are due, and the next moment at which the case changes by itself.
+// dueJobs returns the jobs that are due, and the next time at which the case changes without a new event.
 func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	later := func(t time.Time) {
 		if t.After(c.now) {
@@ -73,7 +74,8 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	return due, next
 }
 
-// noticeFor returns a notice for those of some roles who are at this site, and for the officer on duty, who answers for the offices.
+// noticeFor returns a notice for the holders of the given roles at this site, and for the officer on duty, who stands
+// in for the offices.
 func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	n := &Notice{Title: title, Duty: len(roles) == 0}
 	for _, role := range roles {
@@ -91,7 +93,8 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	return n
 }
 
-// reminders: who owes something hears of it at half time; when the time is over their leader hears too, and so does the tier above, by its own clock.
+// reminderJobs returns the reminders for a clock. The responsible party is reminded at half time. At the deadline its
+// leader is notified too, and so is the tier above, by its own clock.
 func (c *caseState) reminderJobs(k clock) (list []job) {
 	responsibleDepth := c.depthOf(k.derived.From)
 	if c.Kind == KindPeriod {
@@ -110,7 +113,7 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 			add("missed", c.after(k.Again, k.derived.Rule.Again), "：两次没有续报", "two in a row were missed").Leader = true
 		}
 	}
-	if !k.isOpen() || k.May || k.State == Paused || k.ID == confirmClock { // of that, deliveries reminds
+	if !k.isOpen() || k.May || k.State == Paused || k.ID == confirmClock { // deliveryJobs sends the reminders for confirmClock
 		return list
 	}
 	if ours && len(k.derived.Tell) > 0 {
@@ -137,7 +140,8 @@ func receiptFor(e *event, units []Unit) *event {
 	return &event{What: delivered, Units: units, texts: texts{Attrs: map[string]string{"event": e.id()}}}
 }
 
-// updateJobs is what others have done that people here must know, and the receipts for it.
+// updateJobs returns the notices to people at this site about the actions of others, and the receipts for those
+// actions.
 func (c *caseState) updateJobs() (list []job) {
 	home, open := c.here == c.Site, c.closingEvent() == nil
 	for _, e := range c.events {
@@ -186,13 +190,13 @@ func (c *caseState) listReminders() (list []job) {
 	return list
 }
 
-// maxUnitsPerNotice is how many units one receipt, and one notice, names.
+// maxUnitsPerNotice limits the units that one receipt or one notice names.
 const maxUnitsPerNotice = 100
 
-// maxClearingReminderDelay is how late a reminder of a clearing is still worth sending.
+// maxClearingReminderDelay is how late a reminder about a cleared warning is still sent.
 const maxClearingReminderDelay = 24 * time.Hour
 
-// deliveryJobs hands an announcement to this site and its units, and reminds those who have not confirmed it.
+// deliveryJobs delivers an announcement to this site and its units, and reminds those who have not confirmed it.
 func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	a := c.announcement()
 	if a == nil || !c.isAddressedTo(c.here) {
@@ -209,7 +213,7 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 				list = append(list, job{key: key, receipt: receiptFor(a, units)})
 			}
 		}
-		return list // whom to tell follows from these
+		return list // the recipients of the notices follow from these receipts
 	}
 	addNotice := func(key string, at time.Time, title Word, concerned func(Receiver) bool) *Notice {
 		n := &Notice{Title: title, Urgent: c.Kind == KindWarning && c.closingEvent() == nil}

@@ -12,19 +12,20 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// clock is a Clock with what it was made of.
+// clock is a Clock (a deadline) together with the data that it was derived from.
 type clock struct {
 	Clock
 	derived  eval.Clock
-	approval *event // that waits for its signature
-	record   *event // of a register, that runs out
+	approval *event // the approval that awaits its signature
+	record   *event // the register record that expires
 }
 
 func (c *Clock) isOpen() bool { return !c.Past && oneOf(c.State, Running, Paused, Overdue) }
 
 func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.Rule.Done) == 0 }
 
-// bySoonest puts open clocks first, and of those the ones with a number, an alarm or a next time.
+// bySoonest orders open clocks first, and among those the ones with a due time, an alarm or a next report time, the
+// earliest first.
 func bySoonest(a, b *Clock) int {
 	ends := func(k *Clock) time.Time { return cmp.Or(earliest(k.Due, k.Alarm), k.Again) }
 	rank := func(k *Clock) int {
@@ -33,7 +34,7 @@ func bySoonest(a, b *Clock) int {
 	return cmp.Or(cmp.Compare(rank(b), rank(a)), ends(a).Compare(ends(b)), a.Start.Compare(b.Start))
 }
 
-// clocks returns all that is owed or has a verdict.
+// clocks returns all clocks that are open or have a verdict.
 func (c *caseState) clocks() []clock {
 	list, end := append(c.confirmationClocks(""), c.recordClocks()...), c.closingEvent()
 	for _, run := range slices.Concat(c.view.Clocks, c.view.Past, c.view.Registers) {
@@ -52,7 +53,7 @@ func (c *caseState) clocks() []clock {
 		list = append(list, k)
 	}
 	for _, e := range c.events {
-		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.here, c.Site) { // above the province nobody has a key
+		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.here, c.Site) { // offices above the province have no key
 			list = append(list, c.signatureClock(e))
 		}
 	}
@@ -60,7 +61,7 @@ func (c *caseState) clocks() []clock {
 	return list
 }
 
-// clocksOf leaves a unit its own.
+// clocksOf returns the clocks that the caller may see. A unit sees only its own.
 func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 	if who.Staff {
 		return all
@@ -87,7 +88,7 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 		k.Alarm = c.after(derived.Start, c.plan.Alarm)
 	}
 	switch {
-	case derived.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.zeroIfFuture(k.Again).IsZero(): // the next one is owed, and the first has no verdict to keep
+	case derived.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.zeroIfFuture(k.Again).IsZero(): // the next report is due, and the first has no verdict to preserve
 		k.State, k.Start = Running, latest(derived.Start, lastReport)
 	case derived.Done():
 		k.Done = derived.Met
@@ -106,7 +107,8 @@ func (c *caseState) after(t time.Time, s plan.Span) time.Time {
 	return c.calendar.After(t.In(c.plan.Zone), s).Ends()
 }
 
-// evaluateMet gives a clock that was met its verdict. A paper to a site above is proved by that site's receipt, a call by the name of who took it.
+// evaluateMet sets the verdict of a clock that was met. A written report to a site above is proved by that site's
+// receipt, and a call by the name of the person who answered.
 func (c *caseState) evaluateMet(k *Clock, by *event) {
 	var tolerance time.Duration
 	if by != nil {
@@ -160,7 +162,7 @@ func receiversOf(k *eval.Clock) []string {
 	return k.Open
 }
 
-// showClock adds what meets a clock, and what lengthens it.
+// showClock returns a clock with the offers that meet it and that extend it.
 func (c *caseState) showClock(who Caller, k clock) Clock {
 	switch rule := k.derived.Rule; {
 	case !k.isOpen() && k.Again.IsZero():
@@ -184,7 +186,7 @@ func (c *caseState) showClock(who Caller, k clock) Clock {
 		k.Offer = c.offer(who, Entry{What: reported, By: k.derived.From, To: receiversOf(&k.derived), Attrs: map[string]string{"via": cmp.Or(k.derived.Via, byPhone)}})
 	default:
 		in := entryOf(rule.Done[0])
-		if in.To = k.derived.To; in.What != retested { // nobody retests their own repair
+		if in.To = k.derived.To; in.What != retested { // the party that made a fix does not retest it
 			in.By = cmp.Or(in.By, k.derived.From)
 		}
 		k.Offer = c.offer(who, in)
@@ -202,7 +204,7 @@ func (c *caseState) showClock(who Caller, k clock) Clock {
 	return k.Clock
 }
 
-// conduct counts the reports of a case by who owed them.
+// conduct counts the reports of a case by responsible party.
 func (c *caseState) conduct(clocks []clock) (list []Conduct) {
 	of := func(role string) *Conduct {
 		key := Conduct{Site: ancestor(c.Site, c.depthOf(role)), Who: c.officeName(role)}
@@ -240,7 +242,7 @@ func (c *caseState) conduct(clocks []clock) (list []Conduct) {
 	return list
 }
 
-// ancestor is the site at some depth above s.
+// ancestor returns the ancestor of s at the given depth.
 func ancestor(s identity.Site, at int) identity.Site {
 	prefix := s.Prefix()[:2*min(max(at, 0), depth(s))]
 	return identity.Site(prefix + strings.Repeat("0", max(0, 2*countyDepth-len(prefix))))

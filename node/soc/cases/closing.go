@@ -8,7 +8,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Vulnerability is one that an incident has used, with its last retest.
+// Vulnerability is a vulnerability exploited in an incident, with its last retest.
 type Vulnerability struct {
 	Name     string    `json:"name"`
 	Retested time.Time `json:"retested,omitzero"`
@@ -18,7 +18,7 @@ type Vulnerability struct {
 
 func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	for _, e := range c.all(VulnerabilityAdded, retested) {
-		name := c.mask(e.Attrs["vulnerability"]) // as other sites have it, which may retest it too
+		name := c.mask(e.Attrs["vulnerability"]) // masked as at other sites, which may retest it too
 		switch i := slices.IndexFunc(list, func(v Vulnerability) bool { return v.Name == name }); {
 		case name == "":
 		case e.What == VulnerabilityAdded && i < 0:
@@ -30,15 +30,16 @@ func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	return list
 }
 
-// Bounds of a seal, which must fit in one event.
+// Limits of a seal, which must fit in one event.
 const (
-	sealedMax   = 2000 // the last so many events
-	sealedIDLen = 12   // of each ID
+	sealedMax   = 2000 // only the last events are covered
+	sealedIDLen = 12   // length of each ID prefix
 )
 
-// seal is what a closing says of the events before it. The names in JSON are a file format.
+// seal is the digest that a closing event carries of the events before it. Its JSON names are part of the storage
+// format.
 type seal struct {
-	Events []string `json:"events"` // how their IDs begin
+	Events []string `json:"events"` // ID prefixes
 	SM3    string   `json:"sm3"`
 }
 
@@ -53,7 +54,8 @@ type Seal struct {
 
 func shortID(e *event) string { return fmt.Sprintf("%.*s", sealedIDLen, e.id()) }
 
-// sealDigest leaves typed texts to the IDs, which are digests of the events as they travel: their own site holds them unmasked.
+// sealDigest hashes events without their free texts, which differ between sites because the origin holds them unmasked.
+// The texts are covered by the IDs, which are digests of the events as replicated.
 func sealDigest(events []*event) string {
 	var text []byte
 	for _, e := range events {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// InCharge is the body that leads an incident now.
+// InCharge is the body that currently leads an incident.
 type InCharge struct {
 	Emergency bool      `json:"emergency,omitempty" doc:"a response runs; else it is the standing body"`
 	Roles     []Word    `json:"roles"`
@@ -31,7 +31,8 @@ func (c *caseState) inCharge() InCharge {
 	return InCharge{c.isResponding(), c.officeNames(roles), c.last(responseStarted, responseEnded).time()}
 }
 
-// handoverJobs tell both bodies when one takes over from the other, and the handlers of the tasks that a level brings.
+// handoverJobs notifies the standing and the emergency body when one takes over from the other. It also notifies the
+// handlers of the tasks that a new level adds.
 func (c *caseState) handoverJobs() (list []job) {
 	if c.Kind != KindIncident || c.here != c.Site || c.closingEvent() != nil {
 		return nil
@@ -56,7 +57,8 @@ func (c *caseState) handoverJobs() (list []job) {
 	return list
 }
 
-// fillMemberFromRegister makes a member of the working group of the record that an entry names: an expert, a team, or equipment.
+// fillMemberFromRegister fills in a working group member from the register record that the entry names: an expert, a
+// team, or equipment.
 func (e *Engine) fillMemberFromRegister(ctx context.Context, who Caller, in Entry) (Entry, error) {
 	if in.What != MemberJoined || in.Attrs["record"] == "" {
 		return in, nil

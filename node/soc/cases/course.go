@@ -15,7 +15,7 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// caseState is a case as one site sees it at one moment.
+// caseState is the state of a case, derived from its events, as one site sees it at one time.
 type caseState struct {
 	*head
 	number    string
@@ -24,7 +24,7 @@ type caseState struct {
 	now       time.Time
 	guard     *clockguard.Guard
 	edition   *activeplan.Edition
-	plan      *plan.Plan // the edition's, with the registers that concern this case
+	plan      *plan.Plan // the edition's plan, with only the registers that concern this case
 	calendar  *plan.Calendar
 	directory Directory
 	mask      func(string) string
@@ -34,17 +34,17 @@ type caseState struct {
 	siteName  func(identity.Site) string
 	installed time.Time
 
-	allEvents []*event // all that name the case
-	events    []*event // those that count, corrected and in order
+	allEvents []*event // all events with the case's number
+	events    []*event // the events that count, corrected and in order
 	byID      map[string]*event
 	shares    map[quotaKey]int
 	evalCase  eval.Case
 	view      *eval.View
 
-	preview Reach // only where it is shown
+	preview Reach // set only when the case is shown
 }
 
-// findOpening returns the event that says what the case is. Only the site in its number can say that.
+// findOpening returns the event that defines the case. Only the site in the case's number can define it.
 func findOpening(number string, events []*event) (first *event) {
 	for _, e := range events {
 		h := e.Head
@@ -52,7 +52,7 @@ func findOpening(number string, events []*event) (first *event) {
 			continue
 		}
 		opener := e.origin()
-		if h.Kind.isBroadcast() { // a site above may issue what was drafted below
+		if h.Kind.isBroadcast() { // a site above may issue a case that was drafted below
 			opener = h.Site
 		}
 		if strings.HasPrefix(number, opener.String()+"-") && (first == nil || compareEvents(e, first) < 0) {
@@ -62,8 +62,8 @@ func findOpening(number string, events []*event) (first *event) {
 	return first
 }
 
-// voidBackdatedOpenings voids the openings that another site has sent afterwards and dated before its first: it could make a drill of an incident, or choose a milder
-// plan. The events are in the order in which they came.
+// voidBackdatedOpenings voids any opening that another site sent later but dated before the first one. Such an opening
+// could turn an incident into a drill, or select a more lenient plan. events must be in order of arrival.
 func voidBackdatedOpenings(number string, events []*event, here identity.Site) []*event {
 	events = slices.Clone(events)
 	var first *event
@@ -83,7 +83,7 @@ func voidBackdatedOpenings(number string, events []*event, here identity.Site) [
 	return events
 }
 
-// planOf leaves out the registers that do not concern the case.
+// planOf returns the edition's plan without the registers that do not concern the case.
 func (h *head) planOf(edition *activeplan.Edition) *plan.Plan {
 	p := *edition.Plan
 	p.Registers = nil
@@ -121,7 +121,8 @@ func (c *caseState) replay() {
 	}
 	c.applyCorrections()
 
-	// The judge takes the first event for granted with all that had to come before it, so that is none of anybody's choosing.
+	// The evaluator accepts the first event and all its prerequisites without checks, so the first event must not be
+	// one that a user chose.
 	c.evalCase = eval.Case{Facts: map[string]string{}, Events: []eval.Event{{What: opened, At: c.Opened.In(c.plan.Zone)}}}
 	maps.Copy(c.evalCase.Facts, c.Facts)
 	until := c.now
@@ -139,7 +140,7 @@ func (c *caseState) replay() {
 	if c.Kind == KindPeriod {
 		c.evalCase.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
 	}
-	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed) // also for a site below, whose own day of installation is not known here
+	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed) // also used for a site below, whose installation date is not known here
 	for _, r := range c.plan.Registers {
 		for _, u := range c.directory.Units(c.actingSite(), r.From...) {
 			c.evalCase.Units = append(c.evalCase.Units, u.ID)
@@ -148,7 +149,8 @@ func (c *caseState) replay() {
 	c.view = eval.Derive(c.plan, c.calendar, c.evalCase, until)
 }
 
-// isTrusted tells whether an event's site may say it. What the plan allows was judged there, by what was known there.
+// isTrusted reports whether an event's origin is entitled to enter it. The plan's rules are not checked again, because
+// the origin checked them against the events that it knew.
 func (c *caseState) isTrusted(e *event) bool {
 	if home := e.act.Case.Home; home != c.Site && (!c.Kind.isBroadcast() || !c.wasAbove(c.Site, home) || !isAnswer(e.What) || e.hasForm()) {
 		return false
@@ -158,7 +160,7 @@ func (c *caseState) isTrusted(e *event) bool {
 		return false
 	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister, e.hasForm() && builtinEvents[e.What] != "":
 		return false
-	case e.Signature != nil && (e.Stated != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax): // the next approval quotes it
+	case e.Signature != nil && (e.Stated != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax): // the next approval quotes the digest
 		return false
 	case e.What == Faulted:
 		return c.wasAbove(e.origin(), c.Site)
@@ -168,15 +170,15 @@ func (c *caseState) isTrusted(e *event) bool {
 	return e.By == "" || e.Stated != "" || c.isRoleAt(e.By, e.origin())
 }
 
-// wasAbove holds for a site from which the other has been moved away since, too.
+// wasAbove reports whether a is above b, or was before b was moved.
 func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.Carried(a, b) }
 
-// isAnswer tells what the sites below may add to a warning or period.
+// isAnswer reports whether the sites below may add this kind of event to a warning or period.
 func isAnswer(what string) bool {
 	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, Recorded, Receipted, FileWithdrawn, fileAdded, delivered, notified)
 }
 
-// actingSite is the site whose duties are shown. Each site below owes its own in a warning or period.
+// actingSite returns the site whose duties are shown. In a warning or period, each site below has its own duties.
 func (c *caseState) actingSite() identity.Site {
 	if c.wasAbove(c.Site, c.here) {
 		return c.here
@@ -184,7 +186,7 @@ func (c *caseState) actingSite() identity.Site {
 	return c.Site
 }
 
-// isEvaluated tells whether the plan's rules look at an event.
+// isEvaluated reports whether the plan's rules apply to an event.
 func (c *caseState) isEvaluated(e *event) bool {
 	switch {
 	case c.Kind.isBroadcast() && oneOf(e.What, reported, Recorded):
@@ -205,7 +207,7 @@ func (c *caseState) toEvalEvent(e *event) eval.Event {
 	return j
 }
 
-// applyCorrections puts what corrections say over the events they name. A site corrects only its own.
+// applyCorrections applies each correction to the event that it names. A site can correct only its own events.
 func (c *caseState) applyCorrections() {
 	fixes := c.all(Corrected)
 	for _, fix := range fixes {
@@ -232,7 +234,8 @@ func (c *caseState) applyCorrections() {
 	}
 }
 
-// isCorrectable leaves out what gates and chains were judged by. A paper is corrected by a new version.
+// isCorrectable reports whether an attribute of an event may be corrected. Attributes that gates and chains were
+// evaluated on may not, and a document is corrected by a new version.
 func (c *caseState) isCorrectable(e *event, key string) bool {
 	_, fact := c.plan.Fact(key)
 	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) && (fact || oneOf(key, "at", "class", "answered") || key == "level" && e.Attrs[key] != "")
@@ -267,13 +270,13 @@ func (c *caseState) lastMatching(fits func(*event) bool) *event {
 	return nil
 }
 
-// follows tells that a has happened, and b before it or not at all.
+// follows reports whether a has happened, and b happened before it or not at all.
 func follows(a, b *event) bool { return a != nil && (b == nil || compareEvents(a, b) > 0) }
 
-// closingEvent is the event that closed the case.
+// closingEvent returns the event that closed the case, or nil.
 func (c *caseState) closingEvent() *event { return c.first(closed, Dismissed, warningCleared) }
 
-// grading is the event that last decided the level.
+// grading returns the event that last decided the level, or nil.
 func (c *caseState) grading() *event {
 	return c.lastMatching(func(e *event) bool { return e.Attrs["level"] != "" && matchesEvent(c.plan.Levels.DecidedBy, e.What) })
 }
@@ -282,7 +285,7 @@ func matchesEvent(patterns []plan.Pattern, what string) bool {
 	return slices.ContainsFunc(patterns, func(p plan.Pattern) bool { return p.Event == what })
 }
 
-// facts returns the newest answer to each of the plan's questions.
+// facts returns the newest value of each of the plan's facts.
 func (c *caseState) facts() map[string]string {
 	facts := maps.Clone(c.evalCase.Facts)
 	for _, e := range c.evalCase.Events {
@@ -297,7 +300,7 @@ func (c *caseState) facts() map[string]string {
 
 func (c *caseState) localize(chapter, name string) Word { return localize(c.plan, chapter, name) }
 
-// earliest passes over a zero time.
+// earliest returns the earlier of two times, ignoring a zero time.
 func earliest(a, b time.Time) time.Time {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b

@@ -1,20 +1,25 @@
-// Package cases runs incidents, tickets, warnings, key periods and registers by an emergency plan.
+// Package cases manages incidents, tickets, warnings, key periods and registers according to an emergency plan.
 //
-// A case is a list of events, which cascade/acts keeps and carries between sites. Everything else is computed: a course is the events of one case played by its
-// plan (node/soc/plan/eval), and gives clocks, tasks, chains, forms and what may be entered next. No clock is stored. Each node keeps in memory the row and the
-// next moment of every case in the ledger; the leader does what falls due, and notes that in the case.
+// Cases are event-sourced. A case is a list of events, which cascade/acts stores and replicates between sites.
+// Everything else is derived: a caseState replays the events of one case against its plan (node/soc/plan/eval), and
+// yields the clocks (deadlines), tasks, approval chains, forms and the entries that are allowed next. No clock is
+// stored. Each node keeps in memory the list row and the next due time of every case in the ledger. The leader runs the
+// jobs that fall due, and records that in the case.
 //
-//	request.go, picture.go   what callers say and see
-//	event.go, course.go      what is stored, and how much of another site's word counts
-//	open.go, enter.go        writing: entry.go reads an entry, allow.go and role.go say who may enter what
-//	show.go                  reading: it draws on clock.go, form.go, offer.go, task.go and warning.go
-//	index.go, run.go         next moments; chores.go says what falls due
-//	warning.go, forward.go   who has confirmed; what goes on to units. command.go: who is in charge
-//	period.go, autoticket.go exercises and summaries; tickets from alerts that nobody takes
-//	share.go                 how much one unit or one county may have
-//	archive.go               closed cases leave the ledger for the vault
+//	request.go, view.go       request and response types
+//	event.go, casestate.go    stored events, and which events of other sites are trusted
+//	open.go, write.go         writing: entry.go parses an entry, allow.go and role.go authorize it
+//	show.go                   reading: uses clock.go, form.go, offer.go, task.go and warning.go
+//	index.go, run.go          scheduling; jobs.go computes the jobs that are due
+//	warning.go, forward.go    confirmations, and forwarding to units; incharge.go: the body in charge
+//	period.go, autoticket.go  exercises and summaries; tickets drafted from unclaimed alerts
+//	quota.go                  quotas per unit and per county
+//	archive.go                moves closed cases from the ledger to the vault
 //
-// It leaves to others who holds a role (Directory), how people are reached (Config.Notify), and how a paper is printed and signed (Config.Sign).
+// The caller supplies the holders of roles (Directory), the delivery of notices (Config.Notify), and the printing and
+// signing of documents (Config.Sign).
 //
-// Concurrency: any goroutine may use an Engine. Events never change once they are read; a course belongs to one call.
+// # Concurrency
+//
+// An Engine is safe for concurrent use. Events are immutable once read, and a caseState belongs to one call.
 package cases

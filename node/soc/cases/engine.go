@@ -18,27 +18,27 @@ import (
 	"fengsui/node/soc/cases/archive"
 )
 
-// Directory is what is known of units, assets and who holds which role. It may be empty.
+// Directory provides units, assets and the holders of roles. It may be empty.
 type Directory interface {
-	// Units returns those of this site or one below that have one of the roles; without roles, all.
+	// Units returns the units of this site or one below that have one of the roles, or all units if no role is given.
 	Units(site identity.Site, roles ...string) []Unit
 	Asset(site identity.Site, address string) Asset
-	// HasHolder tells whether somebody at this site holds a role.
+	// HasHolder reports whether a person at this site holds a role.
 	HasHolder(role string) bool
 }
 
-// Tree is the sites around this one.
+// Tree lists the sites around this one.
 type Tree struct {
-	Sites      []identity.Site // from this one down
+	Sites      []identity.Site // this site and all below it
 	Neighbours []identity.Site // the parent and the children
-	Platforms  []identity.Site // this site's third-party platforms: they keep no cases, but fetch its warnings
+	Platforms  []identity.Site // this site's third-party platforms, which keep no cases but fetch its warnings
 }
 
-// Notice is something that people of this site are to be told.
+// Notice is a notification for people of this site.
 type Notice struct {
-	Key    string // the same whenever it is handed over again
+	Key    string // idempotency key
 	Case   Row
-	Clock  bool // it is about a time limit
+	Clock  bool // the notice is about a deadline
 	Title  Word
 	Roles  []string
 	Units  []string
@@ -47,15 +47,16 @@ type Notice struct {
 	Urgent bool
 
 	Analyst  bool        // for the analyst on duty
-	Everyone bool        // for all people of the Units, not only those who answer for them
-	People   []Addressee // by name
-	Text     string      // in the place of the case's number, title and link
-	Left     string      // of a deadline: plan.HalfLeft or plan.NoneLeft
+	Everyone bool        // for all people of the Units, not only their contacts
+	People   []Addressee // individual recipients
+	Text     string      // replaces the case's number, title and link
+	Left     string      // time left until the deadline: plan.HalfLeft or plan.NoneLeft
 }
 
-// Config is what an Engine needs. All but Clock, Lineage, Restored, Messenger, Notified, Groups, SiteName, Installed, Sign, Verify and SignReceipt is required.
+// Config configures an Engine. All fields except Clock, Lineage, Restored, Messenger, Notified, Groups, SiteName,
+// Installed, Sign, Verify and SignReceipt are required.
 type Config struct {
-	Log         *acts.Log // a lasting one
+	Log         *acts.Log // must keep its acts permanently
 	Clock       *clockguard.Guard
 	Plans       *activeplan.Service
 	Vault       *archive.Vault
@@ -63,23 +64,23 @@ type Config struct {
 	Lineage     *topology.Lineage
 	Tree        func() (Tree, error)
 	IsLeader    func() bool
-	Restored    func() (time.Time, error) // when the site last began anew; zero: never
-	Settle      func(context.Context)     // waits until this node has what its site has committed
-	Offset      func() time.Duration      // of this site's clock against its parent's
+	Restored    func() (time.Time, error) // when the site was last restored; zero if never
+	Settle      func(context.Context)     // blocks until this node has applied all of its site's commits
+	Offset      func() time.Duration      // offset of this site's clock from its parent's
 	Mask        func(text string) string
 	Alerts      func(ctx context.Context, group string) (Hop, identity.Site, error)
 	Notify      func(context.Context, []Notice) error
 	Messenger   Messenger
-	Notified    func(key string) ([]Addressee, error) // to whom a notice has gone
+	Notified    func(key string) ([]Addressee, error) // returns the recipients of a notice
 	Groups      func(context.Context, GroupQuery) ([]Hop, error)
-	SiteName    func(identity.Site) string // "": not known
-	Installed   time.Time                  // of this site: registers owe nothing that was due before
+	SiteName    func(identity.Site) string // returns "" if the name is unknown
+	Installed   time.Time                  // when this site was installed; registers have no deadlines before that
 	Sign        func(ctx context.Context, who Caller, p Document) (Signature, error)
 	Verify      func(Document, *Signature) error
-	SignReceipt func(receipt []byte) ([]byte, error) // signs in the name of the site
+	SignReceipt func(receipt []byte) ([]byte, error) // signs on behalf of the site
 }
 
-// Engine is the cases of a site, at one of its nodes.
+// Engine manages the cases of a site on one of its nodes.
 type Engine struct {
 	Config
 	index    index
@@ -89,15 +90,15 @@ type Engine struct {
 	ignored  atomic.Uint64
 }
 
-// New returns an Engine. Nobody is reminded of anything before Run.
+// New returns an Engine. No reminders are sent until Run is called.
 func New(cfg Config) *Engine {
 	return &Engine{Config: cfg, writeMu: make(ctxMutex, 1), index: newIndex(), limiter: jobLimiter{}}
 }
 
-// IgnoredEvents counts events that could not be read, or were not their site's to say.
+// IgnoredEvents returns the number of events that were unreadable or that their origin was not entitled to enter.
 func (e *Engine) IgnoredEvents() uint64 { return e.ignored.Load() }
 
-// ctxMutex is a lock that is given up on when the context ends.
+// ctxMutex is a mutex whose lock method gives up when the context ends.
 type ctxMutex chan struct{}
 
 func (m ctxMutex) lock(ctx context.Context) error {
@@ -111,7 +112,7 @@ func (m ctxMutex) lock(ctx context.Context) error {
 
 func (m ctxMutex) unlock() { <-m }
 
-// editionsMax bounds the plans that are kept parsed.
+// editionsMax bounds the cache of parsed plans.
 const editionsMax = 256
 
 type editions struct {
@@ -123,7 +124,7 @@ func planKey(opening *event) acts.Case {
 	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Head.Site, Key: opening.Head.Plan}
 }
 
-// edition returns the plan that a case was opened under. A site's own registers follow the one in force.
+// edition returns the plan that a case was opened under. A site's own registers use the plan in force instead.
 func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	h := opening.Head
 	if now := e.Plans.InForce(); now.Digest == h.Plan || h.Kind == KindRegister && h.Site == e.Log.Site {
@@ -161,7 +162,7 @@ func unknownCase(number string) error {
 	return fmt.Errorf("%w: there is no case %q here", ErrUnknown, number)
 }
 
-// replayCase returns the course of the events that the ledger has of a case, together with those in the archive.
+// replayCase returns the state of a case from its events in the ledger and those in the archive.
 func (e *Engine) replayCase(ctx context.Context, number string, events []*event) (*caseState, error) {
 	archived, err := e.archivedEvents(ctx, number)
 	if err != nil {
@@ -182,7 +183,7 @@ func (e *Engine) replayCase(ctx context.Context, number string, events []*event)
 	return e.newCaseState(number, first.Head, edition, events), nil
 }
 
-// load returns a case. One that the caller may not see is as unknown as one that is not there.
+// load returns the state of a case. A case that the caller may not see is reported as unknown.
 func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseState, error) {
 	events, err := e.eventsOf(ctx, number)
 	if err == nil && findOpening(number, events) == nil {
@@ -198,10 +199,10 @@ func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseStat
 	return c, err
 }
 
-// similarCasesMax is how many closed incidents are offered.
+// similarCasesMax is how many similar closed incidents a view lists.
 const similarCasesMax = 3
 
-// View returns how a case stands.
+// View returns the current state of a case as the caller may see it.
 func (e *Engine) View(ctx context.Context, who Caller, number string) (View, error) {
 	c, err := e.load(ctx, who, number)
 	if err != nil {
@@ -214,7 +215,7 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	if who.Staff {
-		if err := c.previewReach(); err != nil { // the case must be shown all the same
+		if err := c.previewReach(); err != nil { // the case must be shown anyway
 			e.Log.Logger.Warn("cannot tell whom a ticket would reach", "case", number, "error", err)
 		}
 	}
@@ -225,7 +226,7 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	if who.Staff && c.Kind == KindIncident && v.Closed.IsZero() && v.Class.EN != "" {
-		// Not Each: an incident must be shown while the archive is being catalogued.
+		// Each is not used here, because an incident must be shown even while the archive is being indexed.
 		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN}, maxArchiveRowsPerPage, func(r *Row) bool {
 			if r.Outcome == "" {
 				v.Like = append(v.Like, *r)
@@ -236,7 +237,8 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 	return v, err
 }
 
-// Document returns what is printed of a case: a draft by the name of its form, a report or an approval by the ID of its event.
+// Document returns a printable document of a case. which is the name of a form for a draft, or the ID of an event for a
+// report or an approval.
 func (e *Engine) Document(ctx context.Context, who Caller, number, which string) (Document, error) {
 	c, err := e.load(ctx, who, number)
 	if err != nil {
@@ -266,7 +268,7 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, which string)
 	return Document{}, fmt.Errorf("%w: %s has no paper %q", ErrUnknown, number, which)
 }
 
-// Vocabulary returns the words of a case's plan; without a number, of the one in force.
+// Vocabulary returns the terms of a case's plan, or of the plan in force if number is empty.
 func (e *Engine) Vocabulary(ctx context.Context, who Caller, number string) (Vocabulary, error) {
 	c, err := e.loadOrBlank(ctx, who, number)
 	if err != nil {
@@ -279,7 +281,7 @@ func (e *Engine) Vocabulary(ctx context.Context, who Caller, number string) (Voc
 	return v, nil
 }
 
-// Advise returns the level that facts call for, together with those that a case has.
+// Advise returns the level that the plan recommends for the given facts combined with those of the case.
 func (e *Engine) Advise(ctx context.Context, who Caller, number string, facts map[string]string) (Advice, error) {
 	if !who.Staff {
 		return Advice{}, staffOnly()
@@ -301,15 +303,15 @@ func (e *Engine) loadOrBlank(ctx context.Context, who Caller, number string) (*c
 	return e.load(ctx, who, number)
 }
 
-// clockWatch notices when the rows of cases were computed by a time that does not hold any more.
+// clockWatch detects when the rows of cases were computed with a system time that is no longer valid.
 type clockWatch struct {
 	untrusted bool
 	// refreshed is when all rows were last computed because of the clock.
 	refreshed time.Time
 }
 
-// needsRefresh reports whether all rows must be computed again. That is so after a jump, after its correction or confirmation, and every minute
-// in between, because the deadlines that the guard holds back are on no schedule.
+// needsRefresh reports whether all rows must be recomputed. That is so after a clock jump, after its correction or
+// confirmation, and every minute in between, because the deadlines that the guard holds back are not scheduled.
 func (w *clockWatch) needsRefresh(guard *clockguard.Guard) bool {
 	untrusted := !guard.Trusted()
 	changed := untrusted != w.untrusted

@@ -11,23 +11,23 @@ import (
 	"fengsui/cascade/acts"
 )
 
-// attemptsMax is how often a change is judged anew because somebody else was quicker.
+// attemptsMax limits the attempts of a change that conflicts with concurrent writes.
 const attemptsMax = 8
 
-// change is what one call writes, all or nothing.
+// change holds the events that one call writes atomically.
 type change struct {
 	*caseState
 	added     []*event
-	extraActs []acts.Draft // the content of a file
+	extraActs []acts.Draft // for example the content of a file
 }
 
-// add places an event in the log.
+// add appends an event to the change, and assigns its time, order and topic.
 func (ch *change) add(e *event) {
 	if e.At.IsZero() {
 		e.At = ch.eventTime(time.Time{})
 	}
 	e.Order = uint32(len(ch.allEvents))
-	for _, seen := range ch.allEvents { // it may not know as many as their writers did
+	for _, seen := range ch.allEvents { // this site may know fewer events than their writers did
 		e.Order = max(e.Order, min(seen.Order, math.MaxUint32-1)+1)
 	}
 	e.act = acts.Act{ID: strconv.Itoa(len(ch.added)), Origin: ch.here, At: ch.now, Case: acts.Case{Topic: ch.topicOf(e), Home: ch.actingSite(), Key: ch.number}}
@@ -55,12 +55,13 @@ func (c *caseState) topicOf(e *event) string {
 	return topicShared
 }
 
-// isCommutative tells an event that holds whatever else is entered meanwhile: a thousand units confirm at once.
+// isCommutative reports whether an event stays valid regardless of concurrent writes, as when a thousand units confirm
+// at once.
 func isCommutative(what string) bool {
 	return oneOf(what, confirmed, Noted, AlertsAdded, delivered, notified)
 }
 
-// toActs returns a change as acts. A plan goes ahead of the first case that names it.
+// toActs encodes a change as acts. A plan is written before the first case that refers to it.
 func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 	drafts := ch.extraActs
 	for _, ev := range ch.added {
@@ -92,9 +93,10 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 	return drafts, nil
 }
 
-// write commits what decide returns, which is asked again when the case has changed under it. what is for the audit.
+// write commits the change that decide returns, and calls decide again if the case changed concurrently. action is for
+// the audit trail.
 func (e *Engine) write(ctx context.Context, action string, decide func() (*change, error)) error {
-	if !isCommutative(action) { // the ledger would sort them out too, by refusing all but one each time
+	if !isCommutative(action) { // avoids conflicts, which the ledger would resolve by refusing all writers but one each time
 		if err := e.writeMu.lock(ctx); err != nil {
 			return err
 		}
@@ -120,7 +122,7 @@ func (e *Engine) write(ctx context.Context, action string, decide func() (*chang
 	}
 }
 
-// amend writes into a case that is there, and returns it.
+// amend writes to an existing case and returns its new view.
 func (e *Engine) amend(ctx context.Context, who Caller, number, action string, decide func(*change) error) (View, error) {
 	if err := e.write(ctx, action, func() (*change, error) {
 		c, err := e.load(ctx, who, number)
@@ -135,7 +137,7 @@ func (e *Engine) amend(ctx context.Context, who Caller, number, action string, d
 	return e.View(ctx, who, number)
 }
 
-// Enter writes down what has happened, if the plan lets it.
+// Enter records an event in a case, if the plan allows it.
 func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry) (View, error) {
 	in, err := e.fillMemberFromRegister(ctx, who, in)
 	if err != nil {
@@ -154,7 +156,7 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 			ch.addHops(hops)
 			return err
 		}
-		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 { // the next version begins with them
+		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 { // the next version starts from these fields
 			ch.add(&event{What: drafted, Who: who.Person, texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: in.Fields}})
 		}
 		ch.add(ev)
@@ -162,7 +164,7 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 	})
 }
 
-// sign puts the caller's signature under an approval of their own, or under one that waits for it.
+// sign adds the caller's signature to the caller's own approval, or to an approval that awaits a signature.
 func (e *Engine) sign(ctx context.Context, who Caller, c *caseState, ev *event) error {
 	approval, canSign := ev, who.CanSign && e.Sign != nil
 	switch {
@@ -178,7 +180,7 @@ func (e *Engine) sign(ctx context.Context, who Caller, c *caseState, ev *event) 
 	return err
 }
 
-// Edit writes into this site's draft of a form.
+// Edit changes this site's draft of a form.
 func (e *Engine) Edit(ctx context.Context, who Caller, number, form string, in Edit) (View, error) {
 	return e.amend(ctx, who, number, drafted, func(ch *change) error {
 		f := ch.form(form)

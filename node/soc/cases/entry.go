@@ -10,13 +10,13 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Bounds of what is typed, in characters.
+// Limits of user input, in characters.
 const (
 	attrMax  = 500
 	fieldMax = 4000
 )
 
-// requiredAttrs lists what an entry must say; "text" is its text.
+// requiredAttrs lists the attributes that each kind of entry must have. "text" stands for the entry's Text.
 var requiredAttrs = map[string][]string{
 	Noted: {"text"}, Decided: {"text"}, Called: {"text"}, Dismissed: {"outcome", "reason"}, HopAdded: {"source", "target", "text"}, MemberJoined: {"name"},
 	MemberLeft: {"name"}, TaskAdded: {"text"}, TaskDone: {"task"}, TaskReopened: {"task"}, FileWithdrawn: {"sm3"}, DocumentApproved: {"form"}, Signed: {"event"},
@@ -26,7 +26,8 @@ var requiredAttrs = map[string][]string{
 	UsersWarned: {"text"}, VulnerabilityAdded: {"vulnerability"}, AttackersNamed: {"text"}, Summarised: {"text"},
 }
 
-// parseEntry makes an event of an entry, in stored names and with what was left to the program. It says what is wrong with the entry in itself.
+// parseEntry converts an entry to an event, with stored names and with defaults filled in. It validates the entry
+// itself, but not against the plan's rules.
 func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	e := &event{What: c.plan.Named("event", in.What), By: c.storedRoleName(in.By), Who: who.Person, Unit: c.unitOf(who), At: c.eventTime(in.At)}
 	e.Text, e.Stated = strings.TrimSpace(in.Text), strings.TrimSpace(in.Stated)
@@ -50,7 +51,7 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	if _, ok := c.plan.Role(e.By); !ok && e.By != "" {
 		return nil, invalidf("the plan has no role %q", in.By)
 	}
-	if !who.Staff { // a unit grades nothing and speaks for no other
+	if !who.Staff { // a unit cannot grade anything or speak for another party
 		maps.DeleteFunc(e.Attrs, func(key, _ string) bool { return !oneOf(key, "task", "sm3", "via", "answered", "event") })
 		if e.At, e.Stated = c.eventTime(time.Time{}), ""; !c.isPermitted(who, e) {
 			return nil, staffOnly()
@@ -69,7 +70,8 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	return e, c.checkTargets(e)
 }
 
-// eventTime places an event behind those that its writer has seen, though another site's clock is ahead or the writer gave only the minute.
+// eventTime returns a time that orders an event after those that its writer has seen, even if another site's clock is
+// ahead or the writer gave only the minute.
 func (c *caseState) eventTime(given time.Time) time.Time {
 	at, slack := given, time.Duration(0)
 	if given.IsZero() || given.After(c.now) {
@@ -81,7 +83,7 @@ func (c *caseState) eventTime(given time.Time) time.Time {
 	return latest(at, c.lastMatching(func(e *event) bool { return e.At.Before(limit) }).time())
 }
 
-// supportsEvent tells whether an event belongs to this kind of case.
+// supportsEvent reports whether an event can occur in this kind of case.
 func (c *caseState) supportsEvent(what string) bool {
 	switch {
 	case builtinEvents[what] == "" && !slices.ContainsFunc(c.plan.Events, func(w plan.Word) bool { return w.EN == what }):
@@ -93,7 +95,7 @@ func (c *caseState) supportsEvent(what string) bool {
 	case oneOf(what, confirmed, Reminded):
 		return c.Kind.isBroadcast()
 	case what == verdictAsked:
-		return false // the program enters it
+		return false // only the program enters it
 	case oneOf(what, AttackersNamed, Summarised):
 		return c.Kind == KindPeriod
 	case what == noticeSent:
@@ -106,7 +108,7 @@ func (c *caseState) supportsEvent(what string) bool {
 	return true
 }
 
-// normalizeAttrs checks what an entry says against the plan, and translates it.
+// normalizeAttrs validates an entry's attributes against the plan, and converts them to their stored names.
 func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, error) {
 	out := map[string]string{}
 	for _, given := range slices.Sorted(maps.Keys(attrs)) {
@@ -154,7 +156,7 @@ func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
 	return v, true
 }
 
-// checkFactNames refuses a misspelt question where the level is left to the tables, which would pass over its answer.
+// checkFactNames refuses a misspelt fact when the level is left to the plan's tables, which would silently ignore it.
 func (c *caseState) checkFactNames(e *event) error {
 	if !oneOf(e.What, verified, graded, regraded) || e.Attrs["level"] != "" {
 		return nil
@@ -167,7 +169,7 @@ func (c *caseState) checkFactNames(e *event) error {
 	return nil
 }
 
-// fillDefaults fills in what follows from the case.
+// fillDefaults fills in the values that follow from the case.
 func (c *caseState) fillDefaults(who Caller, e *event) {
 	setDefault := func(key, value string) {
 		if e.Attrs[key] == "" && value != "" {
@@ -211,13 +213,13 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 	case Receipted:
 		e.At = c.eventTime(time.Time{})
 	case assessed:
-		if c.Kind == KindWarning && c.first(verdictAsked) != nil { // earlier releases' callers give no result
+		if c.Kind == KindWarning && c.first(verdictAsked) != nil { // clients of earlier releases give no result
 			setDefault("result", "passed")
 		}
 		if c.first(verdictAsked) != nil {
 			e.At = latest(e.At, c.last(assessed, verdictAsked).At)
 		}
-	case closed, Dismissed, retested: // the latest counts, and is not to be slipped in before others
+	case closed, Dismissed, retested: // the latest one counts, so it must not be backdated before other events
 		e.At = latest(e.At, c.evalCase.Events[len(c.evalCase.Events)-1].At)
 	}
 	if e.By == "" && c.isEvaluated(e) && !oneOf(e.What, reported, Recorded) {
@@ -225,7 +227,8 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 	}
 }
 
-// fillReportParties takes sender and receivers of a report from an open clock, where they were left out: from one that asks for this way, else from one that takes any.
+// fillReportParties fills in a report's missing sender and receivers from an open clock. It prefers a clock that
+// requires the report's channel to one that accepts any channel.
 func (c *caseState) fillReportParties(who Caller, e *event) {
 	for _, via := range []string{e.Attrs["via"], ""} {
 		for _, k := range c.view.Clocks {
@@ -242,7 +245,7 @@ func (c *caseState) fillReportParties(who Caller, e *event) {
 	}
 }
 
-// checkTargets makes sure that what an event names is there.
+// checkTargets verifies that the tasks, files and events that e refers to exist.
 func (c *caseState) checkTargets(e *event) error {
 	other := c.byID[e.Attrs["event"]]
 	ok := true

@@ -14,23 +14,23 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Topics of the log. The key of an event is the number of its case.
+// Topics of the act log. The key of an event is the number of its case.
 const (
-	topicShared = "case"                // held from the case's site up
-	topicDown   = acts.Down + "case"    // what a warning or period says to all below
-	topicLocal  = acts.Local + "case"   // drafts, and whom this site has told
-	topicFile   = acts.Local + "file"   // key: see fileKey
+	topicShared = "case"                // held by the case's site and the sites above
+	topicDown   = acts.Down + "case"    // announcements of a warning or period, for all sites below
+	topicLocal  = acts.Local + "case"   // drafts, and the notices that this site has sent
+	topicFile   = acts.Local + "file"   // for the key, see fileKey
 	topicNumber = acts.Local + "number" // see numberClaim
-	planSuffix  = ".plan"               // behind the topic of an opening; key: the plan's digest
+	planSuffix  = ".plan"               // appended to an opening's topic; the key is the plan's digest
 )
 
 func isEventTopic(topic string) bool { return oneOf(topic, topicShared, topicDown, topicLocal) }
 
-// head is what a case was opened with.
+// head holds the attributes that a case was opened with.
 type head struct {
 	Kind       Kind              `json:"kind"`
 	Site       identity.Site     `json:"site"`
-	Plan       string            `json:"plan"` // digest
+	Plan       string            `json:"plan"` // the plan's digest
 	Opened     time.Time         `json:"opened"`
 	Title      string            `json:"title"`
 	Unit       Unit              `json:"unit,omitzero"`
@@ -50,50 +50,50 @@ type head struct {
 	Drill      bool              `json:"drill,omitempty"`
 }
 
-// texts is what people have typed into an event.
+// texts holds the user input of an event.
 type texts struct {
 	Text      string            `json:"text,omitempty"`
 	Stated    string            `json:"stated,omitempty"`
 	Informant string            `json:"informant,omitempty"`
 	Attrs     map[string]string `json:"said,omitempty"`
 	Fields    map[string]string `json:"fields,omitempty"`
-	People    []Recipient       `json:"people,omitempty"` // with Reach. Like the informant, they do not leave the site
+	People    []Recipient       `json:"people,omitempty"` // set with Reach; like Informant, it never leaves the site
 }
 
-// event is the body of an act. The names in JSON are a file format.
+// event is the body of an act. Its JSON names are part of the storage format.
 type event struct {
 	What  string        `json:"what"`
 	At    time.Time     `json:"at"`
-	Order uint32        `json:"turn"`            // how many events its site knew: the order within one moment
-	Error time.Duration `json:"error,omitempty"` // of its site's clock
+	Order uint32        `json:"turn"`            // number of events that its site knew; orders events with equal times
+	Error time.Duration `json:"error,omitempty"` // uncertainty of its site's clock
 	By    string        `json:"by,omitempty"`
 	To    []string      `json:"to,omitempty"`
 	Who   Person        `json:"who,omitzero"`
-	Unit  string        `json:"unit,omitempty"` // whose user entered it
+	Unit  string        `json:"unit,omitempty"` // the unit whose user entered it
 	texts
-	Unmasked      []byte       `json:"unmasked,omitempty"` // the texts as they were typed, sealed with the key of its site
+	Unmasked      []byte       `json:"unmasked,omitempty"` // the original texts, encrypted with its site's key
 	Head          *head        `json:"head,omitempty"`
 	Hop           *Hop         `json:"hop,omitempty"`
 	File          *File        `json:"file,omitempty"`
-	Units         []Unit       `json:"units,omitempty"`  // to which a site has delivered
-	Merged        []string     `json:"merged,omitempty"` // fields of a draft
+	Units         []Unit       `json:"units,omitempty"`  // the units to which a site has delivered
+	Merged        []string     `json:"merged,omitempty"` // draft fields in which concurrent edits were merged
 	Signature     *Signature   `json:"signature,omitempty"`
 	Basis         basis        `json:"basis,omitzero"`
-	SiteSignature []byte       `json:"voucher,omitempty"` // its site's signature, of a receipt
-	Reach         *reachReport `json:"reach,omitempty"`   // of a ticket's receipt
-	JobKey        string       `json:"chore,omitempty"`   // that it has done
-	Deliver       bool         `json:"deliver,omitempty"` // its site passes it on to the units that it names
-	Seal          *seal        `json:"seal,omitempty"`    // of a closing
+	SiteSignature []byte       `json:"voucher,omitempty"` // set on a receipt
+	Reach         *reachReport `json:"reach,omitempty"`   // set on a ticket's receipt
+	JobKey        string       `json:"chore,omitempty"`   // the job that this event marks as done
+	Deliver       bool         `json:"deliver,omitempty"` // its site forwards it to the units that it names
+	Seal          *seal        `json:"seal,omitempty"`    // set on a closing event
 
 	act       acts.Act     // without its body
-	usage     storageUsage // of what a unit of this site has entered
+	usage     storageUsage // set if a unit of this site entered it
 	corrected bool
 }
 
 func (e *event) id() string            { return e.act.ID }
 func (e *event) origin() identity.Site { return e.act.Origin }
 
-// time is zero for an event that has not happened.
+// time returns the event's time, or zero if e is nil.
 func (e *event) time() time.Time {
 	if e == nil {
 		return time.Time{}
@@ -101,7 +101,7 @@ func (e *event) time() time.Time {
 	return e.At
 }
 
-// hasForm tells an event that was sent with a form.
+// hasForm reports whether the event was sent with a form.
 func (e *event) hasForm() bool {
 	return e.Attrs["form"] != "" && !oneOf(e.What, drafted, DocumentApproved)
 }
@@ -122,7 +122,8 @@ func compareEvents(a, b *event) int {
 
 func unmaskedContext(number string) []byte { return []byte("fengsui case v1 " + number) }
 
-// encode masks what leaves the site. This site's own people go on reading what they typed.
+// encode serializes an event, masking personal data if the event leaves the site. The original texts are included in
+// encrypted form, so this site's people can still read them.
 func (e *Engine) encode(ev event) ([]byte, error) {
 	if masked := e.maskTexts(ev.texts); ev.act.Case.Topic != topicLocal && !reflect.DeepEqual(masked, ev.texts) {
 		typed, err := json.Marshal(ev.texts)
@@ -160,7 +161,7 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 		return nil, errors.New("it cannot have happened then")
 	}
 	if a.Origin != e.Log.Site {
-		if _, err := json.Marshal(ev); err != nil { // there are times that can be read but not written, and one would spoil every list
+		if _, err := json.Marshal(ev); err != nil { // some times can be parsed but not marshalled, and one would break every list
 			return nil, err
 		}
 	} else if ev.Unit != "" {
@@ -169,7 +170,7 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 		}
 	}
 	if a.Origin == e.Log.Site && ev.Unmasked != nil {
-		if typed, err := e.Log.Sealer.Open(nil, ev.Unmasked, unmaskedContext(a.Case.Key)); err == nil { // else the site has lost that key
+		if typed, err := e.Log.Sealer.Open(nil, ev.Unmasked, unmaskedContext(a.Case.Key)); err == nil { // on error the site has lost that key, and the masked texts stay
 			if err := json.Unmarshal(typed, &ev.texts); err != nil {
 				return nil, err
 			}
@@ -187,7 +188,7 @@ const clockSlack = 5 * time.Minute
 
 const minuteLayout = "2006-01-02 15:04"
 
-// parseDueTime reads a day, which counts to its end, or a time.
+// parseDueTime parses a time, or a date, which lasts until the end of that day.
 func parseDueTime(text string, zone *time.Location) (plan.Due, bool) {
 	for _, layout := range []string{time.DateOnly, minuteLayout, time.RFC3339} {
 		if t, err := time.ParseInLocation(layout, text, zone); err == nil && isPlausibleTime(t) {

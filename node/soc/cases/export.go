@@ -13,17 +13,17 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Export is all that a case's verdicts follow from, as one site held it. The names in JSON are a file format.
+// Export holds all inputs of a case's verdicts, as one site held them. Its JSON names are part of the file format.
 type Export struct {
 	Number   string          `json:"number"`
 	Site     identity.Site   `json:"site"`
 	At       time.Time       `json:"at"`
 	Events   []archivedEvent `json:"events"`
 	Calendar string          `json:"calendar"`
-	Plan     []byte          `json:"plan"` // packed; the opening names its digest
+	Plan     []byte          `json:"plan"` // packed; the opening event has its digest
 }
 
-// Export returns a case as it may leave the site: masked, and without drafts.
+// Export returns a case in the form that may leave the site: masked, and without drafts.
 func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export, error) {
 	if !who.Staff {
 		return nil, staffOnly()
@@ -34,7 +34,7 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	}
 	x := &Export{Number: number, Site: c.here, At: c.now, Calendar: c.calendar.Text(), Plan: c.edition.Pack()}
 	for _, ev := range c.allEvents {
-		// Any county can write under this number, and a false receipt would fail the whole file.
+		// Any county can write under this number, and a forged receipt would invalidate the whole file.
 		if a := ev.act; a.Case.Topic != topicLocal && (a.Case.Home == c.Site || c.byID[a.ID] != nil) {
 			k := archivedEvent{ID: a.ID, Topic: a.Case.Topic, Home: a.Case.Home, Origin: a.Origin, Entered: a.At, Event: *ev}
 			k.Event.texts = e.maskTexts(ev.texts)
@@ -44,7 +44,7 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	return x, nil
 }
 
-// Evaluate plays the case as its site did at the moment of the export. It asks nothing else.
+// Evaluate replays the case as its site did at the time of the export. It uses no other input.
 func (e *Export) Evaluate() (Row, []Clock, error) {
 	sites := []identity.Site{e.Site}
 	var events []*event

@@ -20,11 +20,11 @@ import (
 const FileBytesMax = 8 << 20
 
 const (
-	filesMax   = 100 // of one site's staff in one case
+	filesMax   = 100 // per case, for one site's staff
 	pieceBytes = wire.ActBodyBytesMax - 1
 )
 
-// magicNumbers says how files begin whose names promise something.
+// magicNumbers maps file extensions to the bytes that such files must begin with.
 var magicNumbers = map[string]string{
 	".png": "\x89PNG", ".jpg": "\xff\xd8\xff", ".jpeg": "\xff\xd8\xff", ".gif": "GIF8", ".pdf": "%PDF-", ".zip": "PK", ".docx": "PK", ".xlsx": "PK", ".gz": "\x1f\x8b",
 }
@@ -55,7 +55,7 @@ func (u Upload) check() (*File, error) {
 	return f, nil
 }
 
-// Attach adds a file to a case. Its digest travels; its content stays at this site.
+// Attach adds a file to a case. Its digest is replicated, but its content stays at this site.
 func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload) (View, error) {
 	f, err := u.check()
 	if err != nil {
@@ -89,7 +89,7 @@ func (c *caseState) fileEvent(sm3 string) *event {
 	return c.lastMatching(func(e *event) bool { return e.What == fileAdded && e.origin() == c.here && e.Attrs["sm3"] == sm3 })
 }
 
-// files leaves out those that were withdrawn. They stay on the timeline, and can be fetched.
+// files lists the case's files without the withdrawn ones. Those stay on the timeline and can still be fetched.
 func (c *caseState) files(who Caller) (list []File) {
 	for _, e := range c.all(fileAdded, FileWithdrawn) {
 		if !c.canRead(who, e) {
@@ -103,7 +103,7 @@ func (c *caseState) files(who Caller) (list []File) {
 	return list
 }
 
-// readFileContent joins the pieces of a file that the ledger has, each of which begins with its number.
+// readFileContent joins the pieces of a file in the ledger. Each piece begins with its number.
 func (e *Engine) readFileContent(place acts.Case) (content []byte, pieces []acts.Act, err error) {
 	read, err := e.Log.Read(place)
 	if err != nil {
@@ -116,7 +116,7 @@ func (e *Engine) readFileContent(place acts.Case) (content []byte, pieces []acts
 	return content, read[0], nil
 }
 
-// File returns one that this site has taken.
+// File returns a file that was attached at this site.
 func (e *Engine) File(ctx context.Context, who Caller, number, sm3 string) (Upload, error) {
 	c, err := e.load(ctx, who, number)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// kindOf says which cases a form serves.
+// kindOf returns the kind of case that a form is for.
 func kindOf(f *plan.Form) Kind {
 	switch {
 	case matchesEvent(f.For, warningIssued):
@@ -44,13 +44,14 @@ func (c *caseState) form(name string) *plan.Form {
 	return nil
 }
 
-// formOf returns the form that an event must bring. A call needs none, nor does what a unit has written on its own paper.
+// formOf returns the form that an event requires, or nil. A call needs none, nor does a report that a unit wrote on its
+// own letterhead.
 func (c *caseState) formOf(e *event) *plan.Form {
 	if e.What == reported && (e.Attrs["via"] != inWriting || c.isUnitRole(e.By) && e.Attrs["form"] == "") {
 		return nil
 	}
 	what := e.What
-	if what == warningLowered { // or the text in force would name the old colour
+	if what == warningLowered { // otherwise the text in force would name the old colour
 		what = warningRaised
 	}
 	for _, f := range c.forms() {
@@ -61,8 +62,9 @@ func (c *caseState) formOf(e *event) *plan.Form {
 	return nil
 }
 
-// draft returns this site's text of a form, as it would go with an event. What was taken from the case stands still from the first approval on, until the
-// case is graded or corrected: else a task ticked off elsewhere would undo the signatures.
+// draft returns this site's text of a form, as it would be sent with an event. Values taken from the case are frozen
+// from the first approval until the case is regraded or corrected. Otherwise a task completed elsewhere would
+// invalidate the signatures.
 func (c *caseState) draft(f *plan.Form, with *event) []FormItem {
 	var frozen map[string]string
 	fields := make([]FormItem, len(f.Fields))
@@ -79,7 +81,7 @@ func (c *caseState) draft(f *plan.Form, with *event) []FormItem {
 			case !ok || e.Attrs["form"] != f.EN:
 			case e.What == drafted:
 				fields[i] = FormItem{Value: v, Who: e.Who, At: e.At, Version: fields[i].Version + 1, Merged: oneOf(field.Name, e.Merged...)}
-			case e.hasForm() && fields[i].Version == 0: // a site that passes a paper on begins with what it got
+			case e.hasForm() && fields[i].Version == 0: // a site that forwards a document starts from the text that it received
 				fields[i].Value = v
 			}
 		}
@@ -94,7 +96,7 @@ func (c *caseState) draft(f *plan.Form, with *event) []FormItem {
 
 var severities = map[int]string{1: "危急", 2: "高危", 3: "中危", 4: "低危"}
 
-// fieldValue returns what the case knows for a field. Papers are Chinese.
+// fieldValue returns the value of a form field from the named source in the case. Documents are in Chinese.
 func (c *caseState) fieldValue(from string, with *event) string {
 	var parts []string
 	add := func(texts ...string) {
@@ -139,7 +141,7 @@ func (c *caseState) fieldValue(from string, with *event) string {
 		for _, hop := range c.path() {
 			if hop.Source != c.Address {
 				add(hop.Source)
-			} else if hop.Asset == "" { // the victim answers, or calls out
+			} else if hop.Asset == "" { // the victim is replying or connecting outward
 				add(hop.Target)
 			}
 		}
@@ -172,7 +174,7 @@ func (c *caseState) formatMinute(t time.Time) string {
 	return t.In(c.plan.Zone).Format(minuteLayout)
 }
 
-// finalText returns the text that leaves the site, which is the one that is signed, and the fields that are empty.
+// finalText returns the masked text that is signed and leaves the site, and the names of the empty fields.
 func (c *caseState) finalText(draft []FormItem, overrides map[string]string) (text map[string]string, missing []string) {
 	text = map[string]string{}
 	for _, f := range draft {
@@ -206,7 +208,7 @@ func checkFields(given map[string]string, known []string) error {
 	return nil
 }
 
-// fillForm gives an event its form. It refuses one with gaps, and one that lacks an approval.
+// fillForm attaches the form's text to an event. It refuses a form with empty fields or a missing approval.
 func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	if e.What == Recorded {
 		return c.fillRecord(e, overrides)
@@ -221,7 +223,7 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	if err := checkFields(overrides, fieldNames(f)); err != nil {
 		return err
 	}
-	if e.setAttr("form", f.EN); e.What == reported && c.isOffice(e.By) { // it goes by this program, which knows when
+	if e.setAttr("form", f.EN); e.What == reported && c.isOffice(e.By) { // this program sends the report, so it knows the time
 		e.At = c.eventTime(time.Time{})
 	}
 	var missing []string
@@ -251,7 +253,8 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	return r
 }
 
-// approvals returns the steps that a form takes at a site, and the events of those that were taken over a text.
+// approvals returns the approval steps that a form needs at a site, and the events of the steps already taken for the
+// given text.
 func (c *caseState) approvals(f *plan.Form, site identity.Site, text map[string]string) (steps []plan.Sign, given []*event) {
 	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.Sign) bool {
 		return !c.isRoleAt(s.Who, site) || s.Who == plan.NoticeApprover && !c.needsApprover(site, text)
@@ -323,7 +326,7 @@ func inFormOrder(f *plan.Form, text map[string]string) (fields []FormItem) {
 	return fields
 }
 
-// reports lists the papers that were sent. One text is one version, to however many it goes.
+// reports lists the documents that were sent. Each distinct text is one version, however many receivers it has.
 func (c *caseState) reports(who Caller) (list []Report) {
 	before := map[string]Report{}
 	for _, e := range c.events {
@@ -374,10 +377,11 @@ func (c *caseState) document(r Report) Document {
 	return p
 }
 
-// basis is how the case stood when a decision was taken. It is kept with it: what is learnt later must not change a paper that was signed.
+// basis is a snapshot of the case when a decision was made. It is stored with the decision, so that later events cannot
+// change a signed document.
 type basis struct {
 	Level     string `json:"level,omitempty"`
-	Signature string `json:"signature,omitempty"` // the digest under the last one
+	Signature string `json:"signature,omitempty"` // digest of the previous signature
 }
 
 func (c *caseState) currentBasis() basis {
@@ -388,8 +392,9 @@ func (c *caseState) currentBasis() basis {
 	return b
 }
 
-// documentToSign is what is signed with an event: its form, or else the decision with the signature before it. Nothing in it may change when the
-// case goes on or late events arrive, or the signature would no longer fit.
+// documentToSign returns the document that is signed with an event: its form, or else the decision with the previous
+// signature. The document must not change when the case continues or late events arrive, or the signature would no
+// longer verify.
 func (c *caseState) documentToSign(e *event) Document {
 	r := c.report(e)
 	if f := c.form(e.Attrs["form"]); f != nil {
@@ -397,7 +402,7 @@ func (c *caseState) documentToSign(e *event) Document {
 		return c.document(r)
 	}
 	opinion := e.Text
-	if e.origin() == c.here { // other sites have it masked already
+	if e.origin() == c.here { // events from other sites are already masked
 		opinion = c.mask(opinion)
 	}
 	r.Form = Word{"审批单", "approval"}
@@ -406,7 +411,7 @@ func (c *caseState) documentToSign(e *event) Document {
 		{"事由", c.Title},
 		{"事项", c.localize("subject", e.Attrs["subject"]).ZH},
 		{"级别", e.Basis.Level},
-		{"决定", c.localize("role", e.By).ZH + c.localize("event", e.What).ZH}, // as the plan names the office: a site can be renamed
+		{"决定", c.localize("role", e.By).ZH + c.localize("event", e.What).ZH}, // uses the plan's name of the office, because a site can be renamed
 		{"意见", opinion},
 		{"前一签名", e.Basis.Signature},
 	} {
@@ -417,7 +422,7 @@ func (c *caseState) documentToSign(e *event) Document {
 	return c.document(r)
 }
 
-// editEvent returns the event of a change to a draft. Text that its writer has not seen is kept above the new one.
+// editEvent returns the event for a change to a draft. Text that the writer has not seen is kept above the new text.
 func (c *caseState) editEvent(who Caller, f *plan.Form, in Edit) *event {
 	e := &event{What: drafted, Who: who.Person, texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: maps.Clone(in.Fields)}}
 	for _, now := range c.draft(f, e) {

@@ -12,8 +12,8 @@ import (
 // userWarningsMax is how often a unit may warn all its people in one incident.
 const userWarningsMax = 10
 
-// shouldForward tells whether an event is to be passed on to the units that it names. A report is, where the plan owes it to them: a unit's user must not be
-// able to write to any other unit.
+// shouldForward reports whether an event is to be forwarded to the units that it names. A report is forwarded only if
+// the plan requires it, because a unit's user must not be able to write to arbitrary units.
 func (c *caseState) shouldForward(who Caller, e *event) bool {
 	units := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
 	switch {
@@ -27,7 +27,8 @@ func (c *caseState) shouldForward(who Caller, e *event) bool {
 	})
 }
 
-// forwardJobs are the notices of releases and reports to units, and of a unit's warnings to its own people. A drill is for those who take part.
+// forwardJobs returns the notices that forward releases and reports to units, and a unit's warnings to its own people.
+// Drills are not forwarded, because they concern only their participants.
 func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	for _, e := range c.events {
 		if e.origin() != c.here || !e.Deliver && e.What != UsersWarned || done["forward/"+e.id()] || c.Drill {
@@ -47,7 +48,7 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	return list
 }
 
-// unitsIn returns the IDs of this site's units that have one of some roles.
+// unitsIn returns the IDs of this site's units that have one of the roles.
 func (c *caseState) unitsIn(roles []string) (ids []string) {
 	if roles = slices.DeleteFunc(slices.Clone(roles), func(role string) bool { return !c.isUnitRole(role) }); len(roles) == 0 {
 		return nil
@@ -61,7 +62,7 @@ func (c *caseState) unitsIn(roles []string) (ids []string) {
 	return ids
 }
 
-// Acknowledgement says when one receiver of a report had it.
+// Acknowledgement records when one receiver got a report.
 type Acknowledgement struct {
 	To    Word      `json:"to"`
 	At    time.Time `json:"at,omitzero"`
@@ -69,7 +70,8 @@ type Acknowledgement struct {
 	Offer *Offer    `json:"offer,omitempty" doc:"to write down that they have it"`
 }
 
-// acknowledgements lists those of a report that has gone to some receiver that is no site, and so gives no receipt by itself.
+// acknowledgements lists the acknowledgements of a report if one of its receivers is not a site, and so sends no
+// automatic receipt.
 func (c *caseState) acknowledgements(who Caller, k *eval.Clock) (list []Acknowledgement) {
 	report := c.byID[k.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {

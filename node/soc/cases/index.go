@@ -11,29 +11,29 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// indexEntry is what a node keeps in memory of a case that is in the ledger.
+// indexEntry is a node's in-memory state of a case that is in the ledger.
 type indexEntry struct {
 	number    string
-	events    []*event  // only appended to, or replaced
-	row       *Row      // nil: it is not shown here
-	order     string    // of the row
-	next      time.Time // when it changes by itself
-	heapIndex int       // among the moments; -1: it has none
-	retryAt   time.Time // until then its chores are not tried again
+	events    []*event  // only appended to or replaced, never modified
+	row       *Row      // nil if the case is not shown at this site
+	order     string    // sort key of the row
+	next      time.Time // when the case next changes without a new event
+	heapIndex int       // index in the dueHeap; -1 if not in it
+	retryAt   time.Time // its jobs are not retried before this time
 	ignored   int
 }
 
-// index follows the log. Quiet cases cost it nothing: only the first of their next moments is looked at.
+// index follows the act log. Idle cases cost nothing, because only the earliest due time is examined.
 type index struct {
 	mu              ctxMutex
-	after, released uint64 // how far the log is read
+	after, released uint64 // how far the log has been read
 	calendar        *plan.Calendar
 	clock           clockWatch
 	entries         map[string]*indexEntry
-	stale           map[*indexEntry]bool // their rows are to be made anew
-	pending         map[*indexEntry]bool // the leader has something to do for them
+	stale           map[*indexEntry]bool // entries whose rows must be recomputed
+	pending         map[*indexEntry]bool // entries with jobs for the leader
 	queue           dueHeap
-	highest         map[string]int          // of this site's numbers, by series
+	highest         map[string]int          // this site's highest case number in each series
 	unitUsage       map[string]storageUsage // by unit
 }
 
@@ -44,7 +44,7 @@ func newIndex() index {
 	}
 }
 
-// withIndex calls look with the events that this node has now.
+// withIndex calls use with the index locked and holding all events that this node has.
 func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
 	x := &e.index
 	if err := x.mu.lock(ctx); err != nil {
@@ -61,7 +61,7 @@ func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
 	return nil
 }
 
-// withFreshIndex is following with all rows up to date.
+// withFreshIndex is like withIndex, and also brings all rows up to date.
 func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 	return e.withIndex(ctx, func(x *index) {
 		if calendar := e.Plans.Calendar(); calendar != x.calendar {
@@ -101,7 +101,7 @@ func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, 
 func (e *Engine) indexAct(a acts.Act) {
 	x, number := &e.index, a.Case.Key
 	ev, err := e.decode(a)
-	if err != nil { // it counts for nothing, but whoever writes next must have seen it
+	if err != nil { // the event is ignored, but the next writer must still have seen it
 		a.Body = nil
 		ev = &event{act: a}
 	}
@@ -117,7 +117,7 @@ func (e *Engine) indexAct(a acts.Act) {
 	}
 }
 
-// dropArchived forgets the events that have gone to the archive. A case's oldest is always among them.
+// dropArchived forgets the events that have moved to the archive. If any event of a case has moved, its oldest has.
 func (i *index) dropArchived(held func(place uint64) bool) {
 	for number, f := range i.entries {
 		if held(f.events[0].act.Place) {
@@ -138,12 +138,12 @@ func (i *index) dropArchived(held func(place uint64) bool) {
 	}
 }
 
-// refresh makes a case's row and next moment anew.
+// refresh recomputes a case's row and next due time.
 func (e *Engine) refresh(ctx context.Context, f *indexEntry) {
 	x := &e.index
 	delete(x.pending, f)
 	c, err := e.replayCase(ctx, f.number, f.events)
-	if err != nil { // the rest of it may lie in a part of the archive that this node has yet to read
+	if err != nil { // the rest of the case may be in a part of the archive that this node has not read yet
 		if !errors.Is(err, ErrUnknown) {
 			e.Log.Logger.Error("a case cannot be shown", "case", f.number, "error", err)
 		}
@@ -178,7 +178,7 @@ func (i *index) schedule(f *indexEntry, next time.Time) {
 	}
 }
 
-// dueHeap is a heap of folders by their next moment.
+// dueHeap is a min-heap of index entries by their next due time.
 type dueHeap []*indexEntry
 
 func (h dueHeap) Len() int           { return len(h) }

@@ -19,7 +19,7 @@ import (
 
 const (
 	pageDefault           = 50
-	maxArchiveRowsPerPage = 2000 // rows of the archive that one page opens in search of a text
+	maxArchiveRowsPerPage = 2000 // archived rows that one page decodes in a text search
 	maxFaultyCases        = 20
 )
 
@@ -27,7 +27,7 @@ func sortKeyAt(t time.Time) string { return fmt.Sprintf("%016x", max(0, t.UnixNa
 
 func (r *Row) sortKey() string { return sortKeyAt(r.Opened) + r.Number }
 
-// tags are what the archive finds a row by without opening it.
+// tags returns the keys by which the archive finds a row without decoding it.
 func (r *Row) tags() []string {
 	tags := []string{"kind " + string(r.Kind), "drill " + strconv.FormatBool(r.Drill), "unit " + r.Unit.ID, "class " + r.Class.EN, "site " + r.Site.String()[:6]}
 	for _, id := range r.Groups {
@@ -38,8 +38,8 @@ func (r *Row) tags() []string {
 
 func (f *Filter) tags(who Caller) []string {
 	tags := []string{"group " + f.Group, "unit " + f.Unit, "class " + f.Class, "kind " + string(f.Kind), "drill " + strconv.FormatBool(f.Drill)}
-	if f.Kind != "" && !f.Kind.isBroadcast() { // what descends is for all sites and units below it
-		if strings.HasSuffix(f.Scope, "!") || depth(identity.Site(f.Scope)) >= countyDepth { // which counties a city has may change
+	if f.Kind != "" && !f.Kind.isBroadcast() { // warnings and periods concern all sites and units below their issuer
+		if strings.HasSuffix(f.Scope, "!") || depth(identity.Site(f.Scope)) >= countyDepth { // the counties of a city may change
 			tags = append(tags, fmt.Sprintf("site %.6s", f.Scope))
 		}
 		if !who.Staff && len(who.Units) == 1 {
@@ -62,7 +62,7 @@ func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
 		(f.Text == "" || strings.Contains(strings.ToLower(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address), strings.ToLower(f.Text)))
 }
 
-// addEnds notes a step's addresses and asset, each once.
+// addEnds adds a step's addresses and asset to the row, without duplicates.
 func (r *Row) addEnds(hop Hop) {
 	add := func(list []string, v string) []string {
 		if v == "" || slices.Contains(list, v) {
@@ -73,7 +73,7 @@ func (r *Row) addEnds(hop Hop) {
 	r.SourceIPs, r.TargetIPs, r.AssetNames = add(r.SourceIPs, hop.Source), add(r.TargetIPs, hop.Target), add(r.AssetNames, hop.Asset)
 }
 
-// networkOf reads an address or a network; what is neither gives an invalid prefix.
+// networkOf parses an address or a network. Any other text yields an invalid prefix.
 func networkOf(text string) netip.Prefix {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen())
@@ -82,7 +82,7 @@ func networkOf(text string) netip.Prefix {
 	return network
 }
 
-// containsAny tells whether a network has one of the addresses. "" asks for nothing.
+// containsAny reports whether a network contains one of the addresses. An empty network matches everything.
 func containsAny(network string, addresses []string) bool {
 	if network == "" {
 		return true
@@ -94,7 +94,7 @@ func containsAny(network string, addresses []string) bool {
 	})
 }
 
-// check refuses a malformed filter, and one that would tell a unit of a path that it is not shown.
+// check refuses a malformed filter, and one that would reveal to a unit an attack path that it may not see.
 func (f *Filter) check(who Caller) error {
 	if !who.Staff && f.Source+f.Target+f.Asset != "" {
 		return staffOnly()
@@ -107,7 +107,8 @@ func (f *Filter) check(who Caller) error {
 	return nil
 }
 
-// walk shows the rows that fit, the newest first, from ledger and archive. It counts the open ones, and says where it gave up after opening so many cards.
+// walk calls each for the matching rows of the ledger and the archive, the newest first. It returns the number of open
+// cases and, if it stopped after decoding maxArchiveRows, the sort key at which it stopped.
 func (e *Engine) walk(ctx context.Context, who Caller, f Filter, maxArchiveRows int, each func(*Row) bool) (open int, stoppedAt string, err error) {
 	if err := f.check(who); err != nil {
 		return 0, "", err
@@ -177,7 +178,7 @@ func (e *Engine) updateArchiveIndex(ctx context.Context, f Filter) error {
 	return e.Vault.Update(ctx)
 }
 
-// Each shows all rows that fit, the newest first, while each returns true. each must not call the engine.
+// Each calls each for all matching rows, the newest first, until it returns false. each must not call the engine.
 func (e *Engine) Each(ctx context.Context, who Caller, f Filter, each func(*Row) bool) error {
 	if err := e.updateArchiveIndex(ctx, f); err != nil {
 		return err
@@ -186,7 +187,7 @@ func (e *Engine) Each(ctx context.Context, who Caller, f Filter, each func(*Row)
 	return err
 }
 
-// List returns a page. One of a search through the archive may be short though there is a next.
+// List returns one page of cases. A page of an archive search may be short even though another page follows.
 func (e *Engine) List(ctx context.Context, who Caller, f Filter) (Listing, error) {
 	out := Listing{Rows: []Row{}}
 	if err := e.updateArchiveIndex(ctx, f); err != nil {
@@ -204,7 +205,7 @@ func (e *Engine) List(ctx context.Context, who Caller, f Filter) (Listing, error
 	return out, err
 }
 
-// WarningsFor returns the newest warnings in force that are meant for a code below this site, as a unit would see them.
+// WarningsFor returns the newest warnings in force that apply to a site code below this site, as a unit would see them.
 func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int) (list []View, err error) {
 	var numbers []string
 	if err := e.Each(ctx, Caller{}, Filter{Kind: KindWarning, State: "open"}, func(r *Row) bool {
@@ -228,7 +229,7 @@ func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int)
 	return list, nil
 }
 
-// Due returns the open clocks that end first.
+// Due returns the open clocks with the earliest deadlines.
 func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	if err := f.check(who); err != nil {
 		return nil, err
@@ -243,7 +244,7 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	}); err != nil {
 		return nil, err
 	}
-	none := &Clock{} // a unit may owe its confirmation where the site owes nothing
+	none := &Clock{} // a unit may still have to confirm although the site has no open clock
 	slices.SortFunc(rows, func(a, b *Row) int {
 		return cmp.Or(bySoonest(cmp.Or(a.Urgent, none), cmp.Or(b.Urgent, none)), cmp.Compare(a.Number, b.Number))
 	})
@@ -265,7 +266,7 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 
 func (c *Conduct) faults() int { return c.Late + c.Missing + c.False + c.Withheld }
 
-// Conduct sums up how offices and units have reported the incidents that fit, those with most faults first.
+// Conduct summarizes how offices and units have reported the matching incidents, ordered by most faults first.
 func (e *Engine) Conduct(ctx context.Context, who Caller, f Filter) ([]Conduct, error) {
 	list, places := []Conduct{}, map[addressee]int{}
 	f.Kind = KindIncident

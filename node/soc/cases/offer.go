@@ -11,14 +11,15 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// promptedAttrs is what a person adds to an offer.
+// promptedAttrs lists the attributes that a person must add to an offer, by kind of event.
 var promptedAttrs = map[string][]string{
 	verified: {"class", "facts", "level"}, graded: {"class", "facts", "level"}, regraded: {"facts", "level", "reason"}, retested: {"result"}, "state": {"facts"},
 	released: {"text"}, Summarised: {"text"},
 	extended: {"until", "reason"}, Dismissed: {"outcome", "reason"}, warningProposed: {"colour"}, warningRaised: {"colour"}, warningLowered: {"colour"},
 }
 
-// offer tries an entry, with stand-ins for what the person will add. It is nil for what is not this caller's business.
+// offer dry-runs an entry, with placeholders for the values that the person will add. It returns nil if the entry is
+// not available to this caller.
 func (c *caseState) offer(who Caller, in Entry, ask ...string) *Offer {
 	o := &Offer{Name: c.localize("event", in.What), Entry: in, Ask: append(ask, promptedAttrs[in.What]...), Sign: takesSignature(in.What) || in.What == Signed}
 	if in.What == reported && in.Attrs["via"] != inWriting {
@@ -37,13 +38,13 @@ func (c *caseState) offer(who Caller, in Entry, ask ...string) *Offer {
 		return nil
 	}
 	o.Form, o.Foreign = e.Attrs["form"], !c.holdsRole(who, e.By)
-	if e.Stated = ""; in.What == DocumentApproved && c.refuseAuthor(e) != nil { // its author can only write down another's approval
+	if e.Stated = ""; in.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
 		o.Foreign = true
 	}
 	if o.Refusal, _ = errors.AsType[*Refusal](err); o.Refusal != nil && (c.closingEvent() != nil || in.What == Signed) {
 		return nil
 	}
-	if !oneOf("colour", o.Ask...) { // else who may depends on the answer
+	if !oneOf("colour", o.Ask...) { // otherwise the role depends on the chosen colour
 		o.Entry.By = e.By
 	}
 	return o
@@ -56,7 +57,7 @@ func appendOffer(list []Offer, o *Offer) []Offer {
 	return append(list, *o)
 }
 
-// entryOf returns an entry that fits a pattern of the plan.
+// entryOf returns an entry that matches a pattern of the plan.
 func entryOf(p plan.Pattern) Entry {
 	in := Entry{What: p.Event, Attrs: map[string]string{}}
 	for _, cond := range p.Where {
@@ -73,7 +74,7 @@ func entryOf(p plan.Pattern) Entry {
 	return in
 }
 
-// offers lists what can happen beside clocks, tasks and chains.
+// offers lists the possible entries other than those of clocks, tasks and chains.
 func (c *caseState) offers(who Caller) (list []Offer) {
 	add := func(kinds ...string) {
 		for _, what := range kinds {
@@ -118,14 +119,14 @@ func (c *caseState) offers(who Caller) (list []Offer) {
 	return list
 }
 
-// awaitedEntries returns the events that the plan's rules for this incident speak of, and that have not happened.
+// awaitedEntries returns the events that the plan's rules for this incident refer to and that have not happened yet.
 func (c *caseState) awaitedEntries() (list []Entry) {
 	applies := func(procedure string, levels []plan.Level) bool {
 		return (len(levels) == 0 || oneOf(c.view.Level, levels...)) &&
 			(procedure == "" || slices.ContainsFunc(c.view.Procedures, func(p eval.Procedure) bool { return p.ID == procedure }))
 	}
 	var patterns []plan.Pattern
-	undone := map[string]bool{} // by a new draft, say
+	undone := map[string]bool{} // for example by a new draft
 	for _, s := range c.plan.Flow {
 		patterns = append(patterns, s.After...)
 	}
@@ -167,14 +168,15 @@ func takesSignature(what string) bool {
 	return oneOf(what, reviewed, approved, DocumentApproved, PublicCleared) || isAnnouncement(what)
 }
 
-// signatureEvent is the event that holds the signature of an approval: itself, or a later one from the site of its role.
+// signatureEvent returns the event that holds the signature of an approval: the approval itself, or a later event from
+// the site of its role.
 func (c *caseState) signatureEvent(approval *event) *event {
 	return c.lastMatching(func(e *event) bool {
 		return e.Signature != nil && e.Stated == "" && (e == approval || e.What == Signed && e.Attrs["event"] == approval.id() && e.By == approval.By)
 	})
 }
 
-// showStep shows a step of a chain, which e has taken unless it is nil.
+// showStep returns the view of a chain's step. e is the event that took the step, or nil.
 func (c *caseState) showStep(who Caller, s plan.Sign, e *event) Step {
 	out := Step{What: Word(s.Event), Role: c.officeName(s.Who)}
 	if e == nil {
@@ -196,7 +198,7 @@ func (c *caseState) stepOf(who Caller, e *event) Step {
 	return c.showStep(who, plan.Sign{Event: plan.Word(c.localize("event", e.What)), Who: e.By}, e)
 }
 
-// chain is a chain of the plan, and the events that have taken its steps.
+// chain is an approval chain of the plan, with the events that have taken its steps.
 type chain struct {
 	*plan.Chain
 	subject Word
@@ -224,7 +226,7 @@ func (c *caseState) chains() (list []chain) {
 	return list
 }
 
-// next is the step that the chain waits for. Telling and filing hold nothing up.
+// next returns the index of the step that the chain is waiting for. Steps that only inform or file never block it.
 func (ch chain) next() int {
 	for i, s := range ch.steps {
 		if ch.taken[i] == nil && !oneOf(s.Event.EN, informed, filed) {
@@ -240,7 +242,7 @@ func (c *caseState) showChain(who Caller, ch chain) Chain {
 		step := c.showStep(who, s, ch.taken[i])
 		if ch.taken[i] == nil && i <= ch.next() {
 			in := Entry{What: s.Event.EN, By: s.Who, Attrs: ch.attrs}
-			if oneOf(in.What, informed, filed) { // the role is who gets it
+			if oneOf(in.What, informed, filed) { // the step's role is the receiver
 				in.By, in.To = "", []string{s.Who}
 			}
 			step.Offer = c.offer(who, in)

@@ -4,8 +4,9 @@ import (
 	"strings"
 )
 
-// officeName returns a role with the Chinese name that it has for this case. A plan is written for one tier, and its "here" is the site of the case: 县委网信办
-// is 区委网信办 in a district and 省委网信办 at the province. The English name is the stored one, and stays.
+// officeName returns a role with the Chinese name that it has in this case. A plan is written for one tier, and its
+// "here" is the site of the case: 县委网信办 becomes 区委网信办 in a district and 省委网信办 at the province. The English name is the
+// stored one and does not change.
 func (c *caseState) officeName(role string) Word {
 	w := c.localize("role", role)
 	tier, rest := tierOf(w.ZH)
@@ -42,7 +43,8 @@ func tierOf(name string) (tier, rest string) {
 	return "", name
 }
 
-// tierName is what the offices at some depth begin with, by the name of the site there; "" leaves them as the plan has them.
+// tierName returns the prefix of office names at a depth, derived from the name of the site there. "" means that the
+// plan's names are kept.
 func (c *caseState) tierName(at int) string {
 	if at < 1 {
 		return "上级"
@@ -54,7 +56,7 @@ func (c *caseState) tierName(at int) string {
 	if c.siteName != nil && at <= depth(c.actingSite()) {
 		name = c.siteName(ancestor(c.actingSite(), at))
 	}
-	if at == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be taken for the city above it
+	if at == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be mistaken for the city above it
 		return name
 	}
 	endings := [][]string{{"省", "自治区", "市"}, {"市", "州", "盟"}, {"县", "区", "旗"}}[at-1]
@@ -68,7 +70,7 @@ func (c *caseState) tierName(at int) string {
 
 // renameLeadingOffice renames the office with which a Chinese sentence of the plan begins.
 func (c *caseState) renameLeadingOffice(w Word) Word {
-	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN { // what a person has typed is the same in both
+	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN { // text that a user typed is the same in both languages
 		w.ZH = c.officeName(role.EN).ZH + strings.TrimPrefix(w.ZH, role.ZH)
 	}
 	return w
@@ -85,7 +87,8 @@ func (c *caseState) leadingRole(sentence string) string {
 	return longest.EN
 }
 
-// storedRoleName returns the stored name of a role. The plan's own names come first, then those that the case shows.
+// storedRoleName returns the stored name of a role. It tries the plan's own names first, and then the names that the
+// case displays.
 func (c *caseState) storedRoleName(name string) string {
 	if _, ok := c.plan.Role(name); !ok && name != "" {
 		for _, r := range c.plan.Roles {

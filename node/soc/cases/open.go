@@ -16,13 +16,13 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Bounds of an opening.
+// Limits of an opening.
 const (
 	titleMax  = 200 // characters
 	periodMax = 366 * 24 * time.Hour
 )
 
-// Open opens a case under the plan in force. A unit's user may tell of an incident of its own.
+// Open opens a case under the plan in force. A unit's user may only report an incident of that unit.
 func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error) {
 	if !who.Staff {
 		report, err := e.unitReport(who, in)
@@ -67,7 +67,8 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 	return e.View(ctx, who, number)
 }
 
-// handlingSite returns the lowest site that keeps cases and contains the origin of some alerts, which may be a third-party platform or a site that has left.
+// handlingSite returns the lowest site that keeps cases and contains the origin of some alerts. The origin may be a
+// third-party platform or a site that has left.
 func (e *Engine) handlingSite(origin identity.Site) (identity.Site, error) {
 	if !e.Lineage.Above(e.Log.Site, origin) {
 		return origin, nil
@@ -82,7 +83,8 @@ func (e *Engine) handlingSite(origin identity.Site) (identity.Site, error) {
 	return lowest, err
 }
 
-// numberClaim is where a site takes a number: of two nodes that want the same one, the ledger refuses the second.
+// numberClaim returns the key under which a site claims a case number. If two nodes claim the same number, the ledger
+// refuses the second.
 func numberClaim(site identity.Site, number string) acts.Case {
 	return acts.Case{Topic: topicNumber, Home: site, Key: number}
 }
@@ -99,7 +101,7 @@ func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number strin
 
 func splitNumber(number string) (series string, n int) {
 	i := strings.LastIndexByte(number, '-') + 1
-	n, _ = strconv.Atoi(number[i:]) // 0 of a register
+	n, _ = strconv.Atoi(number[i:]) // 0 for a register
 	return number[:i], n
 }
 
@@ -191,7 +193,7 @@ func (e *Engine) checkSites(h *head) error {
 	return nil
 }
 
-// assetFacts answers the questions of the plan that the directory can.
+// assetFacts returns the facts of the plan that follow from an asset's directory entry.
 func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	facts := map[string]string{}
 	is := map[string]bool{"cii": a.CII, "especially_important": a.Vital, "important": a.Important, a.Data: a.Data != ""}
@@ -203,7 +205,7 @@ func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	return facts
 }
 
-// addOpeningEvents writes the first events of a case.
+// addOpeningEvents adds the first events of a case.
 func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 	began, unit := earliest(in.Occurred, ch.Opened), ch.unitOf(who)
 	if ch.Kind == KindIncident {
@@ -227,19 +229,20 @@ func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 		ch.add(ch.editEvent(who, f, Edit{Fields: typed}))
 	}
 	next := Entry{What: noticeSent}
-	if unit != "" { // to tell the centre is the unit's first report
+	if unit != "" { // informing the centre is the unit's first report
 		next = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
 	}
 	ch.replay()
-	if e, err := ch.admit(who, next); err == nil && !in.Unverified { // else the view offers it, and says what is missing
+	if e, err := ch.admit(who, next); err == nil && !in.Unverified { // otherwise the view offers the entry and lists the missing parts
 		ch.add(e)
 	}
 	return nil
 }
 
-// numberFloor is the number above which cases opened at a time are numbered. A site that was restored in that year does not know which numbers it gave
-// after its backup, so it goes on from one that follows from the time of the restore: no site opens fifty cases a second, so a later restore begins
-// above all that an earlier one has given.
+// numberFloor returns the number above which cases opened at the given time are numbered. A site that was restored in
+// that year does not know which numbers it issued after its backup, so it continues from a number derived from the time
+// of the restore. No site opens fifty cases a second, so a later restore starts above all numbers issued after an
+// earlier one.
 func (e *Engine) numberFloor(opened time.Time) (int, error) {
 	if e.Restored == nil {
 		return 0, nil

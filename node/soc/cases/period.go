@@ -34,7 +34,7 @@ func parseNetworks(text string) (list []netip.Prefix, err error) {
 	return list, nil
 }
 
-// attackers are those that were named last.
+// attackers returns the networks of the attacking team that were named last.
 func (c *caseState) attackers() []netip.Prefix {
 	e := c.last(AttackersNamed)
 	if e == nil {
@@ -44,7 +44,8 @@ func (c *caseState) attackers() []netip.Prefix {
 	return list
 }
 
-// markExercises adds the alerts of the attacking team to each open exercise of this site. An alert shows the cases that it is in.
+// markExercises adds the attacking team's alerts to each open exercise of this site, so that those alerts show the
+// exercise among their cases.
 func (e *Engine) markExercises(ctx context.Context) error {
 	if e.Groups == nil {
 		return nil
@@ -78,7 +79,7 @@ func (e *Engine) markExercise(ctx context.Context, number string) error {
 	}
 	path := c.path()
 	groups = slices.DeleteFunc(groups, func(hop Hop) bool {
-		source, _ := netip.ParseAddr(hop.Source) // what is none lies in no network
+		source, _ := netip.ParseAddr(hop.Source) // an invalid address is in no network
 		return !slices.ContainsFunc(attackers, func(p netip.Prefix) bool { return p.Contains(source.Unmap()) }) ||
 			slices.ContainsFunc(path, func(known Hop) bool { return known.Group == hop.Group })
 	})
@@ -91,13 +92,14 @@ func (e *Engine) markExercise(ctx context.Context, number string) error {
 	return e.commitChanges(ctx, []*change{ch})
 }
 
-// needsSummary tells an exercise or special check without one. A plan without tasks for these, as earlier ones are, asks for none.
+// needsSummary reports whether the case is an exercise or special check that lacks a summary. A plan without tasks for
+// these modes, such as an older one, requires none.
 func (c *caseState) needsSummary() bool {
 	return c.Kind == KindPeriod && oneOf(c.Mode, exercise, specialCheck) && c.first(Summarised) == nil &&
 		slices.ContainsFunc(c.plan.Tasks, func(t plan.Task) bool { return t.During == c.Mode })
 }
 
-// summaryOffer drafts a period's summary from its figures. Documents are Chinese.
+// summaryOffer drafts a period's summary from its statistics. Documents are in Chinese.
 func (c *caseState) summaryOffer(who Caller) *Offer {
 	if c.Kind != KindPeriod || !who.Staff || !c.tree.Contains(c.here, c.Site) {
 		return nil

@@ -52,14 +52,14 @@ type Listing struct {
 	Next string `json:"next,omitempty"`
 }
 
-// Level is how grave something is.
+// Level is a severity level of the plan.
 type Level struct {
 	Rank int    `json:"rank" doc:"1 is the gravest"`
 	Key  string `json:"key" example:"III"`
 	Name Word   `json:"name"`
 }
 
-// View is all that follows from a case's events, for one caller at one moment.
+// View is the state derived from a case's events, for one caller at one time.
 type View struct {
 	Row
 	Now        time.Time         `json:"now"`
@@ -95,7 +95,7 @@ type View struct {
 	Seal            Seal            `json:"seal,omitzero" doc:"of a closed incident or ticket"`
 }
 
-// Asset is what the directory said of the address when the case was opened.
+// Asset is the directory's entry for the address at the time the case was opened.
 type Asset struct {
 	Name      string `json:"name,omitempty"`
 	System    string `json:"system,omitempty"`
@@ -107,7 +107,7 @@ type Asset struct {
 	Data      string `json:"data,omitempty" doc:"the gravest kind that it holds, in the words of plans"`
 }
 
-// PlanName says which plan.
+// PlanName identifies an edition of a plan.
 type PlanName struct {
 	ID      string `json:"id"`
 	Name    Word   `json:"name"`
@@ -117,7 +117,7 @@ type PlanName struct {
 	Conflict string `json:"conflict,omitempty" doc:"of a case from below: where its plan departs from the plans in force here"`
 }
 
-// Advice is what the plan's tables say to some facts.
+// Advice is the level that the plan's tables recommend for a set of facts.
 type Advice struct {
 	Level   Level  `json:"level,omitzero"`
 	Clause  string `json:"clause,omitempty"`
@@ -126,7 +126,7 @@ type Advice struct {
 	Unanswered []Word `json:"unanswered,omitempty" doc:"questions whose answer alone may raise the level"`
 }
 
-// Phase is a station on a case's way.
+// Phase is a stage in the progress of a case.
 type Phase struct {
 	Name   Word      `json:"name"`
 	At     time.Time `json:"at,omitzero" doc:"when it was passed"`
@@ -134,7 +134,7 @@ type Phase struct {
 	Missed bool      `json:"missed,omitempty" doc:"a ticket was sent, and has reached nobody"`
 }
 
-// Offer is an entry that is ready to be posted.
+// Offer is a prefilled entry that the caller can submit.
 type Offer struct {
 	Name    Word     `json:"name"`
 	Entry   Entry    `json:"entry"`
@@ -152,11 +152,11 @@ const (
 	Overdue = "overdue"
 	OnTime  = "on time"
 	Late    = "late"
-	Delayed = "delayed" // sent in time, and received after it
-	Unclear = "unclear" // the due time lies within the error of the machines' clocks
+	Delayed = "delayed" // sent before the deadline but received after it
+	Unclear = "unclear" // too close to the deadline to decide, given the error of the system clocks
 )
 
-// Clock is something that is owed, or was.
+// Clock is a deadline for an obligation, open or past.
 type Clock struct {
 	ID          string        `json:"id" doc:"of its rule"`
 	What        Word          `json:"what"`
@@ -222,10 +222,10 @@ type Hop struct {
 	Group  string    `json:"group,omitempty"`
 
 	Outcome string `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded"`
-	Own     string `json:"-"` // the end that is the site's own, where the alerts tell
+	Own     string `json:"-"` // the site's own address, if the alerts identify it
 }
 
-// Task is a step of a procedure, a duty that the plan opens, or what somebody has added.
+// Task is a step of a procedure, a duty from the plan, or a task that a user has added.
 type Task struct {
 	ID     string    `json:"id"`
 	Do     Word      `json:"do"`
@@ -240,14 +240,14 @@ type Task struct {
 	ResponseAction *plan.Act `json:"-"`
 }
 
-// Chain is signed from top to bottom.
+// Chain is an approval chain, whose steps are signed in order.
 type Chain struct {
 	Subject Word   `json:"subject"`
 	Steps   []Step `json:"steps"`
 	Clause  string `json:"clause,omitempty"`
 }
 
-// Step of a chain.
+// Step is one step of a Chain.
 type Step struct {
 	What      Word       `json:"what"`
 	Role      Word       `json:"role"`
@@ -259,13 +259,13 @@ type Step struct {
 	Offer     *Offer     `json:"offer,omitempty" doc:"of the next step, and of one that is owed a signature"`
 }
 
-// Signature is a person's own over a paper.
+// Signature is a person's signature over a document.
 type Signature struct {
 	Digest string `json:"digest" doc:"SM3 of the printed paper"`
 	Proof  []byte `json:"proof" doc:"key, signature and what vouches for them"`
 }
 
-// Form is a draft.
+// Form is this site's draft of a form.
 type Form struct {
 	Name      Word       `json:"name"`
 	Clause    string     `json:"clause,omitempty"`
@@ -277,7 +277,7 @@ type Form struct {
 	Send      []Offer    `json:"send,omitempty" doc:"one for each who owes it; once it was sent, for a new version"`
 }
 
-// FormItem of a form.
+// FormItem is one field of a form.
 type FormItem struct {
 	Name    string    `json:"name"`
 	Value   string    `json:"value"`
@@ -288,7 +288,7 @@ type FormItem struct {
 	Merged  bool      `json:"merged,omitempty" doc:"two people wrote at once: it holds both texts"`
 }
 
-// Report is a paper as it was sent.
+// Report is a document as it was sent.
 type Report struct {
 	ID        string        `json:"id" doc:"of its event"`
 	Form      Word          `json:"form"`
@@ -305,26 +305,26 @@ type Report struct {
 	Offer     *Offer        `json:"offer,omitempty" doc:"to sign for it"`
 }
 
-// Receipt says that a site has a report, or that somebody there has signed for it.
+// Receipt records that a site has received a report, or that a person there has signed for it.
 type Receipt struct {
 	Site identity.Site `json:"site"`
 	At   time.Time     `json:"at"`
 	Who  Person        `json:"who,omitzero"`
 }
 
-// Document is what is printed and signed: a draft, a report, or a decision.
+// Document is a draft, a report or a decision in the form that is printed and signed.
 type Document struct {
 	Report
 	Case     Row
 	Template string // the plan's text for the form, if it has one
 	Draft    bool
 
-	// The annex of an investigation report.
+	// Path and Vulnerabilities form the annex of an investigation report.
 	Path            []Hop
 	Vulnerabilities []Vulnerability
 }
 
-// Member of a working group.
+// Member is a member of a working group.
 type Member struct {
 	Name   string `json:"name"`
 	Duty   string `json:"duty,omitempty"`
@@ -332,7 +332,7 @@ type Member struct {
 	Phone  string `json:"phone,omitempty"`
 }
 
-// File is evidence or proof. Its content stays at the site that took it.
+// File is evidence attached to a case. Its content stays at the site where it was attached.
 type File struct {
 	Name  string        `json:"name"`
 	SM3   string        `json:"sm3"`
@@ -344,7 +344,7 @@ type File struct {
 	Here  bool          `json:"here,omitempty" doc:"it can be fetched from this site"`
 }
 
-// Receiver is a site or unit that a warning or period is for. A change of colour is confirmed anew.
+// Receiver is a site or unit that a warning or period is addressed to. Each change of colour must be confirmed again.
 type Receiver struct {
 	Site      identity.Site `json:"site"`
 	Unit      Unit          `json:"unit,omitzero" doc:"absent: the site itself"`
@@ -356,14 +356,14 @@ type Receiver struct {
 	Done      []string      `json:"done,omitempty" doc:"IDs of tasks"`
 }
 
-// Public is a text for the public, which has an approval of its own.
+// Public is a text for the public, which needs its own approval.
 type Public struct {
 	Text     string `json:"text"`
 	Who      Person `json:"who"`
 	Approval *Step  `json:"approval,omitempty"`
 }
 
-// Conduct counts how an office or unit has reported.
+// Conduct counts an office's or unit's reports by outcome.
 type Conduct struct {
 	Site     identity.Site `json:"site"`
 	Who      Word          `json:"who"`
@@ -376,7 +376,7 @@ type Conduct struct {
 	Cases    []string      `json:"cases,omitempty" doc:"the newest with a fault"`
 }
 
-// RecordList is a list that the plan has a site keep.
+// RecordList is a register: a list of records that the plan requires a site to keep.
 type RecordList struct {
 	ID      string   `json:"id"`
 	What    Word     `json:"what"`
@@ -389,7 +389,7 @@ type RecordList struct {
 	RecordListDetails
 }
 
-// Record of a register.
+// Record is one record of a register.
 type Record struct {
 	ID     string            `json:"id"`
 	At     time.Time         `json:"at"`
@@ -401,7 +401,7 @@ type Record struct {
 	RecordDetails
 }
 
-// Vocabulary is what a plan lets people choose from.
+// Vocabulary lists the terms that a plan offers for selection.
 type Vocabulary struct {
 	Plan    PlanName `json:"plan"`
 	Classes []Choice `json:"classes" doc:"each with its sub-classes"`
@@ -413,7 +413,7 @@ type Vocabulary struct {
 	Forms   []Choice `json:"forms" doc:"kind is that of the cases it serves, values are its fields"`
 }
 
-// Choice is a word with those below it.
+// Choice is a term with its possible values.
 type Choice struct {
 	Name   Word   `json:"name"`
 	Kind   string `json:"kind,omitempty" doc:"of a fact: choice, yes or no, number"`

@@ -7,21 +7,21 @@ import (
 
 // States of a Reach.
 const (
-	ReachPending = "pending" // no channel has taken it yet, or the ticket's site has not said
+	ReachPending = "pending" // no channel has accepted it yet, or the ticket's site has not reported
 	Reached      = "reached"
-	ReachNobody  = "nobody" // the unit has no person to whom a channel or the inbox leads
+	ReachNobody  = "nobody" // the unit has no person who is reachable by a channel or the inbox
 	ReachFailed  = "failed" // every channel has given up
 
-	reachUnknown = "unknown" // the notice is forgotten
+	reachUnknown = "unknown" // the notice is no longer on record
 )
 
-// Reach says whom a ticket has reached.
+// Reach is the delivery status of a ticket's notice.
 type Reach struct {
 	State  string      `json:"state" enum:"pending,reached,nobody,failed" doc:"nobody: the unit has no person with an account or a channel; failed: every channel has given up"`
 	People []Recipient `json:"people,omitempty" doc:"named only at the ticket's own site"`
 }
 
-// Recipient is a person of a unit, with the ways that lead there: inbox, phone, or a kind of channel.
+// Recipient is a person of a unit, with the status of each route to that person: inbox, phone, or a kind of channel.
 type Recipient struct {
 	Name    string   `json:"name"`
 	Via     []string `json:"via,omitempty" doc:"ways that have taken the message"`
@@ -29,21 +29,21 @@ type Recipient struct {
 	Failed  []string `json:"failed,omitempty"`
 }
 
-// Missed tells that nobody was reached, and nobody will be.
+// Missed reports whether the notice has reached no person and never will.
 func (r Reach) Missed() bool { return oneOf(r.State, ReachNobody, ReachFailed) }
 
-// Messenger knows what comes of notices.
+// Messenger reports the delivery status of notices.
 type Messenger interface {
-	// Outcome is nil for a key that it does not know.
+	// Outcome returns the status of a notice, or nil for an unknown key.
 	Outcome(key string) (*Outcome, error)
-	// Preview sends nothing.
+	// Preview returns the recipients that a notice would have, without sending it.
 	Preview(Notice) (*Outcome, error)
 }
 
-// Outcome is how a notice stands.
+// Outcome is the delivery status of a notice.
 type Outcome struct {
 	People []Recipient
-	Next   time.Time // the next try; zero when all have ended
+	Next   time.Time // the next attempt; zero when all deliveries have ended
 }
 
 func (o *Outcome) state() string {
@@ -61,13 +61,14 @@ func (o *Outcome) state() string {
 	return ReachNobody
 }
 
-// reachReport is what a ticket's site says of its notice. It travels in a receipt, which earlier releases read too. The names in JSON are a file format.
+// reachReport is the delivery status that a ticket's site reports for its notice. It is carried in a receipt, which
+// earlier releases can read too. Its JSON names are part of the storage format.
 type reachReport struct {
 	State string    `json:"state"`
-	Next  time.Time `json:"next,omitzero"` // when to look again
+	Next  time.Time `json:"next,omitzero"` // when to check again
 }
 
-// reachTexts are for the timeline.
+// reachTexts holds the timeline text of each final state.
 var reachTexts = map[string]Word{
 	Reached:     {"已通知到单位", "the unit was notified"},
 	ReachNobody: {"未通知到任何人：该单位没有可通知的人员", "nobody was notified: the unit has no person who can be reached"},
@@ -78,7 +79,8 @@ func (c *caseState) lastReach(sent *event) *event {
 	return c.lastMatching(func(e *event) bool { return e.Reach != nil && e.origin() == c.Site && e.Attrs["event"] == sent.id() })
 }
 
-// reach is that of the last sending. An answer of the unit, or a call that somebody took, counts as well as a channel.
+// reach returns the delivery status of the ticket's last notice. A reply from the unit, or an answered call, also
+// counts as reached.
 func (c *caseState) reach() Reach {
 	sent := c.last(noticeSent)
 	if sent == nil || c.Kind != KindTicket {
@@ -109,7 +111,7 @@ func (c *caseState) reach() Reach {
 	return r
 }
 
-// reachJobs has the ticket's site look at its notice until all deliveries have ended.
+// reachJobs returns the job by which the ticket's site checks its notice until all deliveries have ended.
 func (c *caseState) reachJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
 	if sent == nil || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {
@@ -124,7 +126,8 @@ func (c *caseState) reachJobs(done map[string]bool) []job {
 	return []job{ch}
 }
 
-// reachReceipt is nil while there is nothing new: neither another state, nor the end of the deliveries.
+// reachReceipt returns a receipt with the notice's delivery status. It returns nil while the state is unchanged and
+// deliveries continue.
 func (c *caseState) reachReceipt(sent *event) (*event, error) {
 	o, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
 	if err != nil {
@@ -141,7 +144,7 @@ func (c *caseState) reachReceipt(sent *event) (*event, error) {
 	return e, nil
 }
 
-// previewReach works out whom an open ticket of this site would reach if it were sent now.
+// previewReach computes which people an open ticket of this site would reach if it were sent now.
 func (c *caseState) previewReach() error {
 	if c.Kind != KindTicket || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil {
 		return nil

@@ -9,7 +9,7 @@ import (
 
 func isReceipt(what string) bool { return oneOf(what, delivered, Receipted) }
 
-// receipts are timed by the receiver. No sender writes its own.
+// receipts returns the receipts for a report. They carry the receiver's time, and a sender cannot write its own.
 func (c *caseState) receipts(report *event) (list []Receipt) {
 	for _, e := range c.all(delivered, Receipted) {
 		if e.Attrs["event"] == report.id() && c.wasAbove(e.origin(), report.origin()) {
@@ -19,12 +19,13 @@ func (c *caseState) receipts(report *event) (list []Receipt) {
 	return list
 }
 
-// receiptText is what a site signs when it has a report, so that the sender can prove it without the receiver's help. The ID is the report's digest.
+// receiptText returns the text that a site signs on receiving a report, so that the sender can prove delivery without
+// the receiver's help. The report's ID is its digest.
 func receiptText(number string, receipt, report *event) []byte {
 	return fmt.Appendf(nil, "%q %q %d %q %q %q %d", number, receipt.Attrs["event"], report.At.UnixNano(), report.By, report.To, report.Attrs["via"], receipt.At.UnixNano())
 }
 
-// signReceipt signs an event if it is the receipt of a report.
+// signReceipt signs an event if it is the receipt for a report.
 func (e *Engine) signReceipt(c *caseState, ev *event) (err error) {
 	if e.SignReceipt == nil || !isReceipt(ev.What) {
 		return nil
@@ -37,7 +38,7 @@ func (e *Engine) signReceipt(c *caseState, ev *event) (err error) {
 	return err
 }
 
-// CheckReceipts has verify look at each receipt of a report: the exporting site's word is not enough for those.
+// CheckReceipts calls verify for each receipt of a report, because the exporting site cannot be trusted for those.
 func (e *Export) CheckReceipts(verify func(by identity.Site, at time.Time, text, signature []byte) error) error {
 	reports := map[string]*event{}
 	for i, k := range e.Events {

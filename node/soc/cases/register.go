@@ -25,12 +25,13 @@ func registerOf(p *plan.Plan, id string) *plan.RecordList {
 	return nil
 }
 
-// mayAccess tells whether somebody may read and write a register.
+// mayAccess reports whether the caller may read and write a register.
 func mayAccess(who Caller, r *plan.RecordList) bool {
 	return who.Staff || len(who.Units) > 0 && len(r.Units) > 0 && r.During == ""
 }
 
-// loadRegister returns the case that holds a site's register: one of its own, which begins with the first record, or the period during which it is kept.
+// loadRegister returns the case that holds a site's register. That is either a dedicated case, which begins with the
+// first record, or the period during which the register is kept.
 func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Site, id string) (*caseState, error) {
 	edition, site := e.Plans.InForce(), cmp.Or(site, e.Log.Site)
 	r := registerOf(edition.Plan, id)
@@ -53,14 +54,15 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 			return nil, err
 		}
 	}
-	c, err := e.load(ctx, Caller{Staff: true}, number) // Register and Record keep a unit to its own records
+	c, err := e.load(ctx, Caller{Staff: true}, number) // Register and Record restrict a unit to its own records
 	if errors.Is(err, ErrUnknown) {
 		return e.newCaseState(number, &head{Kind: KindRegister, Site: site, Plan: edition.Digest, Opened: time.Now(), Title: r.What.ZH, Register: id}, edition, nil), nil
 	}
 	return c, err
 }
 
-// Registers lists those of a site, "" being this one, without their records. A unit's user gets those that are open to units.
+// Registers lists the registers of a site ("" for this one) without their records. A unit's user gets only those that
+// are open to units.
 func (e *Engine) Registers(ctx context.Context, who Caller, site identity.Site) ([]RecordList, error) {
 	list := []RecordList{}
 	for _, r := range e.Plans.InForce().Registers {
@@ -93,7 +95,7 @@ func (c *caseState) showRegister(who Caller, site identity.Site, id string) Reco
 	return out
 }
 
-// Register returns one with its records.
+// Register returns a register with its records.
 func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, id string) (RecordList, error) {
 	c, err := e.loadRegister(ctx, who, site, id)
 	if err != nil {
@@ -126,7 +128,7 @@ func (c *caseState) recordsFor(who Caller, site identity.Site, id string) []*eve
 	return slices.DeleteFunc(c.records(site), func(e *event) bool { return e.Attrs["register"] != id || !mayRead(who, e) })
 }
 
-// showRecords returns the newest first.
+// showRecords returns the records that the caller may read, the newest first.
 func (c *caseState) showRecords(r *plan.RecordList, site identity.Site, who Caller, units []Unit) (list []Record) {
 	for _, e := range slices.Backward(c.recordsFor(who, site, r.ID)) {
 		list = append(list, c.showRecord(r, e, units))
@@ -134,7 +136,7 @@ func (c *caseState) showRecords(r *plan.RecordList, site identity.Site, who Call
 	return list
 }
 
-// records returns those of a site that no later one replaces.
+// records returns a site's records that have not been replaced.
 func (c *caseState) records(site identity.Site) []*event {
 	all, replaced := c.all(Recorded), map[string]bool{}
 	for _, e := range all {
@@ -204,7 +206,7 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	if _, ok := parseDueTime(fields[r.Expires], c.plan.Zone); !ok && fields[r.Expires] != "" {
 		return refusal(r.Expires+"要写成 2027-03-31 的样子，没有就空着", r.Expires+" takes a day such as 2027-03-31, or nothing")
 	}
-	if e.By == "" && c.Kind == KindRegister { // a record of nobody would count for all who owe one
+	if e.By == "" && c.Kind == KindRegister { // a record without a role would count for every role that must make one
 		e.By = cmp.Or(r.From...)
 	}
 	if err := checkFields(fields, r.Fields); err != nil {
@@ -212,22 +214,23 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	}
 	if e.Fields = fields; r.FilesPlan && c.Kind == KindRegister {
 		e.Head = c.filingHead()
-		if old := c.byID[e.Attrs["replaces"]]; old != nil { // a correction is of the words, not of the plan
+		if old := c.byID[e.Attrs["replaces"]]; old != nil { // a correction changes the text, not the filed plan
 			e.Head = old.Head
 		}
 	}
 	return c.applyRules(r, e)
 }
 
-// maxExpiryNotice is the earliest that people hear of a record's end: half the time of a certificate would be years too soon.
+// maxExpiryNotice limits how early people are reminded that a record expires. Half of a certificate's validity would be
+// years too early.
 const maxExpiryNotice = 30 * 24 * time.Hour
 
-// recordName is a record's first field.
+// recordName returns a record's first field.
 func recordName(r *plan.RecordList, e *event) string {
 	return fmt.Sprintf("%.40s", e.Fields[cmp.Or(r.Fields...)])
 }
 
-// expiry is when a record runs out; zero for one that does not.
+// expiry returns when a record expires, or zero if it does not.
 func (c *caseState) expiry(r *plan.RecordList, e *event) plan.Due {
 	if due, ok := parseDueTime(e.Fields[r.Expires], c.plan.Zone); ok {
 		return due
@@ -235,7 +238,8 @@ func (c *caseState) expiry(r *plan.RecordList, e *event) plan.Due {
 	return c.calendar.After(e.At.In(c.plan.Zone), r.Lasts)
 }
 
-// deadline counts from the time in the record, or else from its first version: a correction gains no time.
+// deadline returns a record's deadline. It counts from the time given in the record, or else from the record's first
+// version, so a correction gains no time.
 func (c *caseState) deadline(d plan.Deadline, e *event) (start time.Time, due plan.Due) {
 	if from, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok {
 		start = from.At
@@ -252,7 +256,7 @@ func (c *caseState) firstVersion(e *event) *event {
 	return e
 }
 
-// missedDeadline tells whether a record names a time that lies after its deadline.
+// missedDeadline reports whether a record gives a completion time after its deadline.
 func (c *caseState) missedDeadline(r *plan.RecordList, e *event) bool {
 	for _, d := range r.Deadlines {
 		if done, ok := parseDueTime(e.Fields[d.Fill], c.plan.Zone); ok {
@@ -264,7 +268,7 @@ func (c *caseState) missedDeadline(r *plan.RecordList, e *event) bool {
 	return false
 }
 
-// recordClocks returns a clock for each record that runs out, and for each of its open deadlines.
+// recordClocks returns a clock for each record that expires, and for each of a record's open deadlines.
 func (c *caseState) recordClocks() (list []clock) {
 	if c.Kind != KindRegister {
 		return nil
@@ -295,7 +299,8 @@ func (c *caseState) recordClocks() (list []clock) {
 	return list
 }
 
-// recordJobs tells this site's people of records that wait for an approval or came from a unit, and escalates those that are overdue.
+// recordJobs notifies this site's people of records that await approval or came from a unit, and escalates overdue
+// records.
 func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	r := registerOf(c.plan, c.Register)
 	if c.Kind != KindRegister || c.Site != c.here || r == nil {
@@ -317,7 +322,8 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	return list
 }
 
-// escalationJobs go to the holders of a role where the plan has one by that name. The officer on duty always hears, to call whom the program cannot.
+// escalationJobs notifies the holders of each escalation role that the plan defines. The officer on duty is always
+// notified, in order to call the people that the program cannot reach.
 func (c *caseState) escalationJobs(r *plan.RecordList, k clock) (list []job) {
 	for i, chain := range r.Escalate {
 		at := k.Due.Add(time.Nanosecond)

@@ -18,7 +18,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// attrApproves is the key of Attrs by which a record approves the one that it replaces.
+// attrApproves is the attribute by which a record approves the record that it replaces.
 const attrApproves = "approves"
 
 // ParseNetwork reads the value of an address column.
@@ -35,13 +35,14 @@ func parseNumber(text string) (float64, bool) {
 	return n, err == nil && math.Abs(n) <= 1e12 // also false for NaN
 }
 
-// storedDate returns a date as people write it, such as 2027年3月31日, in the form that every release reads. Other text comes back as it is.
+// storedDate converts a date as people write it, such as 2027年3月31日, to the form that every release reads. Other text
+// is returned unchanged.
 func storedDate(text string, zone *time.Location) string {
 	if _, ok := parseDueTime(text, zone); ok {
 		return text
 	}
 	switch d, err := document.ParseDate(text, zone); {
-	case err != nil || !strings.ContainsAny(text, "-/.年－／．") && len(text) != len("20270331"): // a bare number is no spreadsheet's serial here
+	case err != nil || !strings.ContainsAny(text, "-/.年－／．") && len(text) != len("20270331"): // a bare number is not read as a spreadsheet's serial date here
 		return text
 	case d.HasClock:
 		return d.Time.In(zone).Format(minuteLayout)
@@ -71,7 +72,7 @@ func missingFields(r *plan.RecordList, fields map[string]string) []string {
 	return missing
 }
 
-// currentRecord returns one of this site's records that nothing replaces; nil when there is no such.
+// currentRecord returns the first matching record of this site that has not been replaced, or nil.
 func (c *caseState) currentRecord(fits func(*event) bool) *event {
 	all := c.records(c.here)
 	if i := slices.IndexFunc(all, fits); i >= 0 {
@@ -80,7 +81,7 @@ func (c *caseState) currentRecord(fits func(*event) bool) *event {
 	return nil
 }
 
-// applyRules puts a new record's values into their stored form, and says which rule it breaks.
+// applyRules converts a new record's values to their stored form, and returns an error if the record breaks a rule.
 func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 	old := c.currentRecord(func(o *event) bool { return o.id() == e.Attrs["replaces"] })
 	if old == nil && e.Attrs["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
@@ -105,7 +106,7 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 			return err
 		}
 	}
-	for _, d := range r.Deadlines { // a mistyped year would put the renewal off for good
+	for _, d := range r.Deadlines { // a mistyped year would postpone the renewal indefinitely
 		if since, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
 			return invalidf("%s cannot be in the future: %s", d.After, e.Fields[d.After])
 		}
@@ -123,7 +124,7 @@ func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
 	return nil
 }
 
-// sameKey compares units by their IDs, so that one which is renamed keeps its record.
+// sameKey reports whether two records have the same key. Units are compared by ID, so a renamed unit keeps its record.
 func sameKey(r *plan.RecordList, a, b *event) bool {
 	return !slices.ContainsFunc(r.Key, func(name string) bool {
 		return a.Fields[name] != b.Fields[name] && (name != r.UnitField() || a.Attrs["unit"] != b.Attrs["unit"])
@@ -191,7 +192,8 @@ func approveRecord(r *plan.RecordList, old, e *event) error {
 	return nil
 }
 
-// previous returns the version that a record replaces. It is always an earlier one, whatever a site below says.
+// previous returns the version that a record replaces. The result is always an earlier event, even if a site below
+// claims otherwise.
 func (c *caseState) previous(e *event) *event {
 	if old := c.byID[e.Attrs["replaces"]]; old != nil && compareEvents(old, e) < 0 {
 		return old
@@ -199,13 +201,15 @@ func (c *caseState) previous(e *event) *event {
 	return nil
 }
 
-// isApproved judges again: a node of an earlier release writes whatever it is given.
+// isApproved reports whether e is a valid approval. It checks the rules again, because a node of an earlier release
+// writes records without checking them.
 func (c *caseState) isApproved(r *plan.RecordList, e *event) bool {
 	old := c.previous(e)
 	return e.Attrs[attrApproves] != "" && old != nil && old.Who.Name != e.Who.Name && maps.Equal(old.Fields, e.Fields) && len(missingFields(r, e.Fields)) == 0
 }
 
-// admitUnitRecord admits what a unit's user writes: the fields that are open to units, in a record of the unit's own.
+// admitUnitRecord validates a record from a unit's user, who may write only the fields that are open to units, and only
+// in the unit's own record.
 func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*event, error) {
 	unit, replaces, fields := c.unitOf(who), in.Attrs["replaces"], map[string]string{}
 	if replaces != "" {
@@ -233,10 +237,10 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 	return e, err
 }
 
-// choicesMax bounds the values that a reference offers, the newest first.
+// choicesMax bounds the values that a reference column offers, the newest first.
 const choicesMax = 500
 
-// referenceValues returns the values that a reference takes.
+// referenceValues returns the values that a reference column accepts.
 func (e *Engine) referenceValues(ctx context.Context, column plan.Column) (values []string, _ error) {
 	c, err := e.loadRegister(ctx, Caller{Staff: true}, "", column.Register)
 	if errors.Is(err, ErrUnknown) {
@@ -267,7 +271,8 @@ func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record
 	return nil
 }
 
-// kindFiling marks the head of a record that files a plan. It opens no case, but makes the plan travel as an opening does.
+// kindFiling marks the head of a record that files a plan. It opens no case, but causes the plan to be replicated as an
+// opening does.
 const kindFiling Kind = "filing"
 
 func (c *caseState) filingHead() *head {

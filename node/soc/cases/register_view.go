@@ -12,7 +12,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// RecordListDetails is what follows from the rules of a register. It is given only where one register was asked for.
+// RecordListDetails holds the data derived from a register's rules. It is filled only when a single register is
+// requested.
 type RecordListDetails struct {
 	Columns  []RecordColumn `json:"columns,omitempty" doc:"the fields that the caller may write"`
 	Sums     []RecordSums   `json:"sums,omitempty"`
@@ -20,7 +21,7 @@ type RecordListDetails struct {
 	Unfiled  bool           `json:"unfiled,omitempty" doc:"the register files plans, and the one in force at this site is not its newest"`
 }
 
-// RecordColumn says what a field takes.
+// RecordColumn describes the values that a field accepts.
 type RecordColumn struct {
 	Name     string   `json:"name"`
 	Kind     string   `json:"kind,omitempty" enum:"number,date,address,unit,choice,suggested,reference" doc:"absent: text"`
@@ -36,7 +37,7 @@ type RecordSums struct {
 	Rows  []RecordSum `json:"rows" doc:"with units and choices that have no record"`
 }
 
-// RecordSum is one row of them.
+// RecordSum is one row of RecordSums.
 type RecordSum struct {
 	Value      string  `json:"value"`
 	Count      int     `json:"count"`
@@ -47,7 +48,7 @@ type RecordSum struct {
 	Short      bool    `json:"short,omitempty" doc:"max does not exceed what it must"`
 }
 
-// RecordDetails is what follows for a record from the rules of its register, and from its earlier versions.
+// RecordDetails holds the data derived for a record from its register's rules and from its earlier versions.
 type RecordDetails struct {
 	Unit     string         `json:"unit,omitempty" doc:"the ID of the unit whose record it is"`
 	Version  int            `json:"version,omitempty" doc:"from 1; an approval is no new version"`
@@ -60,7 +61,7 @@ type RecordDetails struct {
 	Plan     string         `json:"plan,omitempty" doc:"name and version of the plan that it files"`
 }
 
-// InForce tells a record that is approved and has not run out.
+// InForce reports whether the record is approved and has not expired.
 func (d *RecordDetails) InForce() bool { return !d.Approved.IsZero() && !d.Expired }
 
 // RecordChange is one field that a version has changed.
@@ -113,7 +114,7 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 	return out
 }
 
-// valuesOf lists what a column offers by itself.
+// valuesOf lists the values that a column offers without consulting another register.
 func valuesOf(column plan.Column, units []Unit) (values []string) {
 	if column.Kind != plan.ColumnUnit {
 		return column.Values
@@ -148,7 +149,7 @@ func sumUp(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) Recor
 	}
 	for _, record := range records {
 		value := record.Fields[s.By]
-		if unit, ok := findUnit(units, record.Unit); ok && column.Kind == plan.ColumnUnit { // it may have been renamed
+		if unit, ok := findUnit(units, record.Unit); ok && column.Kind == plan.ColumnUnit { // the unit may have been renamed
 			value = unit.Name
 		}
 		row := rows[value]
@@ -170,8 +171,8 @@ func sumUp(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) Recor
 	return out
 }
 
-// KeyedRecords returns the records of one of this site's registers, for a part of the program that acts on them. There are none if the plan has no such
-// register, or one of its own by that id which has no key.
+// KeyedRecords returns the records of one of this site's registers, for other packages that act on them. It returns
+// none if the plan has no register with that id, or if the register has no key.
 func (e *Engine) KeyedRecords(ctx context.Context, id string) ([]Record, error) {
 	r := registerOf(e.Plans.InForce().Plan, id)
 	if r == nil || len(r.Key) == 0 {
@@ -184,7 +185,7 @@ func (e *Engine) KeyedRecords(ctx context.Context, id string) ([]Record, error) 
 	return c.showRecords(r, c.here, Caller{Staff: true}, nil), nil
 }
 
-// Attachment is the records of a register that go with a periodic report.
+// Attachment holds the records of a register that are attached to a periodic report.
 type Attachment struct {
 	Name    Word       `json:"name"`
 	Columns []string   `json:"columns"`
@@ -192,13 +193,14 @@ type Attachment struct {
 	Count   int        `json:"count"`
 }
 
-// Bounds of an attachment.
+// Limits of an attachment.
 const (
 	attachedMax = 100
 	cellMax     = 200 // characters
 )
 
-// Attachments returns what this site's registers attach to a kind of report, masked. Records that were settled before from are left out.
+// Attachments returns the masked records that this site's registers attach to a kind of report. Records that were
+// settled before from are omitted.
 func (e *Engine) Attachments(ctx context.Context, report string, from time.Time) (list []Attachment, _ error) {
 	registers, staff := e.Plans.InForce().Registers, Caller{Staff: true}
 	for i := range registers {

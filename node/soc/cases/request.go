@@ -10,10 +10,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Kind says what a case is about.
+// Kind is the kind of a case.
 type Kind string
 
-// Kinds of cases. Warnings and periods descend the tree; the others are known at their site and above it.
+// Kinds of cases. Warnings and periods are broadcast down the tree. The others are known at their site and above it.
 const (
 	KindIncident Kind = "incident"
 	KindTicket   Kind = "ticket"
@@ -24,25 +24,25 @@ const (
 
 func (k Kind) isBroadcast() bool { return k == KindWarning || k == KindPeriod }
 
-// Word is a term in both languages. The English one is what is stored, and what requests say.
+// Word is a term in Chinese and English. The English term is the one that is stored and used in requests.
 type Word struct {
 	ZH string `json:"zh"`
 	EN string `json:"en"`
 }
 
-// Person is who entered something. The zero Person is the program.
+// Person identifies the author of an event. The zero Person is the program itself.
 type Person struct {
 	Name string `json:"name,omitempty" doc:"of the account"`
 	Full string `json:"full,omitempty"`
 }
 
-// Caller is who asks.
+// Caller identifies the user who makes a request.
 type Caller struct {
 	Person
-	Staff   bool     // works at the site's centre; everybody else sees the cases of Units alone
-	CanSign bool     // in person, with a key of their own: what others approve is owed a signature
+	Staff   bool     // works at the site's centre; other callers see only the cases of their Units
+	CanSign bool     // is logged in personally with a key; approvals of other callers must be signed later
 	Units   []string // by ID
-	Roles   []string // of the plan, as the directory has them now
+	Roles   []string // the plan's roles that the directory currently assigns
 
 	// OwnsAddress reports whether an address is the caller's own. If it is nil, none is.
 	OwnsAddress func(netip.Addr) (bool, error)
@@ -54,7 +54,7 @@ type Unit struct {
 	Name string `json:"name"`
 }
 
-// Opening asks for a new case.
+// Opening is a request for a new case.
 type Opening struct {
 	Kind       Kind              `json:"kind" enum:"incident,ticket,warning,period"`
 	Title      string            `json:"title,omitempty" maxLength:"200" doc:"default: that of the first alert group"`
@@ -81,7 +81,7 @@ type Opening struct {
 	Unverified bool              `json:"unverified,omitempty" doc:"of a ticket or warning: text is not yet an analyst's verdict"`
 }
 
-// Entry is what somebody writes into a case. Views hold them ready: see Offer.
+// Entry is a request to record an event in a case. Views contain prefilled entries; see Offer.
 type Entry struct {
 	What   string            `json:"what" maxLength:"100" doc:"an event of the plan, or one of the program's own"`
 	By     string            `json:"by,omitempty" maxLength:"100" doc:"the role in which it was done; default: one of the caller's that may"`
@@ -94,13 +94,14 @@ type Entry struct {
 	Groups []string          `json:"groups,omitempty" maxItems:"50" doc:"alert groups, with \"alerts added\""`
 }
 
-// Edit changes fields of a draft. Where somebody else has written meanwhile, both texts are kept.
+// Edit changes fields of a draft. If another person has changed a field in the meantime, both texts are kept.
 type Edit struct {
 	Fields map[string]string `json:"fields" maxProperties:"64"`
 	Seen   map[string]int    `json:"seen,omitempty" maxProperties:"64" doc:"by field, the version that was edited"`
 }
 
-// Upload is a file for a case. What is too large for the ledger, such as the image of a disk, is entered by digest and size alone.
+// Upload is a file for a case. A file that is too large for the ledger, such as a disk image, is entered by digest and
+// size only.
 type Upload struct {
 	Name    string `json:"name" minLength:"1" maxLength:"200"`
 	Content []byte `json:"content,omitempty" doc:"at most 8 MiB"`
@@ -109,7 +110,7 @@ type Upload struct {
 	Text    string `json:"text,omitempty" maxLength:"1000" doc:"what it is, and where the original is kept"`
 }
 
-// Filter chooses cases.
+// Filter selects cases.
 type Filter struct {
 	Kind  Kind      `query:"kind" enum:"incident,ticket,warning,period"`
 	State string    `query:"state" enum:"open,closed"`
@@ -130,7 +131,7 @@ type Filter struct {
 	Asset  string `query:"asset" maxLength:"200" doc:"in the name of an asset"`
 }
 
-// Errors after which nothing was written. Refusal is another.
+// These errors, like a Refusal, mean that nothing was written.
 var (
 	ErrInvalid = errors.New("invalid")
 	ErrUnknown = errors.New("not found")
@@ -140,7 +141,7 @@ func invalidf(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrInvalid, fmt.Sprintf(format, args...))
 }
 
-// Refusal says why something may not happen, in the words of the plan where it has some.
+// Refusal explains why an entry is not allowed, in the plan's wording if it has one.
 type Refusal struct {
 	Message Word     `json:"say"`
 	Needs   Word     `json:"needs,omitzero" doc:"what must come first"`
@@ -152,7 +153,7 @@ func refusal(zh, en string) *Refusal { return &Refusal{Message: Word{zh, en}} }
 
 func (r *Refusal) Error() string { return r.sentence(r.Message.EN, ": ", r.Needs.EN, ", ") }
 
-// Chinese is Error for those who read the plan.
+// Chinese returns the Error text in Chinese.
 func (r *Refusal) Chinese() string { return r.sentence(r.Message.ZH, "：", r.Needs.ZH, "、") }
 
 func (r *Refusal) sentence(message, colon, needs, comma string) string {

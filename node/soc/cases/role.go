@@ -15,7 +15,7 @@ const countyDepth = 3
 
 func depth(s identity.Site) int { return len(s.Prefix()) / 2 }
 
-// tiersUp says how far above the plan's own tier an office is. Units and outsiders are no offices.
+// tiersUp returns how many tiers an office is above the plan's own tier. office is false for units and outside parties.
 func tiersUp(r plan.Role) (n int, office bool) {
 	if r.Tier == "here" {
 		return 0, true
@@ -24,8 +24,9 @@ func tiersUp(r plan.Role) (n int, office bool) {
 	return n, err == nil
 }
 
-// depthOf says at which depth of the tree a role sits. The plan's "here" is the site of the case. A warning comes from above, though: where the plan knows
-// tiers above its own, they are counted from the counties that get it.
+// depthOf returns the depth in the tree at which a role is held. The plan's "here" is the site of the case. A warning
+// comes from above, however, so if the plan has tiers above its own, they are counted from the counties that receive
+// the warning.
 func (c *caseState) depthOf(role string) int {
 	r, _ := c.plan.Role(role)
 	up, _ := tiersUp(r)
@@ -35,7 +36,7 @@ func (c *caseState) depthOf(role string) int {
 	return depth(c.Site) - up
 }
 
-// isRoleAt tells whether a site can speak for a role.
+// isRoleAt reports whether a site can act for a role.
 func (c *caseState) isRoleAt(role string, site identity.Site) bool {
 	_, known := c.plan.Role(role)
 	return known && (!c.isOffice(role) || c.depthOf(role) == depth(site))
@@ -52,7 +53,8 @@ func (c *caseState) isUnitRole(role string) bool {
 	return r.Units()
 }
 
-// holdsRole tells whether somebody may act in a role. Staff write down what units and outsiders do, and stand in for an office of their tier that nobody holds.
+// holdsRole reports whether the caller may act in a role. Staff record the actions of units and outside parties, and
+// stand in for a vacant office of their tier.
 func (c *caseState) holdsRole(who Caller, role string) bool {
 	switch {
 	case role == "":
@@ -65,7 +67,7 @@ func (c *caseState) holdsRole(who Caller, role string) bool {
 
 // signers returns the roles that take an event as a step of some chain.
 func (c *caseState) signers(what string) (roles []string) {
-	if oneOf(what, informed, filed) || isAnswer(what) { // the role of such a step is who gets it
+	if oneOf(what, informed, filed) || isAnswer(what) { // the role of such a step is its receiver
 		return nil
 	}
 	if isAnnouncement(what) {
@@ -89,14 +91,16 @@ func (c *caseState) signers(what string) (roles []string) {
 
 func (c *caseState) inChain(what string) bool { return len(c.signers(what)) > 0 }
 
-// hasValidSigner tells that an event does not do what only others may. Steps towards it count by their role anyway.
+// hasValidSigner reports whether an event's role may take it. A deciding event needs one of its signers. Intermediate
+// steps need only some role, because they count by role anyway.
 func (c *caseState) hasValidSigner(e *event) bool {
 	signers := c.signers(e.What)
 	decides := isAnnouncement(e.What) || oneOf(e.What, warningProposed, responseStarted, responseEnded)
 	return len(signers) == 0 || oneOf(e.By, signers...) || e.By != "" && !decides
 }
 
-// roleFor chooses the role of an entry that names none: none where the plan does not care, else one that may, the caller's own first.
+// roleFor chooses the role for an entry that names none. It returns "" if the plan does not care, and otherwise an
+// allowed role, preferring the caller's own.
 func (c *caseState) roleFor(who Caller, e *event) string {
 	if !c.roleMatters(e) {
 		return ""
@@ -114,13 +118,13 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 		if allowed = c.signers(e.What); len(allowed) == 0 {
 			return ""
 		}
-	case len(allowed) == 0: // the judge will say why
+	case len(allowed) == 0: // the evaluator will give the reason
 		return c.plan.Roles[0].EN
 	}
 	return allowed[max(0, slices.IndexFunc(allowed, func(role string) bool { return c.holdsRole(who, role) }))]
 }
 
-// roleMatters tells whether any rule could ask who enters an event.
+// roleMatters reports whether any rule could depend on the role that enters an event.
 func (c *caseState) roleMatters(e *event) bool {
 	reserved := func(s plan.Step) bool { return len(s.By) > 0 }
 	return e.What == extended || c.inChain(e.What) ||
@@ -128,7 +132,7 @@ func (c *caseState) roleMatters(e *event) bool {
 		e.Attrs["step"] != "" && slices.ContainsFunc(c.plan.Procedures, func(p plan.Procedure) bool { return slices.ContainsFunc(p.Steps, reserved) })
 }
 
-// canSee tells whether somebody may know of a case.
+// canSee reports whether the caller may see a case.
 func (e *Engine) canSee(who Caller, r *Row) bool {
 	switch {
 	case who.Staff:
@@ -139,7 +143,7 @@ func (e *Engine) canSee(who Caller, r *Row) bool {
 	return r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, who.Units...) && (r.Kind == KindIncident || !r.Sent.IsZero())
 }
 
-// unitOf is the unit for which a unit's user acts in this case.
+// unitOf returns the unit for which a unit's user acts in this case.
 func (c *caseState) unitOf(who Caller) string {
 	switch {
 	case who.Staff || len(who.Units) == 0:

@@ -10,15 +10,16 @@ import (
 )
 
 const (
-	maxCasesPerRound  = 100                   // whose chores go into one command
-	debounceDelay     = 10 * time.Millisecond // between two rounds, so that a burst of events is played once
-	leaderPoll        = time.Second           // how soon a new leader takes up what is owed
-	idlePoll          = time.Minute           // how soon a new calendar or a clock that was set is noticed
-	jobRetryDelay     = 10 * time.Second      // after a chore has failed
+	maxCasesPerRound  = 100                   // their jobs are committed in one command
+	debounceDelay     = 10 * time.Millisecond // between two rounds, so that a burst of events is replayed once
+	leaderPoll        = time.Second           // how soon a new leader takes over pending jobs
+	idlePoll          = time.Minute           // how soon a new calendar or a changed system clock is noticed
+	jobRetryDelay     = 10 * time.Second      // after a job has failed
 	archiveRetryDelay = time.Hour             // while a case waits to be archived
 )
 
-// Run keeps this node's rows current, and does what falls due while the node leads its site, until ctx ends.
+// Run keeps this node's rows current until ctx ends. While the node leads its site, it also runs the jobs that fall
+// due.
 func (e *Engine) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	slow, closed := goroutines.Group{Stop: cancel}, make(chan []*caseState, 1)
@@ -42,7 +43,8 @@ func (e *Engine) Run(ctx context.Context) error {
 	}
 }
 
-// runBackground does what reads the journal, so that no reminder waits for a segment: it keeps the catalogue, archives what it is handed, and follows alerts.
+// runBackground does the work that reads the journal, so that no reminder waits for an archive segment. It updates the
+// vault's index, archives the cases that it receives on closed, and follows alerts.
 func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) {
 	for list := []*caseState(nil); ; {
 		err := e.Vault.Update(ctx)
@@ -64,7 +66,7 @@ func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) 
 	}
 }
 
-// runRound does some of what is owed, and says when to look again.
+// runRound runs a batch of due jobs, and returns how long to wait before the next round.
 func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait time.Duration, err error) {
 	wait, isLeader, pending := idlePoll, e.IsLeader(), map[string][]*event{}
 	if err := e.withFreshIndex(ctx, func(x *index) {
@@ -75,7 +77,7 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 			if wait = min(wait, leaderPoll); !isLeader || len(pending) == maxCasesPerRound {
 				break
 			}
-			pending[f.number], f.retryAt, x.stale[f] = f.events, time.Now().Add(jobRetryDelay), true // the event of a chore that was done ends the rest
+			pending[f.number], f.retryAt, x.stale[f] = f.events, time.Now().Add(jobRetryDelay), true // the event of a completed job clears retryAt
 			if f.row != nil && e.limiter.wait(f.row.Site) > 0 {
 				f.retryAt = f.retryAt.Add(e.limiter.wait(f.row.Site))
 			}
@@ -98,13 +100,13 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 	if len(w.closed) > 0 {
 		select {
 		case closed <- w.closed:
-		default: // after their rest
+		default: // the archiver is busy; they are retried later
 		}
 	}
 	return 0, errors.Join(err, w.err, e.runJobs(ctx, &w))
 }
 
-// jobBatch is the chores of one round.
+// jobBatch holds the jobs of one round.
 type jobBatch struct {
 	receipts, marks []*change
 	notices         []Notice
@@ -112,7 +114,7 @@ type jobBatch struct {
 	err             error
 }
 
-// add returns how many events the chores of a case will take.
+// add adds the due jobs of a case, and returns the number of events that they will write.
 func (b *jobBatch) add(c *caseState) int {
 	clocks := c.clocks()
 	due, _ := c.dueJobs(clocks)
@@ -144,7 +146,8 @@ func (b *jobBatch) add(c *caseState) int {
 	return len(receipts.added) + len(marks.added)
 }
 
-// runJobs tells people before it notes that it has: a leader that falls in between costs a repeat, which the key makes harmless.
+// runJobs sends notices before it records them as sent. If the leader fails in between, a notice is sent again, which
+// its idempotency key makes harmless.
 func (e *Engine) runJobs(ctx context.Context, w *jobBatch) error {
 	receiptErr := e.commitChanges(ctx, w.receipts)
 	if len(w.notices) > 0 {
@@ -168,7 +171,7 @@ func (e *Engine) commitChanges(ctx context.Context, changes []*change) error {
 		return nil
 	}
 	_, err := e.Log.Append(ctx, "chores", all...)
-	if half := len(changes) / 2; errors.Is(err, acts.ErrFull) && half > 0 { // one full case must not hold up the others
+	if half := len(changes) / 2; errors.Is(err, acts.ErrFull) && half > 0 { // one full case must not block the others
 		return errors.Join(e.commitChanges(ctx, changes[:half]), e.commitChanges(ctx, changes[half:]))
 	}
 	return err

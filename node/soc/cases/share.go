@@ -7,29 +7,30 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// What one county may have in one case. Its own site refuses more, and no other counts more.
+// Quotas of one county in one case. The county's own site refuses further events, and other sites ignore them.
 const (
-	costlyEventsMax = 500    // of each costly sort
-	eventsMax       = 30_000 // of all others: as many as the log takes under three topics
+	costlyEventsMax = 500    // per category of costly events
+	eventsMax       = 30_000 // all other events: as many as the log accepts under three topics
 )
 
-// What one unit may have, so that it leaves room for the staff and for other units.
+// Quotas of one unit, which leave capacity for the staff and for other units.
 const (
-	unitCostlyEventsMax = 50 // in one case; all units together have half of costlyEventsMax
+	unitCostlyEventsMax = 50 // per case; all units together get half of costlyEventsMax
 	unitEventsMax       = 200
 	unitFilesMax        = 20
-	unitUnverifiedMax   = 10      // incidents, each of which has called the officer on duty
+	unitUnverifiedMax   = 10      // incidents, each of which has alerted the officer on duty
 	unitEventBytesMax   = 8 << 20 // in the ledger
 	unitFileBytesMax    = 128 << 20
 )
 
-// quotaKey names events that are counted together.
+// quotaKey identifies the events that count against one quota.
 type quotaKey struct {
 	county   identity.Site
 	category string
 }
 
-// quotaOf sets apart the events that take time by their square.
+// quotaOf returns the quota that an event counts against, and its limit. Events whose processing time is quadratic have
+// smaller quotas of their own.
 func (c *caseState) quotaOf(origin identity.Site, e *event) (s quotaKey, limit int) {
 	switch county := origin[:6]; {
 	case c.isEvaluated(e) && e.What != Recorded:
@@ -41,7 +42,8 @@ func (c *caseState) quotaOf(origin identity.Site, e *event) (s quotaKey, limit i
 	}
 }
 
-// refuseExcess never refuses a confirmation of a unit, of which there is one for each person and announcement.
+// refuseExcess refuses an event that exceeds a quota. Confirmations are exempt from the quotas of units, because there
+// is only one per person and announcement.
 func (c *caseState) refuseExcess(e *event) *Refusal {
 	placed := *e
 	placed.act.Origin = c.here
@@ -71,10 +73,10 @@ func (c *caseState) count(fits func(*event) bool) (n int) {
 	return n
 }
 
-// storageUsage is what a unit has in the ledger, in bytes.
+// storageUsage is the number of bytes that a unit has in the ledger.
 type storageUsage struct{ events, files int64 }
 
-// addUsage adds an event to its unit's weight, or with -1 takes it away.
+// addUsage adds an event to its unit's usage, or subtracts it if sign is -1.
 func (i *index) addUsage(e *event, sign int64) {
 	if e.usage != (storageUsage{}) {
 		w := i.unitUsage[e.Unit]
@@ -82,7 +84,7 @@ func (i *index) addUsage(e *event, sign int64) {
 	}
 }
 
-// checkStorageQuota refuses a change by a unit that has had its share of the ledger.
+// checkStorageQuota refuses a change by a unit that has used up its quota in the ledger.
 func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 	for _, ev := range ch.added {
 		if ev.Unit == "" || ev.What == confirmed {
@@ -99,7 +101,7 @@ func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 	return nil
 }
 
-// checkUnverified refuses one more incident of a unit while many of its own wait for the staff.
+// checkUnverified refuses a unit's new incident while too many of its incidents await verification by the staff.
 func (e *Engine) checkUnverified(ctx context.Context, who Caller) error {
 	if who.Staff {
 		return nil
@@ -117,16 +119,18 @@ func (e *Engine) checkUnverified(ctx context.Context, who Caller) error {
 	return err
 }
 
-// A county's cases get 300 receipts and notices at once, and then as many an hour: they take this site's room in the ledger, and its people's attention.
+// A county's cases get a burst of 300 receipts and notices, and then 300 an hour, because these use this site's ledger
+// space and its people's attention.
 const (
 	jobInterval    = 12 * time.Second
 	jobBurstWindow = time.Hour
 )
 
-// jobLimiter holds for each county below until when its chores are paid for. Only Run uses it.
+// jobLimiter rate-limits the jobs of each county below. It holds the time at which the county's allowance is full
+// again. Only Run uses it.
 type jobLimiter map[identity.Site]time.Time
 
-// wait is positive while a site's chores are put off.
+// wait returns a positive duration while a site's jobs are deferred.
 func (l jobLimiter) wait(site identity.Site) time.Duration {
 	return time.Until(l[site[:6]].Add(-jobBurstWindow))
 }

@@ -75,7 +75,8 @@ func (c *caseState) row(clocks []clock) Row {
 	return r
 }
 
-// stages are the same under every plan. The present one follows the last that was passed.
+// stages returns the case's stages, which are the same under every plan. The current stage follows the last completed
+// one.
 func (c *caseState) stages() (list []Phase) {
 	add := func(zh, en string, at time.Time) { list = append(list, Phase{Name: Word{zh, en}, At: at}) }
 	switch c.Kind {
@@ -118,7 +119,7 @@ func (c *caseState) stages() (list []Phase) {
 	return list
 }
 
-// firstReport is when an office first reported the verified incident.
+// firstReport returns when an office first reported the verified incident.
 func (c *caseState) firstReport() time.Time {
 	grading := c.first(verified, graded)
 	for _, e := range c.all(reported) {
@@ -139,7 +140,8 @@ func (c *caseState) zeroIfFuture(t time.Time) time.Time {
 // hopsMax bounds an attack path.
 const hopsMax = 200
 
-// path is the attack in the order of its steps. A group that is added again brings its newer count.
+// path returns the steps of the attack in order. A group that is added again replaces its earlier step with the newer
+// count.
 func (c *caseState) path() (hops []Hop) {
 	for _, e := range c.all(AlertsAdded, HopAdded) {
 		hop := Hop{At: e.At, Source: e.Attrs["source"], Target: e.Attrs["target"], How: e.Text}
@@ -164,14 +166,16 @@ func (c *caseState) members() (list []Member) {
 	return list
 }
 
-// canRead tells whether somebody may read an event. A unit reads its ticket; of other cases what it has said itself, and what was announced to it.
+// canRead reports whether the caller may read an event. A unit may read its ticket. In other cases it may read only its
+// own events and the announcements.
 func (c *caseState) canRead(who Caller, e *event) bool {
 	return who.Staff || e.What != notified && e.Reach == nil && c.Kind == KindTicket || isAnnouncement(e.What) || e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
-// objections judges each event again by all that came before it, some of which its site may not have known.
+// objections evaluates each event again against all earlier events, some of which its site may not have known, and
+// returns the refusals by event ID.
 func (c *caseState) objections() map[string]*Refusal {
-	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) { // below a warning its proposals are not known
+	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) { // sites below a warning's issuer do not know its proposals
 		return nil
 	}
 	found, before := map[string]*Refusal{}, c.evalCase
@@ -184,7 +188,7 @@ func (c *caseState) objections() map[string]*Refusal {
 	return found
 }
 
-// reachKey tells one result of a ticket's notice from the next.
+// reachKey identifies one delivery status of a ticket's notice.
 type reachKey struct{ sent, state string }
 
 func (c *caseState) timeline(who Caller, tasks []task) []Line {
@@ -217,7 +221,7 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	return lines
 }
 
-// show returns the case as somebody may see it. sites are those from this one down.
+// show returns the view of the case for the caller. sites lists this site and all below it.
 func (c *caseState) show(who Caller, sites []identity.Site) View {
 	clocks, tasks := c.clocks(), c.tasks(c.unitOf(who))
 	v := View{
@@ -288,7 +292,7 @@ func (c *caseState) tables() []plan.Table {
 	return c.plan.Levels.Tables
 }
 
-// redactFor keeps from a unit how the offices have done, and whom they have reached.
+// redactFor hides from a unit's user how the offices have performed and whom they have reached.
 func (r Row) redactFor(who Caller) Row {
 	if !who.Staff {
 		r.Reach, r.SourceIPs, r.TargetIPs, r.AssetNames = Reach{}, nil, nil, nil

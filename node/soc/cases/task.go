@@ -9,20 +9,21 @@ import (
 
 const stepPrefix = "step."
 
-// task is a Task with what ticks it off.
+// task is a Task with the entry that completes it.
 type task struct {
 	Task
 	entry Entry
-	needs string // an event, or another task
+	needs string // prerequisite: an event or another task
 }
 
-// tasks returns the steps of the procedure, the plan's duties, and what people have added. In a warning or period each site and each unit ticks off its own.
+// tasks returns the steps of the procedure, the plan's duties, and the tasks that users have added. In a warning or
+// period, each site and each unit completes them separately.
 func (c *caseState) tasks(unit string) (list []task) {
 	add := func(t Task, needs string) {
 		list = append(list, task{t, Entry{What: TaskDone, Attrs: map[string]string{"task": t.ID}}, needs})
 	}
 	if c.Kind == KindIncident && len(c.view.Procedures) > 0 {
-		p := c.view.Procedures[0] // steps are told apart by their number alone
+		p := c.view.Procedures[0] // steps are identified by their number alone
 		for i, s := range p.Steps {
 			n := strconv.Itoa(i + 1)
 			t := Task{ID: stepPrefix + n, Do: Word(s.Do), Owner: c.officeName(cmp.Or(s.By...)).ZH, Clause: p.Clause}
@@ -67,7 +68,7 @@ func (c *caseState) task(id string) *task {
 	return nil
 }
 
-// refuseBlockedTask says what a task still waits for.
+// refuseBlockedTask returns a refusal that names a task's unmet prerequisite, or nil.
 func (c *caseState) refuseBlockedTask(t *task) *Refusal {
 	if t.needs == "" || c.first(t.needs) != nil {
 		return nil

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// unitReport checks the incident that a unit's user reports, and returns it as it is opened. What cannot be kept is refused.
+// unitReport validates an incident that a unit's user reports, and returns the Opening to use. Values that a unit may
+// not set are refused.
 func (e *Engine) unitReport(who Caller, in Opening) (Opening, error) {
 	if in.Kind != KindIncident || len(who.Units) == 0 {
 		return Opening{}, staffOnly()

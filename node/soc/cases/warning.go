@@ -15,7 +15,7 @@ func isAnnouncement(what string) bool {
 	return oneOf(what, warningIssued, warningRaised, warningLowered, warningCleared)
 }
 
-// announcement is what the sites below were last told, and are to confirm.
+// announcement returns the latest event that was announced to the sites below, which they must confirm.
 func (c *caseState) announcement() *event {
 	if c.Kind == KindPeriod {
 		return c.first(opened)
@@ -23,7 +23,7 @@ func (c *caseState) announcement() *event {
 	return c.lastMatching(func(e *event) bool { return isAnnouncement(e.What) })
 }
 
-// proposal is the one that waits for a decision.
+// proposal returns the proposal that awaits a decision, or nil.
 func (c *caseState) proposal() *event {
 	if p := c.last(warningProposed); follows(p, c.announcement()) {
 		return p
@@ -31,7 +31,7 @@ func (c *caseState) proposal() *event {
 	return nil
 }
 
-// colour is the one in force, or before that the one intended.
+// colour returns the colour in force or, before the warning is issued, the intended one.
 func (c *caseState) colour() plan.Colour { return c.colourOf(cmp.Or(c.announcement(), c.proposal())) }
 
 func (c *caseState) nextColour() plan.Colour {
@@ -47,7 +47,8 @@ func (c *caseState) colourOf(e *event) plan.Colour {
 	return colour
 }
 
-// nextAnnouncement is what would follow from the proposal. To propose the colour in force is to propose its end.
+// nextAnnouncement returns the announcement that would follow from the proposal. Proposing the colour in force means
+// proposing to clear the warning.
 func (c *caseState) nextAnnouncement() string {
 	switch now, next := c.colour().Level, c.nextColour().Level; {
 	case c.announcement() == nil:
@@ -82,7 +83,7 @@ func (c *caseState) refuseWarning(e *event) *Refusal {
 	return nil
 }
 
-// confirmation returns that of a unit of this site, or with "" the site's own.
+// confirmation returns the confirmation by a unit of this site, or by the site itself if unit is "".
 func (c *caseState) confirmation(unit string) *event {
 	a := c.announcement()
 	return c.lastMatching(func(e *event) bool {
@@ -107,7 +108,7 @@ func (c *caseState) confirmationClocks(unit string) []clock {
 	return []clock{k}
 }
 
-// warningChains returns the chain of the change that is under way, or else of the last one.
+// warningChains returns the approval chain of the pending change, or else of the last one.
 func (c *caseState) warningChains() []chain {
 	past := c.all(warningIssued, warningRaised, warningLowered, warningCleared)
 	what, colour := c.nextAnnouncement(), c.nextColour()
@@ -137,7 +138,7 @@ func (c *caseState) warningChains() []chain {
 	return nil
 }
 
-// issuer is the role that announces the next colour.
+// issuer returns the role that announces the next colour.
 func (c *caseState) issuer() string {
 	for _, ch := range c.warningChains() {
 		for _, s := range ch.steps {
@@ -149,14 +150,14 @@ func (c *caseState) issuer() string {
 	return ""
 }
 
-// warningEntries lists what can be done about a warning or period at this site.
+// warningEntries lists the entries that are possible for a warning or period at this site.
 func (c *caseState) warningEntries(who Caller) (list []Entry) {
 	a := c.announcement()
 	if a == nil {
 		if len(c.warningChains()) == 0 {
 			list = append(list, Entry{What: warningIssued})
 		}
-		if c.first(verdictAsked) == nil { // else it is offered with its result
+		if c.first(verdictAsked) == nil { // otherwise offers lists it, with its result
 			list = append(list, Entry{What: assessed})
 		}
 		return append(list, Entry{What: Dismissed})
@@ -182,13 +183,13 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 	return list
 }
 
-// isAddressedTo tells whether a warning or period is for a site. Those on the way to a target have it too.
+// isAddressedTo reports whether a warning or period is for a site. Sites on the path to a target are included.
 func (c *caseState) isAddressedTo(site identity.Site) bool {
 	return c.tree.Contains(c.Site, site) &&
 		(len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, func(t identity.Site) bool { return c.tree.Contains(t, site) || c.tree.Contains(site, t) }))
 }
 
-// concerns tells whether a site shows the case at all.
+// concerns reports whether a site shows the case at all.
 func (c *caseState) concerns(site identity.Site) bool {
 	return c.tree.Carried(site, c.Site) || c.isAddressedTo(site)
 }
@@ -199,7 +200,7 @@ type addressee struct {
 	unit string
 }
 
-// addresseesOf returns whom a confirmation or reminder is about: sites below its own, and units of its own.
+// addresseesOf returns the targets of a confirmation or reminder: sites below its origin, and units of its origin.
 func (c *caseState) addresseesOf(e *event) (list []addressee) {
 	for _, to := range e.To {
 		list = append(list, addressee{e.origin(), to})
@@ -210,7 +211,7 @@ func (c *caseState) addresseesOf(e *event) (list []addressee) {
 	return list
 }
 
-// receivers says how far the last announcement has got at some sites, and at all that have answered.
+// receivers returns the status of the last announcement at the given sites, and at all sites that have answered.
 func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	a := c.announcement()
 	if a == nil {
@@ -259,7 +260,7 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	return list
 }
 
-// remindersShown bounds those of one receiver: a single event reminds thousands.
+// remindersShown bounds the reminders listed per receiver, because a single event can remind thousands.
 const remindersShown = 20
 
 func (r *Receiver) apply(e *event) {
@@ -278,16 +279,17 @@ func (r *Receiver) apply(e *event) {
 	}
 }
 
-// Addressee is a person to whom a notice has gone: one of the directory, an account, or both.
+// Addressee is a recipient of a notice: a person in the directory, an account, or both.
 type Addressee struct {
 	ID, Account string
 	Name, Unit  string
 }
 
-// code is how a confirmation by telephone names the person. No site's code and no unit's ID begins so.
+// code returns the name by which a confirmation by telephone refers to the person. No site code or unit ID begins with
+// "@".
 func (a Addressee) code() string { return "@" + cmp.Or(a.ID, a.Account) }
 
-// Confirmation says whether one person has confirmed the last announcement.
+// Confirmation records whether one person has confirmed the last announcement.
 type Confirmation struct {
 	Code      string    `json:"code" doc:"for to of a confirmation by telephone"`
 	Name      string    `json:"name"`
@@ -298,13 +300,13 @@ type Confirmation struct {
 	addressee Addressee
 }
 
-// ownConfirmations returns those of the last announcement that were entered at this site.
+// ownConfirmations returns the confirmations of the last announcement that were entered at this site.
 func (c *caseState) ownConfirmations() []*event {
 	id := c.announcement().id()
 	return slices.DeleteFunc(c.all(confirmed), func(e *event) bool { return e.origin() != c.here || e.Attrs["event"] != id })
 }
 
-// hasConfirmed tells whether a person has, for a unit or with "" for the site.
+// hasConfirmed reports whether a person has confirmed the last announcement for a unit, or for the site if unit is "".
 func (c *caseState) hasConfirmed(who Person, unit string) bool {
 	id := c.announcement().id()
 	return c.lastMatching(func(e *event) bool {
@@ -312,13 +314,14 @@ func (c *caseState) hasConfirmed(who Person, unit string) bool {
 	}) != nil
 }
 
-// confirmations lists who was notified of the last announcement at this site, and who else has confirmed it here.
+// confirmations lists the people who were notified of the last announcement at this site, and any others who have
+// confirmed it here.
 func (c *caseState) confirmations() (list []Confirmation) {
 	a := c.announcement()
 	if a == nil || c.notified == nil {
 		return nil
 	}
-	people, _ := c.notified(c.number + "/news/" + a.id()) // without them, those who have confirmed are still shown
+	people, _ := c.notified(c.number + "/news/" + a.id()) // on error, the people who have confirmed are still shown
 	byCode, byAccount := map[string]int{}, map[string]int{}
 	add := func(p Addressee) int {
 		if _, twice := byCode[p.code()]; !twice {
@@ -357,7 +360,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 	return list
 }
 
-// unconfirmedPeople returns who was notified and has not confirmed.
+// unconfirmedPeople returns the people who were notified and have not confirmed.
 func (c *caseState) unconfirmedPeople() (list []Addressee) {
 	for _, p := range c.confirmations() {
 		if p.Confirmed.IsZero() {

@@ -11,34 +11,35 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// Events of the program's own, which every plan has beside those it names. The comment says what an Entry brings.
+// Built-in events, which every plan has in addition to its own. Each comment lists the fields and attributes (attrs) of
+// the Entry.
 const (
-	Noted            = "noted"          // Text. The talk of a ticket too
+	Noted            = "noted"          // Text; also used for a ticket's conversation
 	Decided          = "decided"        // Text
-	Called           = "called"         // Text; said: answered. A call that is no report
-	Dismissed        = "dismissed"      // said: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
+	Called           = "called"         // Text; attrs: answered. A call that is not a report
+	Dismissed        = "dismissed"      // attrs: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
 	AlertsAdded      = "alerts added"   // Groups
-	HopAdded         = "hop added"      // Text; said: source, target
-	MemberJoined     = "member joined"  // said: name, duty, office, phone; or register and record
-	MemberLeft       = "member left"    // said: name
-	TaskAdded        = "task added"     // Text; said: owner, until, needs (an event or another task's ID)
-	TaskDone         = "task done"      // said: task
-	TaskReopened     = "task reopened"  // said: task
-	FileWithdrawn    = "file withdrawn" // said: sm3
-	DocumentApproved = "paper approved" // said: form, digest
-	Signed           = "signed"         // said: event. Signs an approval afterwards
-	Receipted        = "receipted"      // said: event. A person signs for a report
-	Corrected        = "corrected"      // said: event, reason, and what is right: at, level …
-	Faulted          = "faulted"        // said: finding (false, withheld), reason. From above
-	Reminded         = "reminded"       // To; none: all who have not confirmed
+	HopAdded         = "hop added"      // Text; attrs: source, target
+	MemberJoined     = "member joined"  // attrs: name, duty, office, phone; or register and record
+	MemberLeft       = "member left"    // attrs: name
+	TaskAdded        = "task added"     // Text; attrs: owner, until, needs (an event or another task's ID)
+	TaskDone         = "task done"      // attrs: task
+	TaskReopened     = "task reopened"  // attrs: task
+	FileWithdrawn    = "file withdrawn" // attrs: sm3
+	DocumentApproved = "paper approved" // attrs: form, digest
+	Signed           = "signed"         // attrs: event. Signs an approval afterwards
+	Receipted        = "receipted"      // attrs: event. A person signs for a report
+	Corrected        = "corrected"      // attrs: event, reason, and the corrected values (at, level …)
+	Faulted          = "faulted"        // attrs: finding (false, withheld), reason. Entered by a site above
+	Reminded         = "reminded"       // To; if empty, all who have not confirmed
 	PublicDrafted    = "public drafted" // Text
-	PublicCleared    = "public cleared" // by somebody else than who drafted
-	Recorded         = "register entry" // Fields; said: register, day, month, year, replaces
+	PublicCleared    = "public cleared" // must be entered by a person other than the author
+	Recorded         = "register entry" // Fields; attrs: register, day, month, year, replaces
 
 	UsersWarned        = "users warned"        // Text, for all people of the incident's unit
-	VulnerabilityAdded = "vulnerability added" // said: vulnerability. The incident closes after its own passed retest
+	VulnerabilityAdded = "vulnerability added" // attrs: vulnerability. It must pass its own retest before the incident can close
 	AttackersNamed     = "attackers named"     // Text: addresses and networks of an exercise's attacking team
-	Summarised         = "summarised"          // Text. Of a period
+	Summarised         = "summarised"          // Text: the summary of a period
 )
 
 // Events that the program enters by itself.
@@ -83,7 +84,7 @@ const (
 	released        = "information released"
 )
 
-// builtinEvents is what people read for those of the program's own events that they may enter.
+// builtinEvents holds the Chinese names of the built-in events that users may enter.
 var builtinEvents = map[string]string{
 	Noted: "添加记录", Decided: "决定", Called: "通话", Dismissed: "排除", AlertsAdded: "关联告警", HopAdded: "补充攻击路径", MemberJoined: "加入工作组",
 	MemberLeft: "退出工作组", TaskAdded: "添加任务", TaskDone: "完成任务", TaskReopened: "重开任务", FileWithdrawn: "撤回文件", DocumentApproved: "签批", Signed: "补签",
@@ -91,19 +92,19 @@ var builtinEvents = map[string]string{
 	UsersWarned: "通知本单位用户", VulnerabilityAdded: "登记漏洞", AttackersNamed: "登记攻击队地址", Summarised: "提交总结",
 }
 
-// builtinTerms is the same for the program's other words.
+// builtinTerms holds the Chinese names of the other built-in terms.
 var builtinTerms = map[string]string{
 	opened: "建档", fileAdded: "添加文件", delivered: "送达", notified: "提醒",
 	"false alarm": "误报", "handed over": "已转交", "withdrawn": "已撤回", "false": "谎报", "withheld": "瞒报",
 }
 
-// Ways of reporting that the program tells apart.
+// Reporting channels that the program distinguishes.
 const (
 	byPhone   = "phone"
 	inWriting = "written"
 )
 
-// localize returns a stored name of one of the plan's chapters in both languages.
+// localize returns a stored name from one of the plan's chapters in both languages.
 func localize(p *plan.Plan, chapter, name string) Word {
 	if zh := p.Say(chapter, name); zh != name {
 		return Word{zh, name}
@@ -111,7 +112,7 @@ func localize(p *plan.Plan, chapter, name string) Word {
 	return Word{cmp.Or(builtinEvents[name], builtinTerms[name], name), name}
 }
 
-// localizeValue is say for what an event says under a key.
+// localizeValue is like localize, for the value of an event's attribute.
 func localizeValue(p *plan.Plan, key, value string) Word {
 	if f, ok := p.Fact(key); ok {
 		if f.Kind == plan.FactBool {
@@ -136,7 +137,7 @@ func localizeSpan(p *plan.Plan, s plan.Span) Word {
 	return Word{fmt.Sprintf("%d %s", s.N, spanUnits[s.Unit]), s.String()}
 }
 
-// localizeCycle is 每年 for one year, and 每 6 个月 for six months.
+// localizeCycle formats a recurring span: 每年 for one year, and 每 6 个月 for six months.
 func localizeCycle(p *plan.Plan, s plan.Span) Word {
 	every := localizeSpan(p, s)
 	if s.N == 1 {
