@@ -14,7 +14,7 @@ var shippedDigests = sync.OnceValue(func() (list []string) {
 		"a6615a33c576f412f2144429bbad288d7ec253e0f58fb987b48fea3534afd155", "36a55d4add857aae968b5378eed84fb3615d1950a64b0d321ef74b2c506f2ae9",
 	}
 	for _, id := range plan.Shipped() {
-		if e, err := shipped(id); err == nil {
+		if e, err := shippedEdition(id); err == nil {
 			list = append(list, e.Digest)
 		}
 	}
@@ -23,8 +23,8 @@ var shippedDigests = sync.OnceValue(func() (list []string) {
 
 // Check says where a plan that came with the case of a site below departs from what the plans in force here fix or limit. While none is issued, the plans
 // that come with the program, or came with an earlier release, pass too.
-func (l *Service) Check(attached *Edition) error {
-	here := l.InForce()
+func (s *Service) Check(attached *Edition) error {
+	here := s.InForce()
 	if attached.Digest == here.Digest {
 		return nil
 	}

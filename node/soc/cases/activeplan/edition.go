@@ -27,13 +27,13 @@ type Edition struct {
 	Digest string
 	Issuer string // "": configured
 
-	texts [][]byte   // its own first
-	key   policy.Key // of the document in which it came
-	issue uint64     // the version of that
-	above []*Edition // that it was held to
+	texts         [][]byte   // its own first
+	key           policy.Key // of the document in which it came
+	policyVersion uint64     // the version of that
+	above         []*Edition // that it was held to
 }
 
-func read(file string, text []byte, base func(id string) (*Edition, error)) (*Edition, error) {
+func readEdition(file string, text []byte, base func(id string) (*Edition, error)) (*Edition, error) {
 	e := &Edition{texts: [][]byte{text}}
 	var err error
 	if e.Plan, err = plan.Read(file, text, func(id string) (*plan.Plan, error) {
@@ -46,7 +46,7 @@ func read(file string, text []byte, base func(id string) (*Edition, error)) (*Ed
 	}); err != nil {
 		return nil, err
 	}
-	all := e.joined()
+	all := e.joinedTexts()
 	if len(e.texts) > textsMax || len(all) > textBytesMax || bytes.IndexByte(text, 0) >= 0 || len(e.Pack()) > wire.ActBodyBytesMax {
 		return nil, fmt.Errorf("%s cannot travel with a case: it may stand on %d plans, and take %d KiB with them when compressed", file, textsMax-1, wire.ActBodyBytesMax>>10)
 	}
@@ -56,23 +56,23 @@ func read(file string, text []byte, base func(id string) (*Edition, error)) (*Ed
 	return e, nil
 }
 
-func shipped(id string) (*Edition, error) {
+func shippedEdition(id string) (*Edition, error) {
 	text, err := plan.ShippedText(id)
 	if err != nil {
 		return nil, err
 	}
-	return read(id+".yaml", text, shipped)
+	return readEdition(id+".yaml", text, shippedEdition)
 }
 
 func digest(joined []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(joined)) }
 
-func (e *Edition) joined() []byte { return bytes.Join(e.texts, []byte{0}) }
+func (e *Edition) joinedTexts() []byte { return bytes.Join(e.texts, []byte{0}) }
 
 // Pack returns what Unpack reads.
 func (e *Edition) Pack() []byte {
 	var b bytes.Buffer
 	w, _ := flate.NewWriter(&b, flate.DefaultCompression) // the level is valid, and a buffer takes everything
-	_, _ = w.Write(e.joined())
+	_, _ = w.Write(e.joinedTexts())
 	_ = w.Close()
 	return b.Bytes()
 }
@@ -86,12 +86,12 @@ func Unpack(packed []byte, want string) (*Edition, error) {
 	if digest(all) != want {
 		return nil, fmt.Errorf("unpack a plan: it has not the digest %.64s", want)
 	}
-	return stacked(bytes.SplitN(all, []byte{0}, textsMax))
+	return readTextChain(bytes.SplitN(all, []byte{0}, textsMax))
 }
 
-func stacked(texts [][]byte) (*Edition, error) {
+func readTextChain(texts [][]byte) (*Edition, error) {
 	if len(texts) == 0 {
 		return nil, errors.New("it did not come with the plan")
 	}
-	return read("plan", texts[0], func(string) (*Edition, error) { return stacked(texts[1:]) })
+	return readEdition("plan", texts[0], func(string) (*Edition, error) { return readTextChain(texts[1:]) })
 }

@@ -32,7 +32,7 @@ func Open(name string) (*Service, error) {
 	l := &Service{holidays: holidays}
 	if name = cmp.Or(name, "default"); slices.Contains(plan.Shipped(), name) {
 		l.configured = sync.OnceValue(func() *Edition {
-			e, _ := shipped(name) // a test reads each
+			e, _ := shippedEdition(name) // a test reads each
 			return e
 		})
 		return l, nil
@@ -41,45 +41,45 @@ func Open(name string) (*Service, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the plan, which is none of %v: %w", plan.Shipped(), err)
 	}
-	e, err := read(name, text, shipped)
+	e, err := readEdition(name, text, shippedEdition)
 	l.configured = func() *Edition { return e }
 	return l, err
 }
 
 // InForce returns the plan under which cases are opened now.
-func (l *Service) InForce() *Edition {
-	if e := l.issued.Load(); e != nil {
+func (s *Service) InForce() *Edition {
+	if e := s.issued.Load(); e != nil {
 		return e
 	}
-	return l.configured()
+	return s.configured()
 }
 
 // Calendar returns the one by which all cases count.
-func (l *Service) Calendar() *plan.Calendar { return cmp.Or(l.calendar.Load(), l.holidays) }
+func (s *Service) Calendar() *plan.Calendar { return cmp.Or(s.calendar.Load(), s.holidays) }
 
 // Plans builds documents of policy.KindPlan.
-func (l *Service) Plans() policy.Builder { return nearest[Edition]{&l.issued, readIssued} }
+func (s *Service) Plans() policy.Builder { return nearestIssuerBuilder[Edition]{&s.issued, readIssued} }
 
 // Calendars builds documents of policy.KindCalendar.
-func (l *Service) Calendars() policy.Builder {
-	return nearest[plan.Calendar]{&l.calendar, func(d policy.Document, _ []*plan.Calendar) (*plan.Calendar, error) {
+func (s *Service) Calendars() policy.Builder {
+	return nearestIssuerBuilder[plan.Calendar]{&s.calendar, func(d policy.Document, _ []*plan.Calendar) (*plan.Calendar, error) {
 		return plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
 	}}
 }
 
 func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
-	e, err := read(d.Name, d.Body, func(id string) (*Edition, error) {
+	e, err := readEdition(d.Name, d.Body, func(id string) (*Edition, error) {
 		for _, a := range slices.Backward(above) {
 			if a.ID == id {
 				return a, nil
 			}
 		}
-		return shipped(id)
+		return shippedEdition(id)
 	})
 	if err != nil {
 		return nil, err
 	}
-	e.Issuer, e.key, e.issue, e.above = d.Issuer, d.Key, d.Version, above
+	e.Issuer, e.key, e.policyVersion, e.above = d.Issuer, d.Key, d.Version, above
 	for _, a := range above {
 		if err := e.Against(a.Plan); err != nil && a.Issuer != d.Issuer {
 			return nil, fmt.Errorf("the plan of %s does not allow it: %w", a.Issuer, err)
@@ -88,13 +88,13 @@ func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
 	return e, nil
 }
 
-// nearest puts the document of the lowest issuer into force; of several of one issuer, the last by name.
-type nearest[T any] struct {
+// nearestIssuerBuilder puts the document of the lowest issuer into force; of several of one issuer, the last by name.
+type nearestIssuerBuilder[T any] struct {
 	inForce *atomic.Pointer[T]
 	read    func(d policy.Document, above []*T) (*T, error)
 }
 
-func (n nearest[T]) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
+func (n nearestIssuerBuilder[T]) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var all []*T
 	var last *T
 	refused := map[policy.Key]string{}

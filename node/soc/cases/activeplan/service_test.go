@@ -28,15 +28,15 @@ func TestTheNearestCalendarCounts(t *testing.T) {
 }
 
 func FuzzUnpack(f *testing.F) {
-	e, err := shipped("l")
+	e, err := shippedEdition("l")
 	if err != nil {
 		f.Fatal(err)
 	}
-	f.Add(e.joined())
+	f.Add(e.joinedTexts())
 	f.Add(e.Document) // without the plan it is based on
 	f.Fuzz(func(t *testing.T, joined []byte) {
 		packed := (&Edition{texts: [][]byte{joined}}).Pack()
-		if _, err := Unpack(packed, digest(joined)); err != nil && bytes.Equal(joined, e.joined()) {
+		if _, err := Unpack(packed, digest(joined)); err != nil && bytes.Equal(joined, e.joinedTexts()) {
 			t.Error(err)
 		}
 		if _, err := Unpack(packed, "another"); err == nil {

@@ -26,32 +26,32 @@ type Reader struct {
 
 // Study lays out a draft beside the plan in force, or an issue of that beside the one before.
 func (r *Reader) Study(q outline.Query) (outline.Study, error) {
-	now := r.InForce()
-	s := outline.Study{Issuer: now.Issuer, Name: now.key.Name, Calendar: r.Calendar().Last()}
-	versions, bodies, err := r.issues(now.key)
+	current := r.InForce()
+	s := outline.Study{Issuer: current.Issuer, Name: current.key.Name, Calendar: r.Calendar().Last()}
+	versions, bodies, err := r.versionHistory(current.key)
 	if err != nil {
 		return s, err
 	}
-	asked := slices.IndexFunc(versions, func(v outline.Version) bool { return v.Version == cmp.Or(q.Version, now.issue) })
-	shown, before := now, now
+	requested := slices.IndexFunc(versions, func(v outline.Version) bool { return v.Version == cmp.Or(q.Version, current.policyVersion) })
+	shown, before := current, current
 	switch {
 	case q.Draft != "":
-		above := now.above
-		if now.Issuer != "" && now.Issuer != r.Site.String() {
-			above = append(slices.Clip(above), now)
+		above := current.above
+		if current.Issuer != "" && current.Issuer != r.Site.String() {
+			above = append(slices.Clip(above), current)
 		}
 		shown, err = readIssued(policy.Document{Key: policy.Key{Issuer: r.Site.String(), Name: "draft"}, Body: []byte(q.Draft)}, above)
 		if err == nil && len(shown.Notify.Problems) > 0 {
 			err = shown.Notify.Problems
 		}
-	case asked >= 0:
-		shown, err = readIssued(policy.Document{Key: now.key, Body: bodies[asked]}, now.above)
-		before = r.predecessor(now, bodies[asked+1:])
+	case requested >= 0:
+		shown, err = readIssued(policy.Document{Key: current.key, Body: bodies[requested]}, current.above)
+		before = r.predecessor(current, bodies[requested+1:])
 	}
 	if err != nil {
-		s.Mistakes, shown, before = outline.Mistakes(err), now, now
+		s.Mistakes, shown, before = outline.Mistakes(err), current, current
 	}
-	s.Versions, s.Outline, s.InForce = versions, outline.Of(shown.Plan), shown.Digest == now.Digest
+	s.Versions, s.Outline, s.InForce = versions, outline.Of(shown.Plan), shown.Digest == current.Digest
 	if before != shown {
 		s.Before, s.Changes = before.Version, outline.Changes(before.Plan, shown.Plan)
 	}
@@ -67,23 +67,23 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 }
 
 // predecessor is the newest earlier issue that can be read, or what would be in force without the document.
-func (r *Reader) predecessor(now *Edition, earlier [][]byte) *Edition {
+func (r *Reader) predecessor(current *Edition, earlier [][]byte) *Edition {
 	for _, body := range earlier {
-		if e, err := readIssued(policy.Document{Key: now.key, Body: body}, now.above); err == nil {
+		if e, err := readIssued(policy.Document{Key: current.key, Body: body}, current.above); err == nil {
 			return e
 		}
 	}
-	if len(now.above) > 0 {
-		return now.above[len(now.above)-1]
+	if len(current.above) > 0 {
+		return current.above[len(current.above)-1]
 	}
 	return r.configured()
 }
 
-// issues returns what the ledger keeps of a document, the newest first.
-func (r *Reader) issues(key policy.Key) (versions []outline.Version, bodies [][]byte, err error) {
+// versionHistory returns what the ledger keeps of a document, the newest first.
+func (r *Reader) versionHistory(key policy.Key) (versions []outline.Version, bodies [][]byte, err error) {
 	err = r.Documents.View(func(b *bbolt.Bucket) error {
-		kept, err := issue.History(b, issue.Key{Issuer: identity.Site(key.Issuer), Kind: key.Kind, Name: key.Name})
-		for _, d := range kept {
+		history, err := issue.History(b, issue.Key{Issuer: identity.Site(key.Issuer), Kind: key.Kind, Name: key.Name})
+		for _, d := range history {
 			body, err := issue.Body(b, r.Sealer, d)
 			if err != nil {
 				return err
