@@ -9,7 +9,7 @@ import (
 )
 
 var shippedDigests = sync.OnceValue(func() (list []string) {
-	list = []string{ // default, j1, j2 and l in version 1
+	list = []string{ // digests of version 1 of the plans default, j1, j2 and l
 		"1a47a5cf97860f5f143cea6930046ec39a8aac556c777b33bd3ceeedb9168cb8", "d79c728e387474b5397427749d2c501c7d4f01cd61d8f680b903068446738305",
 		"a6615a33c576f412f2144429bbad288d7ec253e0f58fb987b48fea3534afd155", "36a55d4add857aae968b5378eed84fb3615d1950a64b0d321ef74b2c506f2ae9",
 	}
@@ -21,8 +21,8 @@ var shippedDigests = sync.OnceValue(func() (list []string) {
 	return list
 })
 
-// Check says where a plan that came with the case of a site below departs from what the plans in force here fix or limit. While none is issued, the plans
-// that come with the program, or came with an earlier release, pass too.
+// Check returns an error if the plan attached to a case from a site below violates the constraints of the plans in
+// force here. While no plan has been issued, the built-in plans of this and earlier releases are accepted too.
 func (s *Service) Check(attached *Edition) error {
 	here := s.InForce()
 	if attached.Digest == here.Digest {

@@ -1,7 +1,9 @@
-// Package activeplan knows which emergency plan and which calendar are in force at a site, and packs a plan so that a case can take it along.
+// Package activeplan tracks the emergency plan and the calendar that are in force at a site, and packs a plan so that
+// it can be attached to a case.
 //
-// Both are issued down the tree like any policy. The nearest issuer's is in force, provided it keeps what the plans above it have fixed; where nobody has issued
-// one, the configured plan and the program's calendar are. What a plan means is the business of node/soc/plan.
+// Both are issued down the tree like any policy. The version from the nearest issuer is in force, provided that it
+// respects the constraints of the plans above it. If none has been issued, the configured plan and the built-in
+// calendar apply. Package node/soc/plan interprets the plans.
 //
-// Concurrency: any goroutine may use a Service; an Edition never changes.
+// Concurrency: a Service is safe for concurrent use, and an Edition is immutable.
 package activeplan

@@ -15,22 +15,23 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Bounds of an edition.
+// Size limits of an edition.
 const (
 	textsMax     = 6
-	textBytesMax = 1 << 20 // all together
+	textBytesMax = 1 << 20 // for all texts together
 )
 
-// Edition is a plan with the texts of those it is based on, so that it reads the same at every site and in every later version of the program.
+// Edition is a plan together with the texts of the plans that it is based on, so that every site and every later
+// release interprets it in the same way.
 type Edition struct {
 	*plan.Plan
 	Digest string
-	Issuer string // "": configured
+	Issuer string // "" for the configured plan
 
-	texts         [][]byte   // its own first
-	key           policy.Key // of the document in which it came
-	policyVersion uint64     // the version of that
-	above         []*Edition // that it was held to
+	texts         [][]byte   // its own text first
+	key           policy.Key // the policy that delivered it
+	policyVersion uint64     // the version of that policy
+	above         []*Edition // the higher plans that it was checked against
 }
 
 func readEdition(file string, text []byte, base func(id string) (*Edition, error)) (*Edition, error) {
@@ -68,16 +69,16 @@ func digest(joined []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(joined
 
 func (e *Edition) joinedTexts() []byte { return bytes.Join(e.texts, []byte{0}) }
 
-// Pack returns what Unpack reads.
+// Pack returns the edition's texts, compressed, for Unpack.
 func (e *Edition) Pack() []byte {
 	var b bytes.Buffer
-	w, _ := flate.NewWriter(&b, flate.DefaultCompression) // the level is valid, and a buffer takes everything
+	w, _ := flate.NewWriter(&b, flate.DefaultCompression) // no errors: the level is valid, and writes to a buffer cannot fail
 	_, _ = w.Write(e.joinedTexts())
 	_ = w.Close()
 	return b.Bytes()
 }
 
-// Unpack reads an edition that is to have a digest.
+// Unpack decodes the output of Pack, and checks that it has the digest want.
 func Unpack(packed []byte, want string) (*Edition, error) {
 	all, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(packed)), textBytesMax))
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Service is the plan and the calendar of a site.
+// Service holds the emergency plan and the calendar of a site.
 type Service struct {
 	configured func() *Edition
 	issued     atomic.Pointer[Edition]
@@ -23,7 +23,8 @@ type Service struct {
 	calendar   atomic.Pointer[plan.Calendar]
 }
 
-// Open returns a library whose plan is one that comes with the program ("" is the default one), or a file.
+// Open returns a Service with the given configured plan. name is either a built-in plan ("" for the default one) or the
+// path of a file.
 func Open(name string) (*Service, error) {
 	holidays, err := plan.Holidays()
 	if err != nil {
@@ -32,7 +33,7 @@ func Open(name string) (*Service, error) {
 	l := &Service{holidays: holidays}
 	if name = cmp.Or(name, "default"); slices.Contains(plan.Shipped(), name) {
 		l.configured = sync.OnceValue(func() *Edition {
-			e, _ := shippedEdition(name) // a test reads each
+			e, _ := shippedEdition(name) // a test verifies that every built-in plan parses
 			return e
 		})
 		return l, nil
@@ -46,7 +47,7 @@ func Open(name string) (*Service, error) {
 	return l, err
 }
 
-// InForce returns the plan under which cases are opened now.
+// InForce returns the plan under which new cases are opened.
 func (s *Service) InForce() *Edition {
 	if e := s.issued.Load(); e != nil {
 		return e
@@ -54,13 +55,13 @@ func (s *Service) InForce() *Edition {
 	return s.configured()
 }
 
-// Calendar returns the one by which all cases count.
+// Calendar returns the calendar by which the deadlines of all cases are computed.
 func (s *Service) Calendar() *plan.Calendar { return cmp.Or(s.calendar.Load(), s.holidays) }
 
-// Plans builds documents of policy.KindPlan.
+// Plans returns the builder for policies of kind policy.KindPlan.
 func (s *Service) Plans() policy.Builder { return nearestIssuerBuilder[Edition]{&s.issued, readIssued} }
 
-// Calendars builds documents of policy.KindCalendar.
+// Calendars returns the builder for policies of kind policy.KindCalendar.
 func (s *Service) Calendars() policy.Builder {
 	return nearestIssuerBuilder[plan.Calendar]{&s.calendar, func(d policy.Document, _ []*plan.Calendar) (*plan.Calendar, error) {
 		return plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
@@ -88,7 +89,8 @@ func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
 	return e, nil
 }
 
-// nearestIssuerBuilder puts the document of the lowest issuer into force; of several of one issuer, the last by name.
+// nearestIssuerBuilder activates the policy of the issuer that is lowest in the tree. Among several from one issuer,
+// the last by name wins.
 type nearestIssuerBuilder[T any] struct {
 	inForce *atomic.Pointer[T]
 	read    func(d policy.Document, above []*T) (*T, error)

@@ -15,16 +15,16 @@ import (
 	"fengsui/node/soc/plan/outline"
 )
 
-// Reader shows a site's plan to people.
+// Reader presents a site's plan for display.
 type Reader struct {
 	*Service
 	Site      identity.Site
 	Documents *ledger.Handle
 	Sealer    issue.Sealer
-	Held      func(role string) bool // by somebody in the directory
+	Held      func(role string) bool // reports whether a person in the directory holds the role
 }
 
-// Study lays out a draft beside the plan in force, or an issue of that beside the one before.
+// Study compares a draft with the plan in force, or an issued version of that plan with the previous version.
 func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	current := r.InForce()
 	s := outline.Study{Issuer: current.Issuer, Name: current.key.Name, Calendar: r.Calendar().Last()}
@@ -66,7 +66,8 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 	return s, nil
 }
 
-// predecessor is the newest earlier issue that can be read, or what would be in force without the document.
+// predecessor returns the newest earlier version that can be parsed, or else the plan that would be in force without
+// this policy.
 func (r *Reader) predecessor(current *Edition, earlier [][]byte) *Edition {
 	for _, body := range earlier {
 		if e, err := readIssued(policy.Document{Key: current.key, Body: body}, current.above); err == nil {
@@ -79,7 +80,7 @@ func (r *Reader) predecessor(current *Edition, earlier [][]byte) *Edition {
 	return r.configured()
 }
 
-// versionHistory returns what the ledger keeps of a document, the newest first.
+// versionHistory returns the versions of a policy that the ledger retains, newest first.
 func (r *Reader) versionHistory(key policy.Key) (versions []outline.Version, bodies [][]byte, err error) {
 	err = r.Documents.View(func(b *bbolt.Bucket) error {
 		history, err := issue.History(b, issue.Key{Issuer: identity.Site(key.Issuer), Kind: key.Kind, Name: key.Name})
