@@ -134,7 +134,7 @@ func (c *caseState) stored() (item archive.Item, err error) {
 	}
 	row := c.row(c.clocks())
 	item.Order, item.Tags, row.Urgent = row.sortKey(), row.tags(), nil
-	item.Card, err = json.Marshal(row)
+	item.Summary, err = json.Marshal(row)
 	return item, err
 }
 

@@ -52,7 +52,7 @@ func BenchmarkLists(b *testing.B) {
 		items := make([]archive.Item, 1000)
 		for i := range items {
 			row.Number, row.Opened = fmt.Sprintf("%s-1999-%07d", county, batch*1000+i), row.Opened.Add(time.Minute)
-			items[i] = archive.Item{Name: row.Number, Order: row.sortKey(), Tags: row.tags(), Card: must(json.Marshal(row)), Content: []byte("[]")}
+			items[i] = archive.Item{Name: row.Number, Order: row.sortKey(), Tags: row.tags(), Summary: must(json.Marshal(row)), Content: []byte("[]")}
 		}
 		must(0, s.Vault.Put(b.Context(), items...))
 		s.mu.Lock()

@@ -152,7 +152,7 @@ func (e *Engine) walk(ctx context.Context, who Caller, f Filter, maxArchiveRows 
 	}
 	var readErr error
 	if f.State != "open" {
-		err = e.Vault.Cards(from, before, f.tags(who), func(encoded []byte) bool {
+		err = e.Vault.ScanSummaries(from, before, f.tags(who), func(encoded []byte) bool {
 			var r Row
 			if readErr = cmp.Or(json.Unmarshal(encoded, &r), ctx.Err()); readErr != nil {
 				return false

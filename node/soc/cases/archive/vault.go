@@ -30,12 +30,12 @@ type Item struct {
 	Name    string          `json:"name"`
 	Order   string          `json:"order,omitempty"` // its place in lists; "": it is in none
 	Tags    []string        `json:"tags,omitempty"`
-	Card    json.RawMessage `json:"card,omitempty"` // what lists show
+	Summary json.RawMessage `json:"card,omitempty"` // what lists show
 	Content []byte          `json:"-"`
 }
 
-// label stands before each piece of an item's content.
-type label struct {
+// pieceHeader stands before each piece of an item's content.
+type pieceHeader struct {
 	Item
 	Digest []byte `json:"digest"`
 	Piece  int    `json:"piece"`
@@ -65,7 +65,7 @@ func (v *Vault) Put(ctx context.Context, items ...Item) error {
 	for _, item := range items {
 		sum, pieces := gmcrypto.SM3(item.Content), slices.Collect(slices.Chunk(item.Content, pieceBytes))
 		for i, piece := range pieces {
-			head, err := json.Marshal(label{item, sum[:], i, len(pieces)})
+			head, err := json.Marshal(pieceHeader{item, sum[:], i, len(pieces)})
 			if err != nil {
 				return fmt.Errorf("label %s: %w", item.Name, err)
 			}
@@ -78,7 +78,7 @@ func (v *Vault) Put(ctx context.Context, items ...Item) error {
 	return v.Update(ctx)
 }
 
-func (v *Vault) open(record []byte) (l label, piece []byte, err error) {
+func (v *Vault) decodeRecord(record []byte) (l pieceHeader, piece []byte, err error) {
 	plain, err := v.sealer.Open(nil, record, []byte(sealContext))
 	if err != nil {
 		return l, nil, err
@@ -96,11 +96,11 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 	}
 	var content, want []byte
 	for _, at := range positions {
-		record, err := v.record(ctx, at)
+		record, err := v.recordAt(ctx, at)
 		if err != nil {
 			return nil, err
 		}
-		l, piece, err := v.open(record)
+		l, piece, err := v.decodeRecord(record)
 		if err != nil {
 			return nil, fmt.Errorf("read %s in the archive: %w", name, err)
 		}
@@ -112,7 +112,7 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 	return content, nil
 }
 
-func (v *Vault) record(ctx context.Context, at uint64) (found []byte, err error) {
+func (v *Vault) recordAt(ctx context.Context, at uint64) (found []byte, err error) {
 	_, err = v.journal.Read(ctx, at, func(position uint64, record []byte) bool {
 		if position == at {
 			found = bytes.Clone(record)
@@ -125,8 +125,8 @@ func (v *Vault) record(ctx context.Context, at uint64) (found []byte, err error)
 	return found, err
 }
 
-// entriesAtOnce go into the catalogue in one transaction.
-const entriesAtOnce = 5000
+// catalogueBatchSize go into the catalogue in one transaction.
+const catalogueBatchSize = 5000
 
 // Update brings the catalogue up to the end of the journal.
 func (v *Vault) Update(ctx context.Context) error {
@@ -141,7 +141,7 @@ func (v *Vault) Update(ctx context.Context) error {
 			return err
 		}
 	}
-	for again := true; ; {
+	for canRetry := true; ; {
 		if v.broken.Load() {
 			v.next = 1
 			if err := v.discard(); err != nil {
@@ -150,38 +150,38 @@ func (v *Vault) Update(ctx context.Context) error {
 		}
 		var batch []entry
 		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
-			if l, _, err := v.open(record); err == nil { // else of an earlier life of the site, whose key is gone
-				batch = append(batch, entry{l, position, markOf(record), v.blind(l.Tags), v.sealer.Seal(nil, l.Card, []byte(l.Order))})
+			if l, _, err := v.decodeRecord(record); err == nil { // else of an earlier life of the site, whose key is gone
+				batch = append(batch, entry{l, position, recordMark(record), v.blindTags(l.Tags), v.sealer.Seal(nil, l.Summary, []byte(l.Order))})
 			}
-			return len(batch) < entriesAtOnce
+			return len(batch) < catalogueBatchSize
 		})
 		if err == nil && len(batch) > 0 {
-			err = v.enter(batch)
+			err = v.addEntries(batch)
 		}
-		if again && v.broken.Load() {
-			again = false
+		if canRetry && v.broken.Load() {
+			canRetry = false
 			continue
 		}
 		if err != nil {
 			return fmt.Errorf("catalogue the archive: %w", err)
 		}
-		if v.next = next; len(batch) < entriesAtOnce {
+		if v.next = next; len(batch) < catalogueBatchSize {
 			return nil
 		}
 	}
 }
 
-// markOf tells a record from all others by the end of its seal.
-func markOf(record []byte) []byte { return bytes.Clone(record[max(0, len(record)-16):]) }
+// recordMark tells a record from all others by the end of its seal.
+func recordMark(record []byte) []byte { return bytes.Clone(record[max(0, len(record)-16):]) }
 
 // resume goes on where the catalogue ends if the journal has the same record there. After a restore it has not.
 func (v *Vault) resume(ctx context.Context) error {
-	if position, mark := v.last(); position > 0 {
-		record, err := v.record(ctx, position)
+	if position, mark := v.lastIndexed(); position > 0 {
+		record, err := v.recordAt(ctx, position)
 		if err != nil && !errors.Is(err, ErrUnknown) {
 			return err
 		}
-		if bytes.Equal(markOf(record), mark) {
+		if bytes.Equal(recordMark(record), mark) {
 			v.next = position + 1
 			return nil
 		}
@@ -192,7 +192,7 @@ func (v *Vault) resume(ctx context.Context) error {
 
 const tagBytes = 4
 
-func (v *Vault) blind(tags []string) []byte {
+func (v *Vault) blindTags(tags []string) []byte {
 	var b []byte
 	for _, tag := range tags {
 		b = append(b, v.sealer.BlindIndex("vault", []byte(tag))[:tagBytes]...)
@@ -200,13 +200,13 @@ func (v *Vault) blind(tags []string) []byte {
 	return b
 }
 
-// Cards shows the cards with from <= order < before that have all the tags, the last first, while each returns true. Rarely one without them is among these.
-func (v *Vault) Cards(from, before string, tags []string, each func(card []byte) bool) error {
-	var failed error
-	err := v.scan([]byte(from), []byte(before), v.blind(tags), func(order, sealed []byte) bool {
-		var card []byte
-		card, failed = v.sealer.Open(nil, sealed, order)
-		return failed == nil && each(card)
+// ScanSummaries shows the cards with from <= order < before that have all the tags, the last first, while each returns true. Rarely one without them is among these.
+func (v *Vault) ScanSummaries(from, before string, tags []string, each func(summary []byte) bool) error {
+	var openErr error
+	err := v.scan([]byte(from), []byte(before), v.blindTags(tags), func(order, sealed []byte) bool {
+		var summary []byte
+		summary, openErr = v.sealer.Open(nil, sealed, order)
+		return openErr == nil && each(summary)
 	})
-	return errors.Join(err, failed)
+	return errors.Join(err, openErr)
 }

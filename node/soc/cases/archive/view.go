@@ -16,12 +16,12 @@ import (
 
 // The catalogue's one bucket. Tags lie apart from cards, so that a search reads few pages.
 const (
-	bucket      = "catalogue"
-	prefixName  = "n" // name → digest of the newest whole content
-	prefixPiece = "p" // name, digest, piece → position
-	prefixTags  = "t" // order → blinded tags
-	prefixCard  = "c" // order → sealed card
-	keyLast     = "l" // → position and mark of the last record
+	bucket        = "catalogue"
+	prefixName    = "n" // name → digest of the newest whole content
+	prefixPiece   = "p" // name, digest, piece → position
+	prefixTags    = "t" // order → blinded tags
+	prefixSummary = "c" // order → sealed card
+	keyLast       = "l" // → position and mark of the last record
 )
 
 type catalogue struct {
@@ -35,9 +35,9 @@ type catalogue struct {
 
 // entry is what the catalogue keeps of a record.
 type entry struct {
-	label
-	position         uint64
-	mark, tags, card []byte
+	pieceHeader
+	position            uint64
+	mark, tags, summary []byte
 }
 
 func (c *catalogue) openFile() error {
@@ -46,11 +46,11 @@ func (c *catalogue) openFile() error {
 	}
 	db, err := boltfile.Open(c.file, &bbolt.Options{Timeout: time.Second}, true)
 	c.db.Store(db)
-	return c.noted(err)
+	return c.trackDamage(err)
 }
 
-// noted returns err, and remembers if it is damage.
-func (c *catalogue) noted(err error) error {
+// trackDamage returns err, and remembers if it is damage.
+func (c *catalogue) trackDamage(err error) error {
 	if errors.Is(err, boltfile.ErrDamaged) {
 		c.broken.Store(true)
 	}
@@ -78,7 +78,7 @@ func (c *catalogue) view(f func(b *bbolt.Bucket)) error {
 	if db == nil {
 		return nil
 	}
-	return c.noted(db.View(func(tx *bbolt.Tx) error {
+	return c.trackDamage(db.View(func(tx *bbolt.Tx) error {
 		if b := tx.Bucket([]byte(bucket)); b != nil {
 			f(b)
 		}
@@ -86,8 +86,8 @@ func (c *catalogue) view(f func(b *bbolt.Bucket)) error {
 	}))
 }
 
-// last is 0 where there is no catalogue that can be read.
-func (c *catalogue) last() (position uint64, mark []byte) {
+// lastIndexed is 0 where there is no catalogue that can be read.
+func (c *catalogue) lastIndexed() (position uint64, mark []byte) {
 	if _, err := os.Stat(c.file); err != nil || c.openFile() != nil {
 		return 0, nil
 	}
@@ -103,11 +103,11 @@ func piecesKey(name string, digest []byte) []byte {
 	return fmt.Appendf(nil, "%s%s\x00%.8x/", prefixPiece, name, digest)
 }
 
-func (c *catalogue) enter(batch []entry) error {
+func (c *catalogue) addEntries(batch []entry) error {
 	if err := c.openFile(); err != nil {
 		return err
 	}
-	return c.noted(c.db.Load().Update(func(tx *bbolt.Tx) error {
+	return c.trackDamage(c.db.Load().Update(func(tx *bbolt.Tx) error {
 		b, err := tx.CreateBucketIfNotExists([]byte(bucket))
 		if err != nil {
 			return err
@@ -123,7 +123,7 @@ func (c *catalogue) enter(batch []entry) error {
 			}
 			if put(prefixName+e.Name, e.Digest); e.Order != "" {
 				put(prefixTags+e.Order, e.tags)
-				put(prefixCard+e.Order, e.card)
+				put(prefixSummary+e.Order, e.summary)
 			}
 		}
 		return err
@@ -140,7 +140,7 @@ func (c *catalogue) positions(name string) (list []uint64, err error) {
 	return list, err
 }
 
-func (c *catalogue) scan(from, before, tags []byte, each func(order, card []byte) bool) error {
+func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []byte) bool) error {
 	return c.view(func(b *bbolt.Bucket) {
 		cursor, first := b.Cursor(), append([]byte(prefixTags), from...)
 		back := cursor.Prev
@@ -148,7 +148,7 @@ func (c *catalogue) scan(from, before, tags []byte, each func(order, card []byte
 			back = cursor.Last
 		}
 		for k, v := back(); bytes.Compare(k, first) >= 0; k, v = cursor.Prev() {
-			if order := k[len(prefixTags):]; hasAll(v, tags) && !each(order, b.Get(append([]byte(prefixCard), order...))) {
+			if order := k[len(prefixTags):]; hasAll(v, tags) && !each(order, b.Get(append([]byte(prefixSummary), order...))) {
 				return
 			}
 		}
