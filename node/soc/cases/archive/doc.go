@@ -1,7 +1,8 @@
-// Package archive keeps closed cases where they cost the replicated state nothing: as sealed records of the site's journal, which moves them into segments.
+// Package archive stores closed cases outside the replicated state, as encrypted records of the site's journal, which
+// moves them into segment files.
 //
-// To list and find them each node has a catalogue, a file of its own that follows from the journal. It is made anew when it is missing, damaged, or does not
-// belong to this journal. The vault does not know what a case is.
+// To list and find them, each node keeps a catalogue: a local index file derived from the journal. It is rebuilt when
+// it is missing, damaged, or belongs to another journal. The [Vault] treats cases as opaque items.
 //
-// Concurrency: any goroutine may use a Vault.
+// Concurrency: a Vault is safe for concurrent use.
 package archive

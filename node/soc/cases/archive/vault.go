@@ -11,30 +11,32 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// pieceBytes leaves room for the label in a record of the journal.
+// pieceBytes is the maximum size of one piece of an item's content. It leaves space for the pieceHeader in a journal
+// record.
 const pieceBytes = 160 << 10
 
-// ErrUnknown says that nothing of that name is kept, or no longer.
+// ErrUnknown means that the archive has no item with that name, or no longer has it.
 var ErrUnknown = errors.New("it is not in the archive")
 
-// Journal is the site's own records of one type.
+// Journal stores this site's own records of one type.
 type Journal interface {
-	// Append returns when the records are committed, in their order.
+	// Append commits the records in order, and returns when they are committed.
 	Append(ctx context.Context, records [][]byte) error
-	// Read shows the records from a position on, the first being 1, while each returns true. It returns where to go on.
+	// Read calls each for the records from a position on, until it returns false. The first position is 1. Read returns
+	// the position at which to continue.
 	Read(ctx context.Context, from uint64, each func(position uint64, record []byte) bool) (uint64, error)
 }
 
-// Item is what is put in the vault. It replaces an earlier one of its name.
+// Item is an entry of the vault. It replaces any earlier item with the same name.
 type Item struct {
 	Name    string          `json:"name"`
-	Order   string          `json:"order,omitempty"` // its place in lists; "": it is in none
+	Order   string          `json:"order,omitempty"` // sort key in lists; "" keeps the item out of them
 	Tags    []string        `json:"tags,omitempty"`
-	Summary json.RawMessage `json:"card,omitempty"` // what lists show
+	Summary json.RawMessage `json:"card,omitempty"` // the data shown in lists
 	Content []byte          `json:"-"`
 }
 
-// pieceHeader stands before each piece of an item's content.
+// pieceHeader precedes each piece of an item's content.
 type pieceHeader struct {
 	Item
 	Digest []byte `json:"digest"`
@@ -42,24 +44,24 @@ type pieceHeader struct {
 	Pieces int    `json:"pieces"`
 }
 
-// Vault is the archive as one node sees it.
+// Vault gives one node access to the archive.
 type Vault struct {
 	journal Journal
 	sealer  *gmcrypto.Sealer
 	catalogue
 
 	updating chan struct{}
-	next     uint64 // in the journal; 0 until the catalogue was compared with it
+	next     uint64 // next journal position to index; 0 until the catalogue has been checked against the journal
 }
 
-// New returns a vault whose catalogue lies in file. That is made when there is something to list.
+// New returns a vault whose catalogue is stored in file. The file is created when there is something to list.
 func New(file string, journal Journal, sealer *gmcrypto.Sealer) *Vault {
 	return &Vault{journal: journal, sealer: sealer, catalogue: catalogue{file: file}, updating: make(chan struct{}, 1)}
 }
 
 const sealContext = "fengsui vault v1"
 
-// Put commits items, whose content is not empty.
+// Put commits items. Their content must not be empty.
 func (v *Vault) Put(ctx context.Context, items ...Item) error {
 	var records [][]byte
 	for _, item := range items {
@@ -125,7 +127,7 @@ func (v *Vault) recordAt(ctx context.Context, at uint64) (found []byte, err erro
 	return found, err
 }
 
-// catalogueBatchSize go into the catalogue in one transaction.
+// catalogueBatchSize is the number of entries written to the catalogue in one transaction.
 const catalogueBatchSize = 5000
 
 // Update brings the catalogue up to the end of the journal.
@@ -150,7 +152,7 @@ func (v *Vault) Update(ctx context.Context) error {
 		}
 		var batch []entry
 		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
-			if l, _, err := v.decodeRecord(record); err == nil { // else of an earlier life of the site, whose key is gone
+			if l, _, err := v.decodeRecord(record); err == nil { // otherwise it is from an earlier epoch of the site, whose key is lost
 				batch = append(batch, entry{l, position, recordMark(record), v.blindTags(l.Tags), v.sealer.Seal(nil, l.Summary, []byte(l.Order))})
 			}
 			return len(batch) < catalogueBatchSize
@@ -171,10 +173,11 @@ func (v *Vault) Update(ctx context.Context) error {
 	}
 }
 
-// recordMark tells a record from all others by the end of its seal.
+// recordMark returns the last 16 bytes of an encrypted record, which identify it uniquely.
 func recordMark(record []byte) []byte { return bytes.Clone(record[max(0, len(record)-16):]) }
 
-// resume goes on where the catalogue ends if the journal has the same record there. After a restore it has not.
+// resume continues at the end of the catalogue if the journal has the same record there. Otherwise, as after a restore,
+// it discards the catalogue.
 func (v *Vault) resume(ctx context.Context) error {
 	if position, mark := v.lastIndexed(); position > 0 {
 		record, err := v.recordAt(ctx, position)
@@ -200,7 +203,8 @@ func (v *Vault) blindTags(tags []string) []byte {
 	return b
 }
 
-// ScanSummaries shows the cards with from <= order < before that have all the tags, the last first, while each returns true. Rarely one without them is among these.
+// ScanSummaries calls each with the summaries of the items that have from <= Order < before and all the tags, in
+// descending order, until each returns false. Tags are matched by short hashes, so false positives occur rarely.
 func (v *Vault) ScanSummaries(from, before string, tags []string, each func(summary []byte) bool) error {
 	var openErr error
 	err := v.scan([]byte(from), []byte(before), v.blindTags(tags), func(order, sealed []byte) bool {

@@ -14,26 +14,28 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// The catalogue's one bucket. Tags lie apart from cards, so that a search reads few pages.
+// The catalogue's single bucket and its key prefixes. Tags are stored separately from summaries, so that a search reads
+// few pages.
 const (
 	bucket        = "catalogue"
-	prefixName    = "n" // name → digest of the newest whole content
+	prefixName    = "n" // name → digest of the newest complete content
 	prefixPiece   = "p" // name, digest, piece → position
 	prefixTags    = "t" // order → blinded tags
-	prefixSummary = "c" // order → sealed card
+	prefixSummary = "c" // order → encrypted summary
 	keyLast       = "l" // → position and mark of the last record
 )
 
 type catalogue struct {
-	// Damaged, if set before the first use, is called when the file cannot be read. It may move the file away; the catalogue is then made anew.
+	// Damaged, if set before the first use, is called when the file cannot be read. It may move the file away; the
+	// catalogue is then rebuilt.
 	Damaged func()
 
 	file   string
 	db     atomic.Pointer[boltfile.DB] // nil while there is no file
-	broken atomic.Bool                 // until the next Update
+	broken atomic.Bool                 // the file is damaged; cleared by the next Update
 }
 
-// entry is what the catalogue keeps of a record.
+// entry is the catalogue's data for one journal record.
 type entry struct {
 	pieceHeader
 	position            uint64
@@ -49,7 +51,7 @@ func (c *catalogue) openFile() error {
 	return c.trackDamage(err)
 }
 
-// trackDamage returns err, and remembers if it is damage.
+// trackDamage returns err, and marks the catalogue as broken if err reports a damaged file.
 func (c *catalogue) trackDamage(err error) error {
 	if errors.Is(err, boltfile.ErrDamaged) {
 		c.broken.Store(true)
@@ -86,12 +88,13 @@ func (c *catalogue) view(f func(b *bbolt.Bucket)) error {
 	}))
 }
 
-// lastIndexed is 0 where there is no catalogue that can be read.
+// lastIndexed returns the position and mark of the last indexed record. The position is 0 if there is no readable
+// catalogue.
 func (c *catalogue) lastIndexed() (position uint64, mark []byte) {
 	if _, err := os.Stat(c.file); err != nil || c.openFile() != nil {
 		return 0, nil
 	}
-	_ = c.view(func(b *bbolt.Bucket) { // it is made anew
+	_ = c.view(func(b *bbolt.Bucket) { // on error the catalogue is rebuilt
 		if v := b.Get([]byte(keyLast)); len(v) > 8 {
 			position, mark = binary.BigEndian.Uint64(v), bytes.Clone(v[8:])
 		}
