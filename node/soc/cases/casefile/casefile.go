@@ -21,7 +21,7 @@ import (
 const BytesMax = 64 << 20
 
 const (
-	label        gmcrypto.Label = "fengsui case dossier v1"
+	exportLabel  gmcrypto.Label = "fengsui case dossier v1"
 	receiptLabel gmcrypto.Label = "fengsui report receipt v1"
 )
 
@@ -35,7 +35,7 @@ type envelope struct {
 func Seal(x *cases.Export, site assertion.Signer) (file []byte, err error) {
 	e := envelope{Chain: site.Chain()}
 	if e.Case, err = json.Marshal(x); err == nil {
-		e.Signature, err = site.Sign(label, e.Case)
+		e.Signature, err = site.Sign(exportLabel, e.Case)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("sign the export of %s: %w", x.Number, err)
@@ -43,8 +43,8 @@ func Seal(x *cases.Export, site assertion.Signer) (file []byte, err error) {
 	return json.Marshal(e)
 }
 
-// Vouch returns a site's signature under a receipt, which Open checks.
-func Vouch(receipt []byte, site assertion.Signer) ([]byte, error) {
+// SignReceipt returns a site's signature under a receipt, which Open checks.
+func SignReceipt(receipt []byte, site assertion.Signer) ([]byte, error) {
 	signature, err := site.Sign(receiptLabel, receipt)
 	if err != nil {
 		return nil, fmt.Errorf("sign a receipt: %w", err)
@@ -58,13 +58,13 @@ func Open(file []byte) (x *cases.Export, root gmcrypto.Fingerprint, err error) {
 	if json.Unmarshal(file, &e) != nil || json.Unmarshal(e.Case, &x) != nil || x == nil {
 		return nil, root, errors.New("this is no export of a case, or not the whole of one")
 	}
-	roots, err := e.verify(label, e.Case, x.Site, x.At)
+	roots, err := e.verify(exportLabel, e.Case, x.Site, x.At)
 	if err != nil {
 		return nil, root, err
 	}
-	if err := x.CheckReceipts(func(by identity.Site, at time.Time, text, voucher []byte) error {
+	if err := x.CheckReceipts(func(by identity.Site, at time.Time, text, signedReceipt []byte) error {
 		var v envelope
-		if json.Unmarshal(voucher, &v) != nil {
+		if json.Unmarshal(signedReceipt, &v) != nil {
 			return fmt.Errorf("site %.12q has not signed it", by)
 		}
 		theirs, err := v.verify(receiptLabel, text, by, at)
@@ -79,7 +79,7 @@ func Open(file []byte) (x *cases.Export, root gmcrypto.Fingerprint, err error) {
 }
 
 // verify returns the root that the signer stands under, and behind it those that it has succeeded.
-func (e *envelope) verify(as gmcrypto.Label, text []byte, site identity.Site, at time.Time) (roots []gmcrypto.Fingerprint, err error) {
+func (e *envelope) verify(label gmcrypto.Label, text []byte, site identity.Site, at time.Time) (roots []gmcrypto.Fingerprint, err error) {
 	if len(e.Chain) == 0 || len(e.Chain) > identity.ChainMax {
 		return nil, fmt.Errorf("site %.12q has not signed it", site)
 	}
@@ -97,7 +97,7 @@ func (e *envelope) verify(as gmcrypto.Label, text []byte, site identity.Site, at
 	if err != nil {
 		return nil, fmt.Errorf("read who has signed it: %w", err)
 	}
-	if signer.Role != identity.RoleSite || signer.Site != site || signer.Key.Verify(as, text, e.Signature) != nil {
+	if signer.Role != identity.RoleSite || signer.Site != site || signer.Key.Verify(label, text, e.Signature) != nil {
 		return nil, fmt.Errorf("it was changed after site %.12q gave it out", site)
 	}
 	return slices.DeleteFunc(roots, func(r gmcrypto.Fingerprint) bool { // anybody can append a certificate

@@ -47,7 +47,7 @@ func (m *Module) openCases() error {
 		SiteName: (&siteNames{load: m.siteNames}).of, Installed: m.Cred.SiteCertificate().NotBefore(),
 		Restored: restores.Open(m.Documents()).Last,
 		Sign:     m.signPaper, Verify: m.verifyPaper,
-		SignReceipt: func(receipt []byte) ([]byte, error) { return casefile.Vouch(receipt, m.Signer()) },
+		SignReceipt: func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
 		Mask: func(text string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
 		},
