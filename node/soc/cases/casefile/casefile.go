@@ -1,7 +1,8 @@
-// Package casefile is the file in which a case leaves the program: its export, signed by the site that gave it out. No verdict is in it, since anybody can
-// compute them (cases.Export.Evaluate). The signature is that site's word on what its ledger holds; each receipt in it is signed by the site that gave it.
+// Package casefile reads and writes the export file of a case, which is signed by the exporting site. The file holds no
+// verdicts on deadlines, because any reader can compute them from the [cases.Export]. The signature attests to the
+// content of that site's ledger. Each receipt in the file is signed by the site that issued it.
 //
-// Concurrency: there is no state.
+// Concurrency: the package has no state.
 package casefile
 
 import (
@@ -17,7 +18,7 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// BytesMax bounds a file.
+// BytesMax is the maximum size of an export file.
 const BytesMax = 64 << 20
 
 const (
@@ -31,7 +32,7 @@ type envelope struct {
 	Signature []byte          `json:"signature"`
 }
 
-// Seal returns the file.
+// Seal signs an export and returns the content of its file.
 func Seal(x *cases.Export, site assertion.Signer) (file []byte, err error) {
 	e := envelope{Chain: site.Chain()}
 	if e.Case, err = json.Marshal(x); err == nil {
@@ -43,7 +44,7 @@ func Seal(x *cases.Export, site assertion.Signer) (file []byte, err error) {
 	return json.Marshal(e)
 }
 
-// SignReceipt returns a site's signature under a receipt, which Open checks.
+// SignReceipt returns the site's signature of a receipt, in the form that Open verifies.
 func SignReceipt(receipt []byte, site assertion.Signer) ([]byte, error) {
 	signature, err := site.Sign(receiptLabel, receipt)
 	if err != nil {
@@ -52,7 +53,8 @@ func SignReceipt(receipt []byte, site assertion.Signer) ([]byte, error) {
 	return json.Marshal(envelope{Chain: site.Chain(), Signature: signature})
 }
 
-// Open checks a file against the root that it brings, and returns that root's fingerprint: whether it is the tree's, the reader has to know.
+// Open verifies a file against the root certificate that it contains, and returns that root's fingerprint. The caller
+// must check that it is the expected root of trust.
 func Open(file []byte) (x *cases.Export, root gmcrypto.Fingerprint, err error) {
 	var e envelope
 	if json.Unmarshal(file, &e) != nil || json.Unmarshal(e.Case, &x) != nil || x == nil {
@@ -78,7 +80,7 @@ func Open(file []byte) (x *cases.Export, root gmcrypto.Fingerprint, err error) {
 	return x, roots[0], nil
 }
 
-// verify returns the root that the signer stands under, and behind it those that it has succeeded.
+// verify checks the signature, and returns the signer's root of trust followed by the earlier roots that it replaced.
 func (e *envelope) verify(label gmcrypto.Label, text []byte, site identity.Site, at time.Time) (roots []gmcrypto.Fingerprint, err error) {
 	if len(e.Chain) == 0 || len(e.Chain) > identity.ChainMax {
 		return nil, fmt.Errorf("site %.12q has not signed it", site)
@@ -100,7 +102,7 @@ func (e *envelope) verify(label gmcrypto.Label, text []byte, site identity.Site,
 	if signer.Role != identity.RoleSite || signer.Site != site || signer.Key.Verify(label, text, e.Signature) != nil {
 		return nil, fmt.Errorf("it was changed after site %.12q gave it out", site)
 	}
-	return slices.DeleteFunc(roots, func(r gmcrypto.Fingerprint) bool { // anybody can append a certificate
+	return slices.DeleteFunc(roots, func(r gmcrypto.Fingerprint) bool { // an attacker could append any certificate, so check each root
 		_, err := identity.NewPinned(r).Verify(chain, at)
 		return err != nil && !errors.Is(err, identity.ErrExpired)
 	}), nil
