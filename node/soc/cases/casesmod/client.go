@@ -58,8 +58,8 @@ func AddRecord(ctx context.Context, c *api.Client, id string, e cases.Entry) (ca
 	return api.Post[cases.RecordList](ctx, c, api.Fill(RouteRegister, id), e)
 }
 
-// PrintCasePaper returns a draft, or a paper that was sent, as pdf or docx.
-func PrintCasePaper(ctx context.Context, c *api.Client, number, form, format string) ([]byte, error) {
+// PrintCaseDocument returns a draft, or a paper that was sent, as pdf or docx.
+func PrintCaseDocument(ctx context.Context, c *api.Client, number, form, format string) ([]byte, error) {
 	return c.File(ctx, api.Fill(RouteCasePrint, number, form), api.Values("format", format))
 }
 

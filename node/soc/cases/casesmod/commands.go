@@ -103,8 +103,8 @@ func (k caseKind) filterFlags(f *command.Flags) *cases.Filter {
 	f.Alias("site", "scope")
 	f.StringVar(&filter.Unit, "unit", "", "ID of a unit")
 	f.BoolVar(&filter.Drill, "drill", false, "drills in the place of live cases")
-	f.Func("since", "opened then or later", intoTime(&filter.From))
-	f.Func("until", "opened before then", intoTime(&filter.To))
+	f.Func("since", "opened then or later", parseTimeFlag(&filter.From))
+	f.Func("until", "opened before then", parseTimeFlag(&filter.To))
 	return filter
 }
 
@@ -124,7 +124,7 @@ func (k caseKind) show() command.Command {
 }
 
 func (k caseKind) open() command.Command {
-	own := map[caseKind]struct{ args, summary, help, example string }{
+	texts := map[caseKind]struct{ args, summary, help, example string }{
 		incidents: {
 			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source SOURCE] [--informant TEXT] [--occurred TIME]", "open an incident, from alerts or by hand",
 			"Alert groups supply title, address and time. SOURCE is hand, unit, public, department or above. TIME may be an age: 25m.",
@@ -142,7 +142,7 @@ func (k caseKind) open() command.Command {
 		},
 	}[k]
 	return k.command(command.Command{
-		Name: "open", Args: "[TITLE] " + own.args + " [--class CLASS] [--text TEXT] [--task TEXT]… [--field NAME=VALUE]… [--drill] [--json]", Summary: own.summary, Help: own.help,
+		Name: "open", Args: "[TITLE] " + texts.args + " [--class CLASS] [--text TEXT] [--task TEXT]… [--field NAME=VALUE]… [--drill] [--json]", Summary: texts.summary, Help: texts.help,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			o := k.openingFlags(f)
@@ -160,7 +160,7 @@ func (k caseKind) open() command.Command {
 			}
 			return printCase(f, &v, casetext.Brief)
 		},
-	}, own.example)
+	}, texts.example)
 }
 
 func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
@@ -168,22 +168,22 @@ func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
 	f.StringVar(&o.Text, "text", "", "what was found")
 	f.StringVar(&o.Class, "class", "", "one of the plan's")
 	f.BoolVar(&o.Drill, "drill", false, "it counts nowhere")
-	f.Func("task", "what is to be done", intoList(&o.Tasks))
-	f.Func("field", "of its form", func(s string) error { return assign(o.Fields, s) })
+	f.Func("task", "what is to be done", appendFlagValue(&o.Tasks))
+	f.Func("field", "of its form", func(s string) error { return parseAssignments(o.Fields, s) })
 	switch k {
 	case warnings:
 		f.StringVar(&o.Colour, "colour", "", "blue, yellow, orange or red")
 		f.StringVar(&o.Indicators, "indicators", "", "name of an issued list")
-		f.Func("target", "a site with all below it", intoList(&o.Targets))
+		f.Func("target", "a site with all below it", appendFlagValue(&o.Targets))
 		f.Alias("site", "target")
 		return o
 	case tickets:
 		f.IntVar(&o.Severity, "severity", 0, "1 critical to 4 low")
 	case incidents:
 		f.StringVar(&o.Informant, "informant", "", "who told of it")
-		f.Func("occurred", "when", intoTime(&o.Occurred))
+		f.Func("occurred", "when", parseTimeFlag(&o.Occurred))
 	}
-	f.Func("group", "of alerts", intoList(&o.Groups))
+	f.Func("group", "of alerts", appendFlagValue(&o.Groups))
 	f.StringVar((*string)(&o.Site), "site", "", "whose case it is")
 	f.StringVar(&o.Unit, "unit", "", "ID or name")
 	f.StringVar(&o.Address, "address", "", "of the asset")
@@ -192,14 +192,14 @@ func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
 }
 
 func (k caseKind) enter() command.Command {
-	own := map[caseKind]struct{ deeds, example string }{
+	texts := map[caseKind]struct{ events, example string }{
 		incidents: {"verified, reported, approved, closed", `reported via=phone answered=周敏 --by 县政府 --at 3m`},
 		tickets:   {"retested, extended, closed", `retested result=passed --text "已是 2.17.1"`},
 		warnings:  {"proposed, issued, confirmed, cleared", "confirmed"},
 	}[k]
 	return k.command(command.Command{
 		Name: "enter", Args: "NUMBER EVENT [KEY=VALUE…] [--by ROLE] [--to ROLE]… [--at TIME] [--text TEXT] [--stated NAME] [--group ID]… [--json]",
-		Summary: "record an event in a case: " + own.deeds + " …",
+		Summary: "record an event in a case: " + texts.events + " …",
 		Help: `The plan's terms may be Chinese or English; "show" lists what can be entered now, and "noted" with --text always can. --at is when it happened, such
 as 3m for three minutes ago. --stated names the person of another office who reported it. An approval entered here must still be signed by that person
 in the console.`,
@@ -209,15 +209,15 @@ in the console.`,
 			f.StringVar(&in.By, "by", "", "in which role")
 			f.StringVar(&in.Text, "text", "", "what there is to say")
 			f.StringVar(&in.Stated, "stated", "", "who of that office said so")
-			f.Func("to", "a role", intoList(&in.To))
-			f.Func("group", `of alerts, with "alerts added"`, intoList(&in.Groups))
-			f.Func("at", "when it happened", intoTime(&in.At))
+			f.Func("to", "a role", appendFlagValue(&in.To))
+			f.Func("group", `of alerts, with "alerts added"`, appendFlagValue(&in.Groups))
+			f.Func("at", "when it happened", parseTimeFlag(&in.At))
 			c, v, err := k.load(ctx, f, args, 2, -1, "the number of a case, and an event")
 			if err != nil {
 				return err
 			}
 			in.What = f.Args[1]
-			if err := assign(in.Attrs, f.Args[2:]...); err != nil {
+			if err := parseAssignments(in.Attrs, f.Args[2:]...); err != nil {
 				return err
 			}
 			if v, err = EnterCase(ctx, c, v.Number, in); err != nil {
@@ -225,7 +225,7 @@ in the console.`,
 			}
 			return printCase(f, &v, casetext.Brief)
 		},
-	}, exampleCase+" "+own.example)
+	}, exampleCase+" "+texts.example)
 }
 
 func (k caseKind) form() command.Command {
@@ -270,7 +270,7 @@ func draftOf(v *cases.View, name string) (*cases.Form, error) {
 
 func fillDraft(ctx context.Context, c *api.Client, number string, form *cases.Form, values []string) (*cases.Form, error) {
 	edit := cases.Edit{Fields: map[string]string{}, Seen: map[string]int{}}
-	if err := assign(edit.Fields, values...); err != nil {
+	if err := parseAssignments(edit.Fields, values...); err != nil {
 		return nil, err
 	}
 	for _, field := range form.Fields {
@@ -330,16 +330,16 @@ func readUpload(path string) (cases.Upload, error) {
 	return u, err
 }
 
-func caseClient(f *command.Flags, args []string, least, most int, want string) (*api.Client, error) {
-	if err := f.ParseArgs(args, least, most, want); err != nil {
+func caseClient(f *command.Flags, args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
+	if err := f.ParseArgs(args, minArgs, maxArgs, want); err != nil {
 		return nil, err
 	}
 	return f.Client()
 }
 
 // load fetches the case that the first argument names. All kinds share one series of numbers, so a slip of the finger must not close an incident for a ticket.
-func (k caseKind) load(ctx context.Context, f *command.Flags, args []string, least, most int, want string) (*api.Client, cases.View, error) {
-	c, err := caseClient(f, args, least, most, want)
+func (k caseKind) load(ctx context.Context, f *command.Flags, args []string, minArgs, maxArgs int, want string) (*api.Client, cases.View, error) {
+	c, err := caseClient(f, args, minArgs, maxArgs, want)
 	if err != nil {
 		return nil, cases.View{}, err
 	}
@@ -364,7 +364,7 @@ func printRows[T any](f *command.Flags, rows []T, write func(io.Writer, []T) err
 	return write(f.Env.Stdout, rows)
 }
 
-func assign(to map[string]string, assignments ...string) error {
+func parseAssignments(to map[string]string, assignments ...string) error {
 	for _, a := range assignments {
 		key, value, ok := strings.Cut(a, "=")
 		if !ok {
@@ -375,14 +375,14 @@ func assign(to map[string]string, assignments ...string) error {
 	return nil
 }
 
-func intoList[S ~string](list *[]S) func(string) error {
+func appendFlagValue[S ~string](list *[]S) func(string) error {
 	return func(s string) error {
 		*list = append(*list, S(s))
 		return nil
 	}
 }
 
-func intoTime(t *time.Time) func(string) error {
+func parseTimeFlag(t *time.Time) func(string) error {
 	return func(s string) (err error) {
 		*t, err = command.ParseTime(s)
 		return err

@@ -21,8 +21,8 @@ import (
 	"fengsui/node/soc/cases/render"
 )
 
-// SavePaper fetches the file that the last argument names, in the format of its ending.
-func SavePaper(f *command.Flags, fetch func(format string) ([]byte, error), formats ...string) error {
+// SaveDocument fetches the file that the last argument names, in the format of its ending.
+func SaveDocument(f *command.Flags, fetch func(format string) ([]byte, error), formats ...string) error {
 	name := f.Args[len(f.Args)-1]
 	format := strings.TrimPrefix(filepath.Ext(name), ".")
 	if !slices.Contains(formats, format) {
@@ -46,7 +46,7 @@ func ConfirmOverwrite(f *command.Flags, name string) error {
 	return f.Confirm("The existing file %s will be overwritten by this export.", name)
 }
 
-func planMinute(t time.Time) string {
+func formatMinute(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
@@ -56,7 +56,7 @@ func planMinute(t time.Time) string {
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"}, func(r cases.RecordList) []any {
 		next := append(r.Clocks, cases.Clock{})[0]
-		return []any{r.ID, r.What.ZH, r.Cycle.ZH, r.Count, planMinute(next.Due), command.Word(next.State), r.Clause}
+		return []any{r.ID, r.What.ZH, r.Cycle.ZH, r.Count, formatMinute(next.Due), command.Word(next.State), r.Clause}
 	})
 }
 
@@ -136,7 +136,7 @@ func registerExportCommand() command.Command {
     fengsui register export training 培训.xlsx`, func(f *command.Flags) command.Action {
 		site := f.String("site", "", "")
 		return func(ctx context.Context, c *api.Client) error {
-			return SavePaper(f, func(format string) ([]byte, error) { return PrintRegister(ctx, c, *site, f.Args[0], format) }, "xlsx", "csv")
+			return SaveDocument(f, func(format string) ([]byte, error) { return PrintRegister(ctx, c, *site, f.Args[0], format) }, "xlsx", "csv")
 		}
 	})
 }
@@ -146,12 +146,12 @@ func planExportCommand() command.Command {
 
     fengsui plan export 440106-2026-0042 case.json`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
-			return SavePaper(f, func(string) ([]byte, error) { return ExportCase(ctx, c, f.Args[0]) }, "json")
+			return SaveDocument(f, func(string) ([]byte, error) { return ExportCase(ctx, c, f.Args[0]) }, "json")
 		}
 	})
 }
 
-func planJudgeCommand() command.Command {
+func planEvaluateCommand() command.Command {
 	return command.Command{
 		Name: "plan judge", Args: "FILE [--root FINGERPRINT] [--json]", Summary: "check an exported case against its time limits, without a node",
 		Help: `Checks the site's signature, then replays the case with the plan and calendar in the file, as at the moment of the export. Times are Beijing time.
@@ -176,18 +176,18 @@ func planJudgeCommand() command.Command {
 			if err != nil {
 				return fmt.Errorf("%s: %w", f.Args[0], err)
 			}
-			return printJudged(f, x, root)
+			return printEvaluation(f, x, root)
 		},
 	}
 }
 
-func printJudged(f *command.Flags, x *cases.Export, root gmcrypto.Fingerprint) error {
+func printEvaluation(f *command.Flags, x *cases.Export, root gmcrypto.Fingerprint) error {
 	row, clocks, err := x.Evaluate()
 	if err != nil {
 		return err
 	}
 	if !*f.JSON {
-		err = command.PrintPairs(f.Env.Stdout, "case", row.Number+"  "+row.Title, "level", cmp.Or(row.Level.Key, "-"), "signed by", f.Sprintf("%s at %s", x.Site, planMinute(x.At)), "root", root)
+		err = command.PrintPairs(f.Env.Stdout, "case", row.Number+"  "+row.Title, "level", cmp.Or(row.Level.Key, "-"), "signed by", f.Sprintf("%s at %s", x.Site, formatMinute(x.At)), "root", root)
 	}
 	return errors.Join(err, command.PrintAll(f, clocks, []string{"what", "who", "due", "done", "received", "verdict", "clause"}, func(k cases.Clock) []any {
 		verdict := f.T(k.State)
@@ -197,6 +197,6 @@ func printJudged(f *command.Flags, x *cases.Export, root gmcrypto.Fingerprint) e
 		if k.Unproven {
 			verdict += f.T(", by the sender's word")
 		}
-		return []any{k.Via.ZH + k.What.ZH, k.From.ZH, planMinute(k.Due), planMinute(k.Done), planMinute(k.Received), verdict, k.Clause}
+		return []any{k.Via.ZH + k.What.ZH, k.From.ZH, formatMinute(k.Due), formatMinute(k.Done), formatMinute(k.Received), verdict, k.Clause}
 	}))
 }

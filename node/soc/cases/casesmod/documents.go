@@ -25,19 +25,19 @@ func (m *Module) Sites() (list []stats.Site, _ error) {
 	return list, err
 }
 
-func (m *Module) Sign(ctx context.Context, what signature.Statement) (*signature.Signature, error) {
+func (m *Module) Sign(ctx context.Context, statement signature.Statement) (*signature.Signature, error) {
 	if c := api.CallerOf(ctx); c != nil {
-		return m.People.Sign(ctx, c.Session, what)
+		return m.People.Sign(ctx, c.Session, statement)
 	}
 	return nil, user.ErrNotEntitled
 }
 
-func (m *Module) signPaper(ctx context.Context, _ cases.Caller, paper cases.Document) (cases.Signature, error) {
-	return render.Sign(&paper, func(what signature.Statement) (*signature.Signature, error) { return m.Sign(ctx, what) })
+func (m *Module) signDocument(ctx context.Context, _ cases.Caller, doc cases.Document) (cases.Signature, error) {
+	return render.Sign(&doc, func(statement signature.Statement) (*signature.Signature, error) { return m.Sign(ctx, statement) })
 }
 
-func (m *Module) verifyPaper(paper cases.Document, s *cases.Signature) error {
-	_, err := render.Verify(&paper, paper.By.EN, s, m.Cred.Trust)
+func (m *Module) verifyDocument(doc cases.Document, s *cases.Signature) error {
+	_, err := render.Verify(&doc, doc.By.EN, s, m.Cred.Trust)
 	return err
 }
 

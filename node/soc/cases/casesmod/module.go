@@ -77,12 +77,12 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) {
 	caseRoutes(r, m.Port())
 	registerRoutes(r, m.Port())
-	paperRoutes(r, m.Port(), m)
+	documentRoutes(r, m.Port(), m)
 }
 
 func commands() []command.Command {
 	return slices.Concat(
-		command.WithOrder(120, planExportCommand(), planJudgeCommand()),
+		command.WithOrder(120, planExportCommand(), planEvaluateCommand()),
 		command.WithOrder(140, registerListCommand(), registerShowCommand(), registerAddCommand(), registerExportCommand()),
 		command.WithOrder(250, incidents.list(), incidents.show(), incidents.open(), incidents.enter(), incidents.form(), incidents.attach(), incidents.lateness(),
 			tickets.list(), tickets.show(), tickets.open(), tickets.enter(), tickets.form(), tickets.attach(), warnings.list(), warnings.show(),

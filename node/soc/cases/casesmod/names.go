@@ -9,24 +9,24 @@ import (
 
 // The register is read again after so long; sooner when a site is missing in it.
 const (
-	namesFresh = time.Minute
-	namesRetry = 5 * time.Second
+	siteNamesTTL          = time.Minute
+	missingNameRetryDelay = 5 * time.Second
 )
 
 // siteNames spares the register a reading for each office of each case.
 type siteNames struct {
 	load func() map[identity.Site]string
 
-	mu    sync.Mutex
-	names map[identity.Site]string
-	read  time.Time
+	mu       sync.Mutex
+	names    map[identity.Site]string
+	loadedAt time.Time
 }
 
-func (n *siteNames) of(site identity.Site) string {
+func (n *siteNames) lookup(site identity.Site) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if age := time.Since(n.read); age > namesFresh || n.names[site] == "" && age > namesRetry {
-		n.names, n.read = n.load(), time.Now()
+	if age := time.Since(n.loadedAt); age > siteNamesTTL || n.names[site] == "" && age > missingNameRetryDelay {
+		n.names, n.loadedAt = n.load(), time.Now()
 	}
 	return n.names[site]
 }

@@ -42,8 +42,8 @@ type AdviceRequest struct {
 	Facts map[string]string `json:"facts" maxProperties:"32"`
 }
 
-// aboutCase is the input of a call that changes one case.
-type aboutCase[T any] struct {
+// caseInput is the input of a call that changes one case.
+type caseInput[T any] struct {
 	Number string `path:"number" maxLength:"100"`
 	Body   T
 }
@@ -78,10 +78,10 @@ func CaseProblem(err error) error {
 
 func caseRoutes(s *api.Router, engine CasesPort) {
 	type (
-		which struct {
+		numberInput struct {
 			Number string `path:"number" maxLength:"100"`
 		}
-		whose struct {
+		vocabularyInput struct {
 			Case string `query:"case" maxLength:"100" doc:"whose plan; default: the one in force"`
 		}
 		edit struct {
@@ -107,7 +107,7 @@ func caseRoutes(s *api.Router, engine CasesPort) {
 			return engine.Conduct(ctx, who, *f)
 		})
 	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteCaseVocabulary, ID: "case-vocabulary", Summary: "Classes, facts, levels, roles and forms of a plan"},
-		func(ctx context.Context, who cases.Caller, in *whose) (cases.Vocabulary, error) {
+		func(ctx context.Context, who cases.Caller, in *vocabularyInput) (cases.Vocabulary, error) {
 			return engine.Vocabulary(ctx, who, in.Case)
 		})
 	HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteCaseAdvice, ID: "case-advice", Reads: true, Summary: "The level that some facts call for, and why"},
@@ -119,11 +119,11 @@ func caseRoutes(s *api.Router, engine CasesPort) {
 			return engine.Open(ctx, who, in.Body)
 		})
 	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteCase, ID: "case", Summary: "How a case stands, and what can be done"},
-		func(ctx context.Context, who cases.Caller, in *which) (cases.View, error) {
+		func(ctx context.Context, who cases.Caller, in *numberInput) (cases.View, error) {
 			return engine.View(ctx, who, in.Number)
 		})
 	HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteCaseEvents, ID: "enter-case-event", Summary: "Write down what has happened", Text: "What the plan refuses has its Chinese words in the hint."},
-		func(ctx context.Context, who cases.Caller, in *aboutCase[cases.Entry]) (cases.View, error) {
+		func(ctx context.Context, who cases.Caller, in *caseInput[cases.Entry]) (cases.View, error) {
 			return engine.Enter(ctx, who, in.Number, in.Body)
 		})
 	HandleCase(s, engine, api.Operation{Method: "PATCH", Path: RouteCaseForm, ID: "edit-case-form", Summary: "Write into a draft"},
@@ -131,7 +131,7 @@ func caseRoutes(s *api.Router, engine CasesPort) {
 			return engine.Edit(ctx, who, in.Number, in.Form, in.Body)
 		})
 	HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteCaseFiles, ID: "add-case-file", BodyMax: cases.FileBytesMax * 3 / 2, Summary: "Add evidence or proof"},
-		func(ctx context.Context, who cases.Caller, in *aboutCase[cases.Upload]) (cases.View, error) {
+		func(ctx context.Context, who cases.Caller, in *caseInput[cases.Upload]) (cases.View, error) {
 			return engine.Attach(ctx, who, in.Number, in.Body)
 		})
 	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteCaseFile, ID: "case-file", Audited: true, Summary: "A file, checked against its digest"},
@@ -142,10 +142,10 @@ func caseRoutes(s *api.Router, engine CasesPort) {
 
 func registerRoutes(s *api.Router, engine CasesPort) {
 	type (
-		all struct {
+		listInput struct {
 			Site identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
 		}
-		one struct {
+		registerInput struct {
 			ID   string        `path:"id" maxLength:"64"`
 			Site identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
 		}
@@ -155,11 +155,11 @@ func registerRoutes(s *api.Router, engine CasesPort) {
 		}
 	)
 	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteRegisters, ID: "registers", Summary: "The plan's registers, and when each is due"},
-		func(ctx context.Context, who cases.Caller, in *all) ([]cases.RecordList, error) {
+		func(ctx context.Context, who cases.Caller, in *listInput) ([]cases.RecordList, error) {
 			return engine.Registers(ctx, who, in.Site)
 		})
 	HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteRegister, ID: "register", Summary: "A register with its records"},
-		func(ctx context.Context, who cases.Caller, in *one) (cases.RecordList, error) {
+		func(ctx context.Context, who cases.Caller, in *registerInput) (cases.RecordList, error) {
 			return engine.Register(ctx, who, in.Site, in.ID)
 		})
 	HandleCase(s, engine, api.Operation{Method: "POST", Path: RouteRegister, ID: "add-register-record", Summary: "Add a record, or replace one"},

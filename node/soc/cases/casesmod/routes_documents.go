@@ -28,7 +28,7 @@ const (
 	RoutePlanStudy     = api.Prefix + "/plan/study"
 )
 
-type fileAnswer struct {
+type fileResponse struct {
 	Type        string `header:"Content-Type"`
 	Disposition string `header:"Content-Disposition"`
 	Body        []byte
@@ -40,7 +40,7 @@ func HandleFile[I any](s *api.Router, engine CasesPort, o api.Operation, f func(
 	o.Method, o.Need, o.Audited = http.MethodGet, cmp.Or(o.Need, user.RightCases), true
 	described := o.Describe("cases")
 	described.Responses = map[string]*huma.Response{"200": {Content: map[string]*huma.MediaType{anyFile: {}}}}
-	huma.Register(s.Huma, described, func(ctx context.Context, in *I) (*fileAnswer, error) {
+	huma.Register(s.Huma, described, func(ctx context.Context, in *I) (*fileResponse, error) {
 		who, err := engine.Caller(ctx)
 		if err != nil {
 			return nil, s.Problem(ctx, o.ID, err)
@@ -58,18 +58,18 @@ func HandleFile[I any](s *api.Router, engine CasesPort, o api.Operation, f func(
 		case spreadsheet.CSV, spreadsheet.XLSX:
 			kind = spreadsheet.MediaType(format)
 		}
-		return &fileAnswer{kind, mime.FormatMediaType(disposition, map[string]string{"filename": name}), content}, nil
+		return &fileResponse{kind, mime.FormatMediaType(disposition, map[string]string{"filename": name}), content}, nil
 	})
 }
 
-func paperRoutes(s *api.Router, engine CasesPort, papers *Module) {
+func documentRoutes(s *api.Router, engine CasesPort, m *Module) {
 	type (
 		form struct {
 			Number string `path:"number" maxLength:"100"`
 			Form   string `path:"form" maxLength:"100" doc:"the name of a form for its draft, or the ID of a report or an approval"`
 			Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 		}
-		which struct {
+		numberInput struct {
 			Number string `path:"number" maxLength:"100"`
 		}
 		register struct {
@@ -84,16 +84,16 @@ func paperRoutes(s *api.Router, engine CasesPort, papers *Module) {
 			if err != nil {
 				return "", nil, err
 			}
-			file, err := papers.Document(&p).Print(in.Format)
+			file, err := m.Document(&p).Print(in.Format)
 			return in.Number + " " + p.Form.ZH + "." + in.Format, file, err
 		})
 	HandleFile(s, engine, api.Operation{Path: RouteCaseExport, ID: "export-case", Summary: "A case with its plan and calendar, signed by the site, for: fengsui plan judge"},
-		func(ctx context.Context, who cases.Caller, in *which) (string, []byte, error) {
+		func(ctx context.Context, who cases.Caller, in *numberInput) (string, []byte, error) {
 			x, err := engine.Export(ctx, who, in.Number)
 			if err != nil {
 				return "", nil, err
 			}
-			file, err := papers.Seal(x)
+			file, err := m.Seal(x)
 			return in.Number + ".json", file, err
 		})
 	HandleFile(s, engine, api.Operation{Path: RouteRegisterPrint, ID: "print-register", Summary: "A register as a table"},
@@ -107,6 +107,6 @@ func paperRoutes(s *api.Router, engine CasesPort, papers *Module) {
 		})
 	api.Handle(s, "cases", api.Operation{Method: "POST", Path: RoutePlanStudy, ID: "study-plan", Reads: true, Need: user.RightAlerts, Summary: "A plan as tables, tried and compared"},
 		func(_ context.Context, in *api.Body[outline.Query]) (outline.Study, error) {
-			return papers.Study(in.Body)
+			return m.Study(in.Body)
 		})
 }

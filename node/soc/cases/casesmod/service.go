@@ -31,7 +31,7 @@ import (
 const catalogueFile = "cases.db"
 
 func (m *Module) openCases() error {
-	library, err := activeplan.Open(m.Config.Plan)
+	plans, err := activeplan.Open(m.Config.Plan)
 	if err != nil {
 		return err
 	}
@@ -41,12 +41,12 @@ func (m *Module) openCases() error {
 		Log:   &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableCases), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "cases"), Lasting: true},
 		Vault: vault,
 		Clock: m.Clock,
-		Plans: library, Lineage: &m.Lineage, Tree: m.caseTree, IsLeader: m.Cluster.IsLeader, Settle: m.Settle, Alerts: m.hopOf,
+		Plans: plans, Lineage: &m.Lineage, Tree: m.caseTree, IsLeader: m.Cluster.IsLeader, Settle: m.Settle, Alerts: m.hopOf,
 		Directory: m.dispatch.Service, Notify: m.dispatch.Service.Notify, Messenger: m.dispatch.Service, Notified: m.dispatch.Service.Notified,
 		Groups:   m.groups,
-		SiteName: (&siteNames{load: m.siteNames}).of, Installed: m.Cred.SiteCertificate().NotBefore(),
+		SiteName: (&siteNames{load: m.siteNames}).lookup, Installed: m.Cred.SiteCertificate().NotBefore(),
 		Restored: restores.Open(m.Documents()).Last,
-		Sign:     m.signPaper, Verify: m.verifyPaper,
+		Sign:     m.signDocument, Verify: m.verifyDocument,
 		SignReceipt: func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
 		Mask: func(text string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
@@ -82,15 +82,15 @@ func (m *Module) caseTree() (t cases.Tree, err error) {
 		return t, err
 	}
 	platforms, err := m.tree.Platforms.Platforms()
-	foreign := map[identity.Site]bool{}
+	thirdParty := map[identity.Site]bool{}
 	for _, p := range platforms {
-		foreign[p.Site], t.Platforms = true, append(t.Platforms, p.Site)
+		thirdParty[p.Site], t.Platforms = true, append(t.Platforms, p.Site)
 	}
 	if parent := m.Parent().GetSite(); parent != "" {
 		t.Neighbours = append(t.Neighbours, identity.Site(parent))
 	}
 	for _, s := range sum.GetSites() {
-		if site := identity.Site(s.GetSite()); !foreign[site] {
+		if site := identity.Site(s.GetSite()); !thirdParty[site] {
 			if t.Sites = append(t.Sites, site); s.GetParent() == m.Site.String() {
 				t.Neighbours = append(t.Neighbours, site)
 			}

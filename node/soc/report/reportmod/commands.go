@@ -206,9 +206,11 @@ of a report or approval.
 			form := f.String("form", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				if *form != "" {
-					return casesmod.SavePaper(f, func(format string) ([]byte, error) { return casesmod.PrintCasePaper(ctx, c, f.Args[0], *form, format) }, "pdf", "docx")
+					return casesmod.SaveDocument(f, func(format string) ([]byte, error) {
+						return casesmod.PrintCaseDocument(ctx, c, f.Args[0], *form, format)
+					}, "pdf", "docx")
 				}
-				return casesmod.SavePaper(f, func(format string) ([]byte, error) { return PrintReport(ctx, c, f.Args[0], format) }, "pdf", "docx", "xlsx")
+				return casesmod.SaveDocument(f, func(format string) ([]byte, error) { return PrintReport(ctx, c, f.Args[0], format) }, "pdf", "docx", "xlsx")
 			}
 		})
 }
