@@ -13,42 +13,42 @@ func Cases(ctx context.Context, c *api.Client, f cases.Filter) (cases.Listing, e
 	return api.Get[cases.Listing](ctx, c, RouteCases, caseQuery(f))
 }
 
-// CaseConduct counts how offices and units have reported.
+// CaseConduct returns statistics on how punctually offices and units have reported.
 func CaseConduct(ctx context.Context, c *api.Client, f cases.Filter) ([]cases.Conduct, error) {
 	return api.Get[[]cases.Conduct](ctx, c, RouteCaseConduct, caseQuery(f))
 }
 
-// OpenCase opens one.
+// OpenCase opens a case.
 func OpenCase(ctx context.Context, c *api.Client, o cases.Opening) (cases.View, error) {
 	return api.Post[cases.View](ctx, c, RouteCases, o)
 }
 
-// Case returns how one stands.
+// Case returns the current state of a case.
 func Case(ctx context.Context, c *api.Client, number string) (cases.View, error) {
 	return api.Get[cases.View](ctx, c, api.Fill(RouteCase, number), nil)
 }
 
-// EnterCase writes an event into a case.
+// EnterCase records an event in a case.
 func EnterCase(ctx context.Context, c *api.Client, number string, e cases.Entry) (cases.View, error) {
 	return api.Post[cases.View](ctx, c, api.Fill(RouteCaseEvents, number), e)
 }
 
-// EditCaseForm writes into a draft.
+// EditCaseForm changes fields of a case's draft form.
 func EditCaseForm(ctx context.Context, c *api.Client, number, form string, e cases.Edit) (cases.View, error) {
 	return api.Call[cases.View](ctx, c, http.MethodPatch, api.Fill(RouteCaseForm, number, form), nil, e)
 }
 
-// AddCaseFile adds evidence or proof.
+// AddCaseFile attaches evidence or proof to a case.
 func AddCaseFile(ctx context.Context, c *api.Client, number string, u cases.Upload) (cases.View, error) {
 	return api.Post[cases.View](ctx, c, api.Fill(RouteCaseFiles, number), u)
 }
 
-// Registers lists those of a site; "" is the node's own.
+// Registers lists the registers of a site; "" means the node's own site.
 func Registers(ctx context.Context, c *api.Client, site string) ([]cases.RecordList, error) {
 	return api.Get[[]cases.RecordList](ctx, c, RouteRegisters, api.Values("site", site))
 }
 
-// Register returns one with its records.
+// Register returns a register with its records.
 func Register(ctx context.Context, c *api.Client, site, id string) (cases.RecordList, error) {
 	return api.Get[cases.RecordList](ctx, c, api.Fill(RouteRegister, id), api.Values("site", site))
 }
@@ -58,12 +58,12 @@ func AddRecord(ctx context.Context, c *api.Client, id string, e cases.Entry) (ca
 	return api.Post[cases.RecordList](ctx, c, api.Fill(RouteRegister, id), e)
 }
 
-// PrintCaseDocument returns a draft, or a paper that was sent, as pdf or docx.
+// PrintCaseDocument returns a draft or a sent document as pdf or docx.
 func PrintCaseDocument(ctx context.Context, c *api.Client, number, form, format string) ([]byte, error) {
 	return c.File(ctx, api.Fill(RouteCasePrint, number, form), api.Values("format", format))
 }
 
-// ExportCase returns a case as a file that can be judged without a node.
+// ExportCase returns a case as a file that can be evaluated without a node.
 func ExportCase(ctx context.Context, c *api.Client, number string) ([]byte, error) {
 	return c.File(ctx, api.Fill(RouteCaseExport, number), nil)
 }

@@ -19,7 +19,7 @@ import (
 	"fengsui/node/soc/cases/casetext"
 )
 
-// caseKind gives incidents, tickets and warnings the same commands.
+// caseKind builds the commands that incidents, tickets and warnings have in common.
 type caseKind cases.Kind
 
 const (
@@ -30,7 +30,7 @@ const (
 	exampleCase = "440106-2026-0042"
 )
 
-// command names a command for the kind, and ends its help with an example.
+// command prefixes the name of c with the kind, and appends an example to its help.
 func (k caseKind) command(c command.Command, example string) command.Command {
 	c.Name = string(k) + " " + c.Name
 	c.Help += "\n\n    fengsui " + c.Name + " " + example + command.NodeFlagsHelp
@@ -337,7 +337,8 @@ func caseClient(f *command.Flags, args []string, minArgs, maxArgs int, want stri
 	return f.Client()
 }
 
-// load fetches the case that the first argument names. All kinds share one series of numbers, so a slip of the finger must not close an incident for a ticket.
+// load fetches the case that the first argument names, and checks its kind. All kinds share one series of numbers, so a
+// typo could otherwise close an incident instead of a ticket.
 func (k caseKind) load(ctx context.Context, f *command.Flags, args []string, minArgs, maxArgs int, want string) (*api.Client, cases.View, error) {
 	c, err := caseClient(f, args, minArgs, maxArgs, want)
 	if err != nil {

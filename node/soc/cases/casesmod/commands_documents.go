@@ -21,7 +21,8 @@ import (
 	"fengsui/node/soc/cases/render"
 )
 
-// SaveDocument fetches the file that the last argument names, in the format of its ending.
+// SaveDocument fetches a document and saves it to the file that the last argument names. The file's extension selects
+// the format.
 func SaveDocument(f *command.Flags, fetch func(format string) ([]byte, error), formats ...string) error {
 	name := f.Args[len(f.Args)-1]
 	format := strings.TrimPrefix(filepath.Ext(name), ".")

@@ -41,10 +41,10 @@ func (m *Module) verifyDocument(doc cases.Document, s *cases.Signature) error {
 	return err
 }
 
-// Document words a paper in the name of the site that sent it.
+// Document lays out a case document for printing, in the name of the site that sent it.
 func (m *Module) Document(sent *cases.Document) *printdoc.Document {
 	var from render.Sender
-	sites, _ := m.Sites() // without its site's name a paper still has its office and number
+	sites, _ := m.Sites() // without its site's name, a document still has its office and number
 	for _, s := range sites {
 		if s.Code == sent.Site {
 			from.Site = s.Name
@@ -59,7 +59,7 @@ func (m *Module) Document(sent *cases.Document) *printdoc.Document {
 // Seal signs an export with the site's key.
 func (m *Module) Seal(x *cases.Export) ([]byte, error) { return casefile.Seal(x, m.Signer()) }
 
-// Study shows the plan.
+// Study returns an outline of the plan, compared with a draft or another version as q requests.
 func (m *Module) Study(q outline.Query) (outline.Study, error) {
 	return (&activeplan.Reader{Service: m.Engine.Plans, Site: m.Site, Documents: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer, Held: m.Engine.Directory.HasHolder}).Study(q)
 }

@@ -1,4 +1,5 @@
-// Package casesmod handles incidents, tickets, warnings and registers by the emergency plan.
+// Package casesmod is the module that handles incidents, tickets, warnings and registers according to the emergency
+// plan.
 package casesmod
 
 import (
@@ -90,5 +91,5 @@ func commands() []command.Command {
 	)
 }
 
-// Port is what routes need that act for a person with roles in the plan.
+// Port returns the dependencies of routes that act for a user with roles in the plan.
 func (m *Module) Port() CasesPort { return CasesPort{Engine: m.Engine, Caller: m.caseCaller} }

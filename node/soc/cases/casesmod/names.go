@@ -7,13 +7,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The register is read again after so long; sooner when a site is missing in it.
+// Cached site names are reloaded after siteNamesTTL, or sooner when a site is missing from them.
 const (
 	siteNamesTTL          = time.Minute
 	missingNameRetryDelay = 5 * time.Second
 )
 
-// siteNames spares the register a reading for each office of each case.
+// siteNames caches the names of sites, so that the register is not read for each office of each case.
 type siteNames struct {
 	load func() map[identity.Site]string
 
@@ -31,13 +31,13 @@ func (n *siteNames) lookup(site identity.Site) string {
 	return n.names[site]
 }
 
-// siteNames returns those of this site, the sites above it and the sites below.
+// siteNames returns the names of this site and of the sites above and below it.
 func (m *Module) siteNames() map[identity.Site]string {
 	names := map[identity.Site]string{}
 	for _, c := range m.Cred.SiteChain() {
 		names[c.Site()] = c.Name()
 	}
-	sum, _ := m.tree.Subtree() // without it the offices below are named by their tier alone
+	sum, _ := m.tree.Subtree() // on error, the offices below are named by their tier alone
 	for _, s := range sum.GetSites() {
 		names[identity.Site(s.GetSite())] = s.GetName()
 	}

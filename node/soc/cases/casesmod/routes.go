@@ -30,13 +30,13 @@ const (
 	RouteRegister       = api.Prefix + "/registers/{id}"
 )
 
-// CasesPort is the engine of cases, and who calls it.
+// CasesPort gives routes the case engine, and a function that identifies the caller.
 type CasesPort struct {
 	*cases.Engine
 	Caller func(context.Context) (cases.Caller, error)
 }
 
-// AdviceRequest asks what a plan's tables say.
+// AdviceRequest asks which level a plan's tables assign to the given facts.
 type AdviceRequest struct {
 	Case  string            `json:"case,omitempty" maxLength:"100" doc:"whose plan; default: the one in force"`
 	Facts map[string]string `json:"facts" maxProperties:"32"`
@@ -48,7 +48,7 @@ type caseInput[T any] struct {
 	Body   T
 }
 
-// HandleCase adds a call that the engine answers for whoever makes it.
+// HandleCase adds a route that requires the right to handle cases, and passes the caller's identity to f.
 func HandleCase[I, O any](s *api.Router, engine CasesPort, o api.Operation, f func(context.Context, cases.Caller, *I) (O, error)) {
 	o.Need = user.RightCases
 	api.Handle(s, "cases", o, func(ctx context.Context, in *I) (out O, err error) {
@@ -60,7 +60,7 @@ func HandleCase[I, O any](s *api.Router, engine CasesPort, o api.Operation, f fu
 	})
 }
 
-// CaseProblem turns the errors of cases into problems.
+// CaseProblem converts errors of package cases into API problems.
 func CaseProblem(err error) error {
 	if r, ok := errors.AsType[*cases.Refusal](err); ok {
 		return api.Problemf(api.CodeRefused, r.Chinese(), "%v", r)
@@ -182,7 +182,7 @@ func caseQuery(f cases.Filter) url.Values {
 	return v
 }
 
-// HandleAsMember adds a route that knows its caller's roles in the emergency plan.
+// HandleAsMember adds a route whose handler receives the caller's roles in the emergency plan.
 func HandleAsMember[I, O any](s *api.Router, engine CasesPort, tag string, o api.Operation, f func(context.Context, cases.Caller, *I) (O, error)) {
 	api.HandleStored(s, tag, o, func(ctx context.Context, in *I) (out O, err error) {
 		who, err := engine.Caller(ctx)

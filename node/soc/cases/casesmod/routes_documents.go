@@ -20,7 +20,7 @@ import (
 	"fengsui/node/soc/plan/outline"
 )
 
-// Routes of what is printed of cases, and of the plan.
+// Routes that print or export cases, and that show the plan.
 const (
 	RouteCasePrint     = RouteCaseForm + "/print"
 	RouteCaseExport    = RouteCase + "/export"
@@ -34,7 +34,7 @@ type fileResponse struct {
 	Body        []byte
 }
 
-// HandleFile adds a GET that answers a file, whose name says its format. Who took it stands in the audit.
+// HandleFile adds a GET route that returns a file, whose extension determines the media type. Each download is audited.
 func HandleFile[I any](s *api.Router, engine CasesPort, o api.Operation, f func(context.Context, cases.Caller, *I) (name string, content []byte, err error)) {
 	const anyFile = "application/octet-stream"
 	o.Method, o.Need, o.Audited = http.MethodGet, cmp.Or(o.Need, user.RightCases), true

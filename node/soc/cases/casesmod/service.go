@@ -27,7 +27,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// catalogueFile lists the archived cases. It follows from the ledger and needs no backup.
+// catalogueFile is the index of archived cases. It can be rebuilt from the ledger and needs no backup.
 const catalogueFile = "cases.db"
 
 func (m *Module) openCases() error {
@@ -36,7 +36,7 @@ func (m *Module) openCases() error {
 		return err
 	}
 	vault := archive.New(filepath.Join(m.Config.Data, catalogueFile), caseJournal{m}, m.Cred.Sealer)
-	vault.Damaged = func() { _ = m.Inventory.PutAside(catalogueFile) } // else it is deleted
+	vault.Damaged = func() { _ = m.Inventory.PutAside(catalogueFile) } // if this fails, the file is deleted
 	m.Engine = cases.New(cases.Config{
 		Log:   &acts.Log{Site: m.Site, Tree: &m.Lineage, Ledger: m.Table(schema.TableCases), Sealer: m.Cred.Sealer, Logger: m.Log.With("part", "cases"), Lasting: true},
 		Vault: vault,
@@ -52,7 +52,7 @@ func (m *Module) openCases() error {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
 		},
 		Offset: func() time.Duration {
-			offset, _ := m.tree.Up.Offset() // the last that was measured
+			offset, _ := m.tree.Up.Offset() // the most recent measurement
 			return offset
 		},
 	})
@@ -75,7 +75,8 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	}, err
 }
 
-// caseTree leaves out the platforms of other makers, which keep no cases.
+// caseTree returns the sites that cases are exchanged with. Third-party platforms keep no cases, and are listed
+// separately.
 func (m *Module) caseTree() (t cases.Tree, err error) {
 	sum, err := m.tree.Subtree()
 	if err != nil {
@@ -107,7 +108,7 @@ func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.S
 	return asHop(g), g.Origin, err
 }
 
-// groupsMax is how many alert groups, the newest, are looked through for tickets and exercises.
+// groupsMax is the number of newest alert groups that are searched for tickets and exercises.
 const groupsMax = 10_000
 
 func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.Hop, err error) {
@@ -120,7 +121,7 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 	}
 	found, err := m.triage.Service.List(ctx, triage.Person{}, f)
 	for _, g := range found.Groups {
-		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting { // nobody could take them while the node was down
+		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting { // groups could not be triaged while the node was down
 			hops = append(hops, asHop(g))
 		}
 	}
@@ -138,7 +139,7 @@ func asHop(g triage.Group) cases.Hop {
 	}
 }
 
-// caseJournal holds archived cases, in a class that is kept for years.
+// caseJournal stores archived cases in the journal, in a class that is retained for years.
 type caseJournal struct{ m *Module }
 
 const archivedCase = "archived-case"
