@@ -118,7 +118,7 @@ func (k caseKind) show() command.Command {
 			if err != nil {
 				return err
 			}
-			return printCase(f, &v, casetext.Whole)
+			return printCase(f, &v, casetext.Full)
 		},
 	}, exampleCase)
 }

@@ -26,7 +26,7 @@ func List(w io.Writer, rows []cases.Row) error {
 		if r.Urgent != nil {
 			next = p.due(r.Urgent)
 		}
-		t.Row(r.Number, minute(r.Opened), p.level(&r), p.stage(&r), next, r.Late, r.Unit.Name, r.Title)
+		t.Row(r.Number, formatMinute(r.Opened), p.level(&r), p.stage(&r), next, r.Late, r.Unit.Name, r.Title)
 	}
 	return t.Print(p.w)
 }
@@ -46,10 +46,10 @@ func Brief(w io.Writer, v *cases.View) error {
 	return p.write(v, p.clocks(v))
 }
 
-// Whole writes all of a case.
-func Whole(w io.Writer, v *cases.View) error {
+// Full writes all of a case.
+func Full(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.write(v, p.clocks(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v), p.next(v))
+	return p.write(v, p.clocks(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v), p.nextActions(v))
 }
 
 // Fields writes a form.
@@ -85,13 +85,13 @@ func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
 	if v.Drill {
 		title = "【演练】" + title
 	}
-	if _, err := fmt.Fprintln(p.w, terminal.Clean(join("  ", v.Number, title, p.level(&v.Row), p.word(v.Class), v.Unit.Name, p.Sprintf("stage: %s", p.word(v.Stage))))); err != nil {
+	if _, err := fmt.Fprintln(p.w, terminal.Clean(joinNonEmpty("  ", v.Number, title, p.level(&v.Row), p.word(v.Class), v.Unit.Name, p.Sprintf("stage: %s", p.word(v.Stage))))); err != nil {
 		return err
 	}
 	if v.Plan.Conflict != "" {
 		fmt.Fprintln(p.w, terminal.Clean(p.Sprintf("its plan is not allowed here: %s", p.Message(v.Plan.Conflict))))
 	}
-	if line := p.reach(v); line != "" {
+	if line := p.notificationSummary(v); line != "" {
 		fmt.Fprintln(p.w, terminal.Clean(line))
 	}
 	for _, t := range tables {
@@ -112,31 +112,31 @@ func (p printer) stage(r *cases.Row) string {
 	return p.word(r.Stage)
 }
 
-// reach says whom a ticket has reached, or before it is sent whom it would.
-func (p printer) reach(v *cases.View) string {
-	says := map[string]string{
+// notificationSummary says whom a ticket has reached, or before it is sent whom it would.
+func (p printer) notificationSummary(v *cases.View) string {
+	messages := map[string]string{
 		cases.Reached: "notified", cases.ReachPending: "notification pending", cases.ReachFailed: "nobody was notified: every channel has failed",
 		cases.ReachNobody: "nobody was notified: the unit has no person with an account or a channel",
 	}
 	r := v.Reach
 	if v.Sent.IsZero() {
-		r, says = v.Preview, map[string]string{cases.ReachPending: "would notify", cases.ReachNobody: "would notify nobody: the unit has no person with an account or a channel"}
+		r, messages = v.Preview, map[string]string{cases.ReachPending: "would notify", cases.ReachNobody: "would notify nobody: the unit has no person with an account or a channel"}
 	}
 	var people []string
 	for _, person := range r.People {
-		var ways []string
-		for _, way := range person.Via {
-			ways = append(ways, p.T(way))
+		var channels []string
+		for _, channel := range person.Via {
+			channels = append(channels, p.T(channel))
 		}
-		for _, way := range person.Waiting {
-			ways = append(ways, p.Sprintf("%s to be sent", p.T(way)))
+		for _, channel := range person.Waiting {
+			channels = append(channels, p.Sprintf("%s to be sent", p.T(channel)))
 		}
-		for _, way := range person.Failed {
-			ways = append(ways, p.Sprintf("%s failed", p.T(way)))
+		for _, channel := range person.Failed {
+			channels = append(channels, p.Sprintf("%s failed", p.T(channel)))
 		}
-		people = append(people, person.Name+" ("+cmp.Or(join(", ", ways...), p.T("no channel"))+")")
+		people = append(people, person.Name+" ("+cmp.Or(joinNonEmpty(", ", channels...), p.T("no channel"))+")")
 	}
-	return join(": ", p.T(says[r.State]), join(", ", people...))
+	return joinNonEmpty(": ", p.T(messages[r.State]), joinNonEmpty(", ", people...))
 }
 
 func (p printer) clocks(v *cases.View) *terminal.Table {
@@ -152,7 +152,7 @@ func (p printer) clocks(v *cases.View) *terminal.Table {
 		if c.Unproven {
 			state += p.T(", no receipt")
 		}
-		t.Row(join(" ", p.word(c.Via), p.word(c.What)), p.due(&c), state, join(" → ", p.word(c.From), p.words(c.To)))
+		t.Row(joinNonEmpty(" ", p.word(c.Via), p.word(c.What)), p.due(&c), state, joinNonEmpty(" → ", p.word(c.From), p.words(c.To)))
 	}
 	return t
 }
@@ -160,7 +160,7 @@ func (p printer) clocks(v *cases.View) *terminal.Table {
 func (p printer) tasks(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("done", "who", "task…")
 	for _, task := range v.Tasks {
-		t.Row(minute(task.Done), cmp.Or(p.name(task.Who), task.Owner), p.word(task.Do))
+		t.Row(formatMinute(task.Done), cmp.Or(p.name(task.Who), task.Owner), p.word(task.Do))
 	}
 	return t
 }
@@ -173,7 +173,7 @@ func (p printer) approvals(v *cases.View) *terminal.Table {
 			if s.Unsigned {
 				who += p.T(" (owes the signature)")
 			}
-			t.Row(p.word(chain.Subject), p.word(s.What), p.word(s.Role), minute(s.At), who)
+			t.Row(p.word(chain.Subject), p.word(s.What), p.word(s.Role), formatMinute(s.At), who)
 		}
 	}
 	return t
@@ -182,7 +182,7 @@ func (p printer) approvals(v *cases.View) *terminal.Table {
 func receivers(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("receiver", "delivered", "confirmed", "by", "tasks done>")
 	for _, r := range v.Receivers {
-		t.Row(join(" ", string(r.Site), r.Unit.Name), minute(r.Delivered), minute(r.Confirmed), join(", ", r.Who, r.Via), len(r.Done))
+		t.Row(joinNonEmpty(" ", string(r.Site), r.Unit.Name), formatMinute(r.Delivered), formatMinute(r.Confirmed), joinNonEmpty(", ", r.Who, r.Via), len(r.Done))
 	}
 	return t
 }
@@ -198,18 +198,18 @@ func files(v *cases.View) *terminal.Table {
 func (p printer) timeline(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("at", "site", "who", "what")
 	for _, l := range v.Timeline {
-		what := []string{join(p.T(" to "), p.word(l.What), p.words(l.To))}
+		what := []string{joinNonEmpty(p.T(" to "), p.word(l.What), p.words(l.To))}
 		for _, key := range slices.Sorted(maps.Keys(l.Attrs)) {
 			if !slices.Contains([]string{"event", "digest", "sm3"}, key) {
 				what = append(what, p.T(key)+"="+p.word(l.Attrs[key]))
 			}
 		}
-		t.Row(minute(l.At), l.Site, join(p.T(" for "), p.name(l.Who), l.Stated), join(": ", join(", ", what...), l.Text))
+		t.Row(formatMinute(l.At), l.Site, joinNonEmpty(p.T(" for "), p.name(l.Who), l.Stated), joinNonEmpty(": ", joinNonEmpty(", ", what...), l.Text))
 	}
 	return t
 }
 
-func (p printer) next(v *cases.View) *terminal.Table {
+func (p printer) nextActions(v *cases.View) *terminal.Table {
 	t := terminal.NewTable(p.Sprintf("next: fengsui %s enter %s", v.Kind, terminal.Clean(v.Number)))
 	seen := map[string]bool{}
 	add := func(o *cases.Offer) {
@@ -246,10 +246,10 @@ func (p printer) next(v *cases.View) *terminal.Table {
 
 // arguments writes an offer as it is typed; … is for the person to fill.
 func (p printer) arguments(o *cases.Offer) string {
-	args := []string{quote(o.Entry.What)}
+	args := []string{shellQuote(o.Entry.What)}
 	for _, key := range slices.Sorted(maps.Keys(o.Entry.Attrs)) {
 		if !slices.Contains(o.Ask, key) {
-			args = append(args, quote(key)+"="+quote(o.Entry.Attrs[key]))
+			args = append(args, shellQuote(key)+"="+shellQuote(o.Entry.Attrs[key]))
 		}
 	}
 	for _, key := range o.Ask {
@@ -260,10 +260,10 @@ func (p printer) arguments(o *cases.Offer) string {
 		}
 	}
 	if o.Entry.By != "" {
-		args = append(args, "--by", quote(o.Entry.By))
+		args = append(args, "--by", shellQuote(o.Entry.By))
 	}
 	for _, to := range o.Entry.To {
-		args = append(args, "--to", quote(to))
+		args = append(args, "--to", shellQuote(to))
 	}
 	if o.Foreign {
 		args = append(args, "--stated …")
@@ -274,8 +274,8 @@ func (p printer) arguments(o *cases.Offer) string {
 	return strings.Join(args, " ")
 }
 
-// quote keeps a shell from reading anything into a word of a plan, which may be another site's.
-func quote(word string) string {
+// shellQuote keeps a shell from reading anything into a word of a plan, which may be another site's.
+func shellQuote(word string) string {
 	if !strings.ContainsFunc(word, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.' }) {
 		return word
 	}
@@ -289,9 +289,9 @@ func (p printer) level(r *cases.Row) string {
 	return cmp.Or(p.word(r.Colour), r.Level.Key)
 }
 
-func (p printer) due(c *cases.Clock) string { return cmp.Or(minute(c.Due), p.word(c.Within)) }
+func (p printer) due(c *cases.Clock) string { return cmp.Or(formatMinute(c.Due), p.word(c.Within)) }
 
-func minute(t time.Time) string {
+func formatMinute(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
@@ -310,10 +310,10 @@ func (p printer) words(list []cases.Word) string {
 	for i, w := range list {
 		names[i] = p.word(w)
 	}
-	return join(p.word(cases.Word{ZH: "、", EN: ", "}), names...)
+	return joinNonEmpty(p.word(cases.Word{ZH: "、", EN: ", "}), names...)
 }
 
-// join leaves out what is empty.
-func join(between string, parts ...string) string {
-	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), between)
+// joinNonEmpty leaves out what is empty.
+func joinNonEmpty(sep string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), sep)
 }
