@@ -18,7 +18,7 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// List writes cases, each with what is due next.
+// List writes a table of cases, each with its next deadline.
 func List(w io.Writer, rows []cases.Row) error {
 	p, t := printerFor(w), terminal.NewTable("number", "opened", "level", "stage", "next due", "late>", "unit", "title…")
 	for _, r := range rows {
@@ -40,19 +40,19 @@ func Conduct(w io.Writer, rows []cases.Conduct) error {
 	return t.Print(p.w)
 }
 
-// Brief writes where a case stands, and its clocks.
+// Brief writes the state of a case and its deadlines.
 func Brief(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
 	return p.write(v, p.clocks(v))
 }
 
-// Full writes all of a case.
+// Full writes all details of a case.
 func Full(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
 	return p.write(v, p.clocks(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v), p.nextActions(v))
 }
 
-// Fields writes a form.
+// Fields writes the fields of a form.
 func Fields(w io.Writer, fields []cases.FormItem) error {
 	p, t := printerFor(w), terminal.NewTable("field", "from", "value")
 	for _, f := range fields {
@@ -61,7 +61,7 @@ func Fields(w io.Writer, fields []cases.FormItem) error {
 	return t.Print(p.w)
 }
 
-// printer writes for one reader. All kinds of case share their translations.
+// printer writes in the language of one reader. All kinds of case share their translations.
 type printer struct {
 	i18n.Printer
 	w io.Writer
@@ -72,7 +72,7 @@ func printerFor(w io.Writer) printer {
 	return printer{terminal.PrinterOf(w), w}
 }
 
-// word is a term of the plan in the reader's language.
+// word returns a term of the plan in the reader's language.
 func (p printer) word(w cases.Word) string {
 	if p.Language == i18n.Chinese {
 		return cmp.Or(w.ZH, w.EN)
@@ -112,7 +112,7 @@ func (p printer) stage(r *cases.Row) string {
 	return p.word(r.Stage)
 }
 
-// notificationSummary says whom a ticket has reached, or before it is sent whom it would.
+// notificationSummary describes who was notified of a ticket or, before it is sent, who would be.
 func (p printer) notificationSummary(v *cases.View) string {
 	messages := map[string]string{
 		cases.Reached: "notified", cases.ReachPending: "notification pending", cases.ReachFailed: "nobody was notified: every channel has failed",
@@ -213,7 +213,7 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 	t := terminal.NewTable(p.Sprintf("next: fengsui %s enter %s", v.Kind, terminal.Clean(v.Number)))
 	seen := map[string]bool{}
 	add := func(o *cases.Offer) {
-		if o == nil || o.Entry.What == cases.Signed { // a signature is given in the console
+		if o == nil || o.Entry.What == cases.Signed { // signing is possible only in the console
 			return
 		}
 		if line := p.arguments(o); !seen[line] {
@@ -244,7 +244,7 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 	return t
 }
 
-// arguments writes an offer as it is typed; … is for the person to fill.
+// arguments formats an offered action as command-line arguments. The user must replace each "…".
 func (p printer) arguments(o *cases.Offer) string {
 	args := []string{shellQuote(o.Entry.What)}
 	for _, key := range slices.Sorted(maps.Keys(o.Entry.Attrs)) {
@@ -274,7 +274,7 @@ func (p printer) arguments(o *cases.Offer) string {
 	return strings.Join(args, " ")
 }
 
-// shellQuote keeps a shell from reading anything into a word of a plan, which may be another site's.
+// shellQuote quotes a word of a plan for the shell. The plan may come from another site, so its words are untrusted.
 func shellQuote(word string) string {
 	if !strings.ContainsFunc(word, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.' }) {
 		return word
@@ -313,7 +313,7 @@ func (p printer) words(list []cases.Word) string {
 	return joinNonEmpty(p.word(cases.Word{ZH: "、", EN: ", "}), names...)
 }
 
-// joinNonEmpty leaves out what is empty.
+// joinNonEmpty joins the non-empty parts with sep.
 func joinNonEmpty(sep string, parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), sep)
 }

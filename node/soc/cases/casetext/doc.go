@@ -1,4 +1,5 @@
-// Package casetext writes incidents, tickets and warnings for a terminal: how a case stands, and the commands that take it further.
+// Package casetext formats incidents, tickets and warnings for a terminal. It shows the state of a case, and the
+// commands that advance it.
 //
-// It judges nothing: what is due and what can be done is said by the view of node/soc/cases. It keeps no state.
+// It evaluates nothing: deadlines and possible actions come from the views of node/soc/cases. It keeps no state.
 package casetext
