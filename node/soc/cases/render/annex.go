@@ -18,7 +18,7 @@ func annex(p *cases.Document) (blocks []printdoc.Block) {
 		for i, hop := range p.Path {
 			steps.Rows = append(steps.Rows, []string{strconv.Itoa(i + 1), hop.At.In(stats.Beijing()).Format(minuteLayout), hop.Source, strings.TrimSpace(hop.Target + " " + hop.Asset), hop.How})
 		}
-		blocks = append(blocks, printdoc.Block{Heading: "附件：攻击路径"}, printdoc.Block{Text: chains(p.Path)}, printdoc.Block{Table: steps})
+		blocks = append(blocks, printdoc.Block{Heading: "附件：攻击路径"}, printdoc.Block{Text: formatAttackPath(p.Path)}, printdoc.Block{Table: steps})
 	}
 	if len(p.Vulnerabilities) > 0 {
 		retests := &printdoc.Table{Columns: []string{"漏洞", "复测时间", "结果", "说明"}}
@@ -34,8 +34,8 @@ func annex(p *cases.Document) (blocks []printdoc.Block) {
 	return blocks
 }
 
-// chains draws the path with an arrow for each step. A step that begins where the last one ended goes on in its line.
-func chains(path []cases.Hop) string {
+// formatAttackPath draws the path with an arrow for each step. A step that begins where the last one ended goes on in its line.
+func formatAttackPath(path []cases.Hop) string {
 	var b strings.Builder
 	for i, hop := range path {
 		if i == 0 || path[i-1].Target != hop.Source {

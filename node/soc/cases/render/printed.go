@@ -22,7 +22,7 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-func form(p *cases.Document) (b printdoc.Block) {
+func formBlock(p *cases.Document) (b printdoc.Block) {
 	for _, f := range p.Fields {
 		b.Fields = append(b.Fields, printdoc.FormRow{Name: f.Name, Value: f.Value})
 	}
@@ -31,7 +31,7 @@ func form(p *cases.Document) (b printdoc.Block) {
 
 // digest covers the case, the form, the plan's text for it and every field. Date and addressees are left out: one approved text goes to several, and later.
 func digest(p *cases.Document) gmcrypto.Fingerprint {
-	return (&printdoc.Document{Number: p.Case.Number, Title: p.Form.ZH, Drill: p.Case.Drill, Blocks: []printdoc.Block{{Text: p.Template}, form(p)}}).Digest()
+	return (&printdoc.Document{Number: p.Case.Number, Title: p.Form.ZH, Drill: p.Case.Drill, Blocks: []printdoc.Block{{Text: p.Template}, formBlock(p)}}).Digest()
 }
 
 // Sign has a paper signed by who approves it in the role p.By.
@@ -58,31 +58,31 @@ func Verify(p *cases.Document, role string, given *cases.Signature, trust assert
 
 var (
 	placeholder = regexp.MustCompile(`\{[^{}]+\}`)
-	gap         = regexp.MustCompile(`\s{2,}`)
+	columnGap   = regexp.MustCompile(`\s{2,}`)
 )
 
 // Sender is who sends a paper.
 type Sender struct{ Site, Phone string }
 
-// named puts the site in the place of the tier with which a plan's roles begin: 县政府 becomes 天河区政府.
-func (o Sender) named(role string) string {
-	if o.Site != "" && strings.HasPrefix(role, o.Site) {
+// qualifyRole puts the site in the place of the tier with which a plan's roles begin: 县政府 becomes 天河区政府.
+func (s Sender) qualifyRole(role string) string {
+	if s.Site != "" && strings.HasPrefix(role, s.Site) {
 		return role
 	}
 	sameTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
 	for tier, endings := range sameTier {
-		if rest, ok := strings.CutPrefix(role, tier); ok && strings.TrimRight(o.Site, endings) != o.Site {
-			return o.Site + rest
+		if rest, ok := strings.CutPrefix(role, tier); ok && strings.TrimRight(s.Site, endings) != s.Site {
+			return s.Site + rest
 		}
 	}
-	return strings.TrimSpace(o.Site + " " + role)
+	return strings.TrimSpace(s.Site + " " + role)
 }
 
 // Document words a paper by the plan's text: "# " is the title, [表格] the form, {名称} a field, and what stands apart in one line is spread over it.
 func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.Document {
 	d := &printdoc.Document{
 		Title: p.Form.ZH, Number: p.Case.Number, Drill: p.Case.Drill, Draft: p.Draft, Signed: digest(p),
-		Issuer: from.named(p.By.ZH), Date: printdoc.Date(p.At),
+		Issuer: from.qualifyRole(p.By.ZH), Date: printdoc.Date(p.At),
 	}
 	if p.Version > 1 {
 		d.Number += fmt.Sprintf("（第 %d 版，改动：%s）", p.Version, strings.Join(p.Changed, "、"))
@@ -92,7 +92,7 @@ func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.D
 	}
 	values := map[string]string{"收件": addressees(p), "日期": d.Date, "填报人": cmp.Or(p.Who.Full, p.Who.Name), "电话": from.Phone, "发文机关": d.Issuer, "编号": p.Case.Number}
 	for _, step := range p.Approvals {
-		who, line := approval(p, step, trust)
+		who, line := describeApproval(p, step, trust)
 		values["签发人"], d.Signatures = who, append(d.Signatures, step.What.ZH+"（"+step.Role.ZH+"）："+line)
 	}
 	for _, f := range p.Fields {
@@ -100,13 +100,13 @@ func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.D
 	}
 	for line := range strings.Lines(cmp.Or(p.Template, "送：{收件}\n[表格]")) {
 		line = strings.TrimSpace(line)
-		switch parts := filled(line, values); {
+		switch parts := fillLine(line, values); {
 		case line == "[表格]":
-			d.Blocks = append(d.Blocks, form(p))
+			d.Blocks = append(d.Blocks, formBlock(p))
 		case parts == nil, line == "{发文机关}": // that closes every paper
 		case strings.HasPrefix(line, "# "):
 			d.Title = strings.TrimPrefix(strings.Join(parts, " "), "# ")
-		case gap.MatchString(line), p.Template == "":
+		case columnGap.MatchString(line), p.Template == "":
 			d.Blocks = append(d.Blocks, printdoc.Block{Line: parts})
 		default:
 			d.Blocks = append(d.Blocks, printdoc.Block{Text: parts[0]})
@@ -116,9 +116,9 @@ func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.D
 	return d
 }
 
-// filled returns the parts of a line, without labels that nothing follows.
-func filled(line string, values map[string]string) (parts []string) {
-	for _, part := range gap.Split(line, -1) {
+// fillLine returns the parts of a line, without labels that nothing follows.
+func fillLine(line string, values map[string]string) (parts []string) {
+	for _, part := range columnGap.Split(line, -1) {
 		text := placeholder.ReplaceAllStringFunc(part, func(name string) string { return values[strings.Trim(name, "{}")] })
 		if bare := text != part && text == placeholder.ReplaceAllString(part, "") && strings.HasSuffix(text, "："); text != "" && !bare {
 			parts = append(parts, text)
@@ -140,8 +140,8 @@ func addressees(p *cases.Document) string {
 	return strings.Join(names, "、")
 }
 
-// approval says who took a step, and what proves it.
-func approval(p *cases.Document, step cases.Step, trust assertion.Trust) (who, line string) {
+// describeApproval says who took a step, and what proves it.
+func describeApproval(p *cases.Document, step cases.Step, trust assertion.Trust) (who, line string) {
 	if step.At.IsZero() {
 		return "待签", "待签"
 	}
