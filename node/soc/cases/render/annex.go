@@ -11,7 +11,8 @@ import (
 
 const minuteLayout = "2006-01-02 15:04"
 
-// annex prints the attack's path and the retests behind an investigation report. They are taken from the case as it is now, and are not signed.
+// annex returns the attack path and the retests that follow an investigation report. They reflect the current state of
+// the case, and are not signed.
 func annex(p *cases.Document) (blocks []printdoc.Block) {
 	if len(p.Path) > 0 {
 		steps := &printdoc.Table{Columns: []string{"序号", "时间", "来源", "目标", "手法"}}
@@ -34,7 +35,8 @@ func annex(p *cases.Document) (blocks []printdoc.Block) {
 	return blocks
 }
 
-// formatAttackPath draws the path with an arrow for each step. A step that begins where the last one ended goes on in its line.
+// formatAttackPath draws the path with an arrow for each step. A step that begins where the previous one ended
+// continues on the same line.
 func formatAttackPath(path []cases.Hop) string {
 	var b strings.Builder
 	for i, hop := range path {

@@ -1,7 +1,8 @@
-// Package render puts the papers of cases on paper: forms, warnings, notices and approvals by the plan's texts, and registers as tables. It also says what of
-// a paper is signed, and checks a signature before it prints it.
+// Package render lays out the documents of cases for printing: forms, warnings, notices and approvals from the plan's
+// templates, and registers as tables. It also defines which parts of a document are signed, and verifies a signature
+// before printing it.
 //
-// Concurrency: there is no state.
+// Concurrency: the package has no state.
 package render
 
 import (
@@ -29,12 +30,13 @@ func formBlock(p *cases.Document) (b printdoc.Block) {
 	return b
 }
 
-// digest covers the case, the form, the plan's text for it and every field. Date and addressees are left out: one approved text goes to several, and later.
+// digest hashes the case number, the form, its template and every field. Date and addressees are left out, because one
+// approved text may be sent later and to several addressees.
 func digest(p *cases.Document) gmcrypto.Fingerprint {
 	return (&printdoc.Document{Number: p.Case.Number, Title: p.Form.ZH, Drill: p.Case.Drill, Blocks: []printdoc.Block{{Text: p.Template}, formBlock(p)}}).Digest()
 }
 
-// Sign has a paper signed by who approves it in the role p.By.
+// Sign uses sign to obtain the signature of the person who approves the document in the role p.By.
 func Sign(p *cases.Document, sign func(signature.Statement) (*signature.Signature, error)) (cases.Signature, error) {
 	s, err := sign(signature.Statement{Case: p.Case.Number, Subject: p.Form.EN, Role: p.By.EN, Level: p.Case.Level.Key, Document: digest(p)})
 	if err != nil {
@@ -44,7 +46,7 @@ func Sign(p *cases.Document, sign func(signature.Statement) (*signature.Signatur
 	return cases.Signature{Digest: s.Document.String(), Proof: proof}, err
 }
 
-// Verify returns who has signed a paper in a role.
+// Verify checks that a signature was given for this document in the given role, and returns the signer's claim.
 func Verify(p *cases.Document, role string, given *cases.Signature, trust assertion.Trust) (*signature.Claim, error) {
 	var s signature.Signature
 	if err := json.Unmarshal(given.Proof, &s); err != nil {
@@ -61,10 +63,10 @@ var (
 	columnGap   = regexp.MustCompile(`\s{2,}`)
 )
 
-// Sender is who sends a paper.
+// Sender holds the site name and phone number of a document's sender.
 type Sender struct{ Site, Phone string }
 
-// qualifyRole puts the site in the place of the tier with which a plan's roles begin: 县政府 becomes 天河区政府.
+// qualifyRole replaces the tier that begins a plan's role name with the site's name: 县政府 becomes 天河区政府.
 func (s Sender) qualifyRole(role string) string {
 	if s.Site != "" && strings.HasPrefix(role, s.Site) {
 		return role
@@ -78,7 +80,8 @@ func (s Sender) qualifyRole(role string) string {
 	return strings.TrimSpace(s.Site + " " + role)
 }
 
-// Document words a paper by the plan's text: "# " is the title, [表格] the form, {名称} a field, and what stands apart in one line is spread over it.
+// Document lays out a case document from the plan's template. In a template, "# " begins the title, [表格] inserts the
+// form and {名称} inserts a field. Parts of a line that are separated by several spaces are spread across the line.
 func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.Document {
 	d := &printdoc.Document{
 		Title: p.Form.ZH, Number: p.Case.Number, Drill: p.Case.Drill, Draft: p.Draft, Signed: digest(p),
@@ -87,7 +90,7 @@ func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.D
 	if p.Version > 1 {
 		d.Number += fmt.Sprintf("（第 %d 版，改动：%s）", p.Version, strings.Join(p.Changed, "、"))
 	}
-	if p.Case.Kind != cases.KindIncident && p.Template == "" { // warnings and notices go out under a red head
+	if p.Case.Kind != cases.KindIncident && p.Template == "" { // warnings and notices get the red masthead of official documents
 		d.Masthead, d.Title = "网络安全"+p.Form.ZH, p.Case.Title
 	}
 	values := map[string]string{"收件": addressees(p), "日期": d.Date, "填报人": cmp.Or(p.Who.Full, p.Who.Name), "电话": from.Phone, "发文机关": d.Issuer, "编号": p.Case.Number}
@@ -103,7 +106,7 @@ func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.D
 		switch parts := fillLine(line, values); {
 		case line == "[表格]":
 			d.Blocks = append(d.Blocks, formBlock(p))
-		case parts == nil, line == "{发文机关}": // that closes every paper
+		case parts == nil, line == "{发文机关}": // the issuer is printed at the end of every document anyway
 		case strings.HasPrefix(line, "# "):
 			d.Title = strings.TrimPrefix(strings.Join(parts, " "), "# ")
 		case columnGap.MatchString(line), p.Template == "":
@@ -116,7 +119,7 @@ func Document(p *cases.Document, from Sender, trust assertion.Trust) *printdoc.D
 	return d
 }
 
-// fillLine returns the parts of a line, without labels that nothing follows.
+// fillLine substitutes the placeholders of a line and returns its parts, omitting labels whose value is empty.
 func fillLine(line string, values map[string]string) (parts []string) {
 	for _, part := range columnGap.Split(line, -1) {
 		text := placeholder.ReplaceAllStringFunc(part, func(name string) string { return values[strings.Trim(name, "{}")] })
@@ -140,7 +143,7 @@ func addressees(p *cases.Document) string {
 	return strings.Join(names, "、")
 }
 
-// describeApproval says who took a step, and what proves it.
+// describeApproval returns the person who performed an approval step, and the line that describes the signature.
 func describeApproval(p *cases.Document, step cases.Step, trust assertion.Trust) (who, line string) {
 	if step.At.IsZero() {
 		return "待签", "待签"
@@ -156,7 +159,7 @@ func describeApproval(p *cases.Document, step cases.Step, trust assertion.Trust)
 	return cmp.Or(claim.Full, claim.Name), claim.Line(stats.Beijing())
 }
 
-// Register returns the records of one as a table.
+// Register returns the records of a register as a table.
 func Register(r *cases.RecordList) spreadsheet.Table {
 	t := spreadsheet.Table{Name: r.What.ZH, Columns: slices.Concat([]string{"登记时间"}, r.Fields, []string{"说明", "责任单位", "登记人", "迟"})}
 	for _, record := range r.Records {
