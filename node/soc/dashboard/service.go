@@ -11,25 +11,25 @@ import (
 )
 
 const (
-	days       = 30
-	originsMax = 4096    // sites that are told apart
-	valuesMax  = 2048    // of one aspect in one minute: a scan from a million addresses must not take the node's memory
-	valueBytes = 256     // of one value
-	perCall    = 100_000 // alerts that one caller waits for; the next goes on
-	clockAhead = 10 * time.Minute
+	historyDays   = 30
+	originsMax    = 4096    // sites that are told apart
+	valuesMax     = 2048    // of one aspect in one minute: a scan from a million addresses must not take the node's memory
+	valueBytesMax = 256     // of one value
+	alertsPerCall = 100_000 // alerts that one caller waits for; the next goes on
+	maxClockAhead = 10 * time.Minute
 )
 
 // Source hands over about most alerts that it has not handed over before and that are not older than since. whole says that there are no more now.
-type Source func(ctx context.Context, since time.Time, most int, take func(*api.Alert)) (whole bool, err error)
+type Source func(ctx context.Context, since time.Time, limit int, take func(*api.Alert)) (complete bool, err error)
 
 // Service holds the counts.
 type Service struct {
 	source Source
 
-	mu      sync.Mutex
-	hours   map[string]map[int64]api.Levels // by origin, then by hours since 1970
-	minutes map[int64]*minute               // of the last hour, by minutes since 1970
-	crowded bool                            // an origin found no room
+	mu         sync.Mutex
+	hours      map[string]map[int64]api.Levels // by origin, then by hours since 1970
+	minutes    map[int64]*minuteCounts         // of the last hour, by minutes since 1970
+	overflowed bool                            // an origin found no room
 }
 
 // What alerts can have in common.
@@ -40,35 +40,35 @@ const (
 	byZone
 	byAttacker
 	byVictim
-	aspects
+	numAspects
 )
 
 type value struct{ origin, text string }
 
-type minute struct {
-	sites   map[string]api.Levels
-	values  [aspects]map[value]uint64
-	crowded bool // a value found no room
+type minuteCounts struct {
+	sites      map[string]api.Levels
+	values     [numAspects]map[value]uint64
+	overflowed bool // a value found no room
 }
 
 // New returns a Service over a site's alerts.
 func New(source Source) *Service {
-	return &Service{source: source, hours: map[string]map[int64]api.Levels{}, minutes: map[int64]*minute{}}
+	return &Service{source: source, hours: map[string]map[int64]api.Levels{}, minutes: map[int64]*minuteCounts{}}
 }
 
 // Situation counts what has come since the last call, and sums up the origins for which within holds.
-func (b *Service) Situation(ctx context.Context, now time.Time, within func(origin string) bool) (api.Situation, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+func (s *Service) Situation(ctx context.Context, now time.Time, include func(origin string) bool) (api.Situation, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	w := windowAt(now)
-	b.forget(w)
-	whole, err := b.source(ctx, w.month, perCall, func(a *api.Alert) { b.count(a, w) })
+	s.dropExpired(w)
+	complete, err := s.source(ctx, w.month, alertsPerCall, func(a *api.Alert) { s.count(a, w) })
 	if err != nil {
 		return api.Situation{}, err
 	}
-	out := api.Situation{Since: w.hour, Counting: !whole, Rough: b.crowded}
-	b.sumHours(&out, w, within)
-	b.sumMinutes(&out, within)
+	out := api.Situation{Since: w.hour, Counting: !complete, Rough: s.overflowed}
+	s.sumHours(&out, w, include)
+	s.sumMinutes(&out, include)
 	return out, nil
 }
 
@@ -81,61 +81,61 @@ func windowAt(now time.Time) window {
 		now:   now,
 		hour:  now.Truncate(time.Minute).Add(-time.Hour),
 		day:   now.Truncate(time.Hour).Add(-23 * time.Hour),
-		month: midnight.Add(-(days - 1) * 24 * time.Hour),
+		month: midnight.Add(-(historyDays - 1) * 24 * time.Hour),
 	}
 }
 
-func (b *Service) forget(w window) {
-	maps.DeleteFunc(b.minutes, func(at int64, _ *minute) bool { return at*60 < w.hour.Unix() })
-	for origin, hours := range b.hours {
+func (s *Service) dropExpired(w window) {
+	maps.DeleteFunc(s.minutes, func(at int64, _ *minuteCounts) bool { return at*60 < w.hour.Unix() })
+	for origin, hours := range s.hours {
 		maps.DeleteFunc(hours, func(at int64, _ api.Levels) bool { return at*3600 < w.month.Unix() })
 		if len(hours) == 0 {
-			delete(b.hours, origin)
+			delete(s.hours, origin)
 		}
 	}
 }
 
-func (b *Service) count(a *api.Alert, w window) {
+func (s *Service) count(a *api.Alert, w window) {
 	at := a.When()
 	if at.After(a.Received) { // a sensor whose clock is ahead must not hide its alerts in the future
 		at = a.Received
 	}
-	if at.Before(w.month) || at.After(w.now.Add(clockAhead)) {
+	if at.Before(w.month) || at.After(w.now.Add(maxClockAhead)) {
 		return
 	}
-	if b.hours[a.Origin] == nil {
-		if len(b.hours) == originsMax {
-			b.crowded = true
+	if s.hours[a.Origin] == nil {
+		if len(s.hours) == originsMax {
+			s.overflowed = true
 			return
 		}
-		b.hours[a.Origin] = map[int64]api.Levels{}
+		s.hours[a.Origin] = map[int64]api.Levels{}
 	}
 	var one api.Levels
 	one[min(max(a.Level, 1), len(one))-1] = 1
-	hours := b.hours[a.Origin]
-	hours[at.Unix()/3600] = plus(hours[at.Unix()/3600], one)
+	hours := s.hours[a.Origin]
+	hours[at.Unix()/3600] = addLevels(hours[at.Unix()/3600], one)
 	if at.Before(w.hour) {
 		return
 	}
-	m := b.minutes[at.Unix()/60]
+	m := s.minutes[at.Unix()/60]
 	if m == nil {
-		m = &minute{sites: map[string]api.Levels{}, values: [aspects]map[value]uint64{{}, {}, {}, {}, {}, {}}}
-		b.minutes[at.Unix()/60] = m
+		m = &minuteCounts{sites: map[string]api.Levels{}, values: [numAspects]map[value]uint64{{}, {}, {}, {}, {}, {}}}
+		s.minutes[at.Unix()/60] = m
 	}
-	m.sites[a.Origin] = plus(m.sites[a.Origin], one)
-	for aspect, text := range [aspects]string{byKind: a.Category, bySource: a.SrcIP, byTarget: a.DestIP, byZone: a.Zone, byAttacker: a.Attacker, byVictim: a.Victim} {
+	m.sites[a.Origin] = addLevels(m.sites[a.Origin], one)
+	for aspect, text := range [numAspects]string{byKind: a.Category, bySource: a.SrcIP, byTarget: a.DestIP, byZone: a.Zone, byAttacker: a.Attacker, byVictim: a.Victim} {
 		v, known := value{a.Origin, text}, m.values[aspect]
 		switch {
 		case text == "":
-		case len(text) > valueBytes, known[v] == 0 && len(known) == valuesMax:
-			m.crowded = true
+		case len(text) > valueBytesMax, known[v] == 0 && len(known) == valuesMax:
+			m.overflowed = true
 		default:
 			known[v]++
 		}
 	}
 }
 
-func plus(a, b api.Levels) api.Levels {
+func addLevels(a, b api.Levels) api.Levels {
 	for i := range a {
 		a[i] += b[i]
 	}

@@ -34,15 +34,15 @@ func (p periods) add(at time.Time, n api.Levels) bool {
 		return false
 	}
 	step := &p.list[min(int(after/p.step), len(p.list)-1)]
-	step.Levels = plus(step.Levels, n)
+	step.Levels = addLevels(step.Levels, n)
 	return true
 }
 
-func (b *Service) sumHours(out *api.Situation, w window, within func(string) bool) {
-	hourly, daily := periodsFrom(w.day, time.Hour, 24), periodsFrom(w.month, 24*time.Hour, days)
+func (s *Service) sumHours(out *api.Situation, w window, include func(string) bool) {
+	hourly, daily := periodsFrom(w.day, time.Hour, 24), periodsFrom(w.month, 24*time.Hour, historyDays)
 	out.Hours, out.Days, out.Sites = hourly.list, daily.list, map[string]api.SiteAlerts{}
-	for origin, hours := range b.hours {
-		if !within(origin) {
+	for origin, hours := range s.hours {
+		if !include(origin) {
 			continue
 		}
 		var site api.SiteAlerts
@@ -50,23 +50,23 @@ func (b *Service) sumHours(out *api.Situation, w window, within func(string) boo
 			at := time.Unix(hour*3600, 0)
 			daily.add(at, n)
 			if hourly.add(at, n) {
-				site.Day = plus(site.Day, n)
+				site.Day = addLevels(site.Day, n)
 			}
 		}
-		for _, m := range b.minutes {
-			site.Hour = plus(site.Hour, m.sites[origin])
+		for _, m := range s.minutes {
+			site.Hour = addLevels(site.Hour, m.sites[origin])
 		}
 		out.Sites[origin] = site
 	}
 }
 
-func (b *Service) sumMinutes(out *api.Situation, within func(string) bool) {
-	sums := [aspects]map[string]uint64{{}, {}, {}, {}, {}, {}}
-	for _, m := range b.minutes {
-		out.Rough = out.Rough || m.crowded
+func (s *Service) sumMinutes(out *api.Situation, include func(string) bool) {
+	sums := [numAspects]map[string]uint64{{}, {}, {}, {}, {}, {}}
+	for _, m := range s.minutes {
+		out.Rough = out.Rough || m.overflowed
 		for aspect, values := range m.values {
 			for v, n := range values {
-				if within(v.origin) {
+				if include(v.origin) {
 					sums[aspect][v.text] += n
 				}
 			}
@@ -77,7 +77,7 @@ func (b *Service) sumMinutes(out *api.Situation, within func(string) bool) {
 	out.Zones = top(sums[byZone], zonesMax)
 }
 
-func top(counts map[string]uint64, most int) []api.ValueCount {
+func top(counts map[string]uint64, limit int) []api.ValueCount {
 	list := make([]api.ValueCount, 0, len(counts))
 	for text, n := range counts {
 		list = append(list, api.ValueCount{Value: text, Count: n})
@@ -85,5 +85,5 @@ func top(counts map[string]uint64, most int) []api.ValueCount {
 	slices.SortFunc(list, func(a, b api.ValueCount) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value))
 	})
-	return list[:min(most, len(list))]
+	return list[:min(limit, len(list))]
 }
