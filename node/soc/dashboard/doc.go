@@ -1,8 +1,9 @@
-// Package dashboard counts a site's alerts for its home page: by hour, day, level and origin over 30 days, and what those of the last hour have most
-// in common.
+// Package dashboard counts a site's alerts for its home page: by hour, day, level and origin over 30 days, and the most
+// frequent values in the last hour.
 //
-// The counts are a cache of the ledger, in memory, at each node. They are brought up to date when somebody asks, so a node that nobody looks at
-// does nothing for them. Alerts count at the time they happened, not when they arrived: what a county sends after a cut fills the hours of the cut.
+// The counts are an in-memory cache of the ledger at each node. They are updated on request, so a node whose dashboard
+// is not viewed does no work. Alerts count at the time when they happened, not when they arrived, so alerts that a
+// county sends after an outage fill the hours of the outage.
 //
-// Concurrency: a Service may be used by any number of goroutines.
+// A Service is safe for concurrent use.
 package dashboard

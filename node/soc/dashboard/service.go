@@ -12,14 +12,15 @@ import (
 
 const (
 	historyDays   = 30
-	originsMax    = 4096    // sites that are told apart
-	valuesMax     = 2048    // of one aspect in one minute: a scan from a million addresses must not take the node's memory
-	valueBytesMax = 256     // of one value
-	alertsPerCall = 100_000 // alerts that one caller waits for; the next goes on
+	originsMax    = 4096 // distinct sites
+	valuesMax     = 2048 // per aspect and minute: a scan from a million addresses must not exhaust the node's memory
+	valueBytesMax = 256
+	alertsPerCall = 100_000 // alerts read while one caller waits; the next call continues
 	maxClockAhead = 10 * time.Minute
 )
 
-// Source hands over about most alerts that it has not handed over before and that are not older than since. whole says that there are no more now.
+// Source passes up to about limit alerts to take that it has not passed before and that are not older than since.
+// complete reports that no more remain.
 type Source func(ctx context.Context, since time.Time, limit int, take func(*api.Alert)) (complete bool, err error)
 
 // Service holds the counts.
@@ -29,10 +30,10 @@ type Service struct {
 	mu         sync.Mutex
 	hours      map[string]map[int64]api.Levels // by origin, then by hours since 1970
 	minutes    map[int64]*minuteCounts         // of the last hour, by minutes since 1970
-	overflowed bool                            // an origin found no room
+	overflowed bool                            // an origin exceeded originsMax
 }
 
-// What alerts can have in common.
+// The aspects by which the last hour's alerts are counted.
 const (
 	byKind = iota
 	bySource
@@ -48,7 +49,7 @@ type value struct{ origin, text string }
 type minuteCounts struct {
 	sites      map[string]api.Levels
 	values     [numAspects]map[value]uint64
-	overflowed bool // a value found no room
+	overflowed bool // a value exceeded the limits
 }
 
 // New returns a Service over a site's alerts.
@@ -56,7 +57,7 @@ func New(source Source) *Service {
 	return &Service{source: source, hours: map[string]map[int64]api.Levels{}, minutes: map[int64]*minuteCounts{}}
 }
 
-// Situation counts what has come since the last call, and sums up the origins for which within holds.
+// Situation counts the alerts that arrived since the last call, and sums up the origins for which include returns true.
 func (s *Service) Situation(ctx context.Context, now time.Time, include func(origin string) bool) (api.Situation, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -72,7 +73,7 @@ func (s *Service) Situation(ctx context.Context, now time.Time, include func(ori
 	return out, nil
 }
 
-// window is where the three spans begin that end now.
+// window holds the starts of the three spans that end now.
 type window struct{ now, hour, day, month time.Time }
 
 func windowAt(now time.Time) window {

@@ -13,7 +13,7 @@ const (
 	zonesMax = 64
 )
 
-// periods are steps of one length, one after the other.
+// periods is a series of consecutive steps of equal length.
 type periods struct {
 	list []api.Period
 	step time.Duration
@@ -27,7 +27,7 @@ func periodsFrom(first time.Time, step time.Duration, n int) periods {
 	return p
 }
 
-// add counts into the step of a time, and says whether there is one.
+// add adds n to the step that contains at, and reports whether there is such a step.
 func (p periods) add(at time.Time, n api.Levels) bool {
 	after := at.Sub(p.list[0].At)
 	if after < 0 {
