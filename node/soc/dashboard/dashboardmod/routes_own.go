@@ -52,32 +52,32 @@ func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService,
 	if who := api.CallerOf(ctx).Session; !who.ByLink() || !who.Account.May(user.RightLook) {
 		return out, nil
 	}
-	top, noTree := topologyOf(ctx)
+	top, treeErr := topologyOf(ctx)
 	for queue := []api.TopologySite{top}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
 		t := queue[0]
 		out.Sites = append(out.Sites, api.GlimpseSite{Site: t.Site, Name: t.Name, Parent: t.Parent, Online: t.Link == "online" || t.Link == "self"})
 	}
-	books, noBooks := balance(ctx)
-	for _, l := range books.Streams {
+	balances, balanceErr := balance(ctx)
+	for _, l := range balances.Streams {
 		if l.Class == "alert" || l.Class == "alarm" {
 			out.Alerts, out.Shed = out.Alerts+l.Produced-l.Shed, out.Shed+l.Shed
 		}
 	}
-	newest, noAlerts := alerts.Alerts(ctx, api.AlertFilter{Newest: true, Limit: api.DefaultPageSize})
-	var climbs []time.Duration
+	newest, alertsErr := alerts.Alerts(ctx, api.AlertFilter{Newest: true, Limit: api.DefaultPageSize})
+	var latencies []time.Duration
 	for _, a := range newest.Alerts {
-		climbs = append(climbs, a.Received.Sub(a.Detected))
+		latencies = append(latencies, a.Received.Sub(a.Detected))
 	}
-	if slices.Sort(climbs); len(climbs) > 0 {
-		out.Origin, out.Detected, out.LatencyMillis = newest.Alerts[0].Origin, newest.Alerts[0].Detected, climbs[len(climbs)/2].Seconds()*1000
+	if slices.Sort(latencies); len(latencies) > 0 {
+		out.Origin, out.Detected, out.LatencyMillis = newest.Alerts[0].Origin, newest.Alerts[0].Detected, latencies[len(latencies)/2].Seconds()*1000
 	}
-	issued, noPolicies := policies.Policies(ctx)
+	issued, policiesErr := policies.Policies(ctx)
 	for _, p := range issued {
 		if p.Created.After(out.Issued) {
 			out.Issued, out.Applied = p.Created, p.States["applied"]
 		}
 	}
-	return out, errors.Join(noTree, noBooks, noAlerts, noPolicies)
+	return out, errors.Join(treeErr, balanceErr, alertsErr, policiesErr)
 }
 
 func ownRoutes(s *api.Router, alerts recordsmod.AlertService, balance func(context.Context) (api.Balances, error), policies policymod.PolicyService, topologyOf func(context.Context) (api.TopologySite, error)) {
