@@ -14,7 +14,7 @@ import (
 	"fengsui/node/soc/unitalerts"
 )
 
-// ownAlertParams can only narrow the list. Whose alerts it holds follows from the caller's account.
+// ownAlertParams can only narrow the list. The caller's account determines whose alerts it holds.
 type ownAlertParams struct {
 	Search string `query:"q" maxLength:"200" doc:"words of the message, addresses or networks, which must all match"`
 	After  string `query:"after" maxLength:"64" doc:"the next of the page before"`
