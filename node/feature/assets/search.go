@@ -90,7 +90,7 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 	r := Row{Site: site, Machine: m, Standing: Unknown}
 	if len(entries) > 0 {
 		r.Asset, r.Twins, r.Standing = entries[0], slices.Clone(entries[1:]), Known
-		r.Unit, r.Overdue = v.UnitName(r.Asset.Unit), r.Asset.Overdue(now)
+		r.Unit, r.Overdue = v.UnitName(r.Asset.Unit), r.Asset.IsOverdue(now)
 	}
 	if m == nil {
 		r.IP, _ = netip.ParseAddr(r.Asset.IP) // validated when it was registered

@@ -79,7 +79,7 @@ func (s *Service) replay(ctx context.Context, l lostData, restored time.Time) (o
 	count(&r.returned, taken.Changed, "entries of the directory")
 	count(&r.returned, int(l.alerts), "alerts that stay at the sites above")
 	count(&r.needsReview, taken.Masked, "assets whose owner came back masked")
-	count(&r.needsReview, taken.Unfit+unsigned, "entries of the directory that are not signed or no longer fit")
+	count(&r.needsReview, taken.Rejected+unsigned, "entries of the directory that are not signed or no longer fit")
 	count(&r.needsReview, l.gaps, "audit lines and filings that were given up on the way")
 	if n := len(r.others); n > 0 {
 		r.needsReview = append(r.needsReview, fmt.Sprintf("changes that are not repeated: %d (%s)", n, strings.Join(r.others[:min(n, maxListedChanges)], "; ")))

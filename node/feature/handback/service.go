@@ -60,7 +60,7 @@ type Service struct {
 	Logger       *slog.Logger
 
 	OnObservations                         func() error // called after observations have been recovered
-	Directory                              func(ctx context.Context, filings [][]byte, restored time.Time) (directory.TakenBack, error)
+	Directory                              func(ctx context.Context, filings [][]byte, restored time.Time) (directory.RecoveryResult, error)
 	RevokeSite, RevokePlatform, RevokeHost RevokeFunc
 }
 

@@ -17,16 +17,16 @@ import (
 // placeholders stand in a cell that has no value.
 var placeholders = []string{"-", "--", "—", "——", "–", "/", "\\", "无", "暂无", "没有", "未知", "不详", "待定", "不涉及", "空", "n/a", "none", "null"}
 
-// saysNothing tells that a cell is only a placeholder.
-func (c column) saysNothing(cell string) bool {
-	if c.required && c.name != "name" && !c.filled() || c.name == "cii" && synonyms[document.Fold(cell)] == no || slices.Contains(c.values(), cell) {
+// isPlaceholder tells that a cell is only a placeholder.
+func (c column) isPlaceholder(cell string) bool {
+	if c.required && c.name != "name" && !c.isFilled() || c.name == "cii" && synonyms[document.Fold(cell)] == no || slices.Contains(c.values(), cell) {
 		return false
 	}
 	return slices.Contains(placeholders, strings.ToLower(document.Fold(cell)))
 }
 
-// filled tells that the column holds more than its default.
-func (c column) filled() bool {
+// isFilled tells that the column holds more than its default.
+func (c column) isFilled() bool {
 	switch f := c.field.(type) {
 	case *[]string:
 		return len(*f) > 0
@@ -36,8 +36,8 @@ func (c column) filled() bool {
 	return slices.Contains(c.values(), yes)
 }
 
-// tidyText removes invisible marks and odd spaces, and keeps the spaces between words.
-func tidyText(text string) string {
+// normalizeText removes invisible marks and odd spaces, and keeps the spaces between words.
+func normalizeText(text string) string {
 	if !strings.ContainsFunc(text, func(r rune) bool { return r == ' ' || r == '\u00a0' || r == '\u3000' }) {
 		return document.FoldName(text)
 	}
@@ -50,38 +50,38 @@ func tidyText(text string) string {
 	return strings.Join(words, " ")
 }
 
-var dots = strings.NewReplacer("。", ".", "｡", ".", "．", ".", "—", "-", "–", "-", "‑", "-", "−", "-")
+var punctuationReplacer = strings.NewReplacer("。", ".", "｡", ".", "．", ".", "—", "-", "–", "-", "‑", "-", "−", "-")
 
-func tidyCode(text string) string { return dots.Replace(document.Fold(text)) }
+func normalizeCode(text string) string { return punctuationReplacer.Replace(document.Fold(text)) }
 
-func tidyMail(text string) string { return strings.TrimPrefix(tidyCode(text), "mailto:") }
+func normalizeMail(text string) string { return strings.TrimPrefix(normalizeCode(text), "mailto:") }
 
 var (
-	spacedMark = regexp.MustCompile(` *([./~-]) *`)
-	remark     = regexp.MustCompile(` *\([^0-9():]*\)$`) // such as (内网)
+	spacedSeparator = regexp.MustCompile(` *([./~-]) *`)
+	trailingRemark  = regexp.MustCompile(` *\([^0-9():]*\)$`) // such as (内网)
 )
 
-func tidyNumbers(text string) string {
-	if text = tidyCode(text); strings.ContainsAny(text, " (") {
-		return spacedMark.ReplaceAllString(remark.ReplaceAllString(text, ""), "$1")
+func normalizeNumbers(text string) string {
+	if text = normalizeCode(text); strings.ContainsAny(text, " (") {
+		return spacedSeparator.ReplaceAllString(trailingRemark.ReplaceAllString(text, ""), "$1")
 	}
 	return text
 }
 
-// tidyAddress also takes an address with the length of its network, unless it is the network itself.
-func tidyAddress(text string) string {
-	text = tidyNumbers(text)
+// normalizeAddress also takes an address with the length of its network, unless it is the network itself.
+func normalizeAddress(text string) string {
+	text = normalizeNumbers(text)
 	if strings.Contains(text, "/") {
-		if p, err := netip.ParsePrefix(tidyNetwork(text)); err == nil && (p.IsSingleIP() || p != p.Masked()) {
+		if p, err := netip.ParsePrefix(normalizeNetwork(text)); err == nil && (p.IsSingleIP() || p != p.Masked()) {
 			return p.Addr().String()
 		}
 	}
 	return text
 }
 
-// tidyNetwork also takes a dotted mask, 10.1.2.*, and a range that is exactly one network or all the hosts of a /24 or wider one.
-func tidyNetwork(text string) string {
-	text = tidyNumbers(text)
+// normalizeNetwork also takes a dotted mask, 10.1.2.*, and a range that is exactly one network or all the hosts of a /24 or wider one.
+func normalizeNetwork(text string) string {
+	text = normalizeNumbers(text)
 	if stars := strings.Count(text, "*"); stars > 0 && stars < 4 && strings.HasSuffix(text, strings.Repeat(".*", stars)) {
 		return fmt.Sprintf("%s/%d", strings.ReplaceAll(text, "*", "0"), 32-8*stars)
 	}
@@ -119,18 +119,18 @@ var (
 	areaCode  = regexp.MustCompile(`^(\+86 ?)?\((0?[0-9]{2,3})\)[ -]?`)
 	extension = regexp.MustCompile(`(?i) *\(?(?:转|转分机|分机|分机号|ext\.?|x):? *([0-9]{1,6})\)?$`)
 
-	// callable matches the digits of one number: mobile, with an area code, local or short, a service number, and abroad.
-	callable = regexp.MustCompile(`^(?:(?:\+86|0086|86)?(?:1[0-9]{10})|(?:(?:\+86|0086|86)0?|0)(?:(?:10|2[0-9])[0-9]{8}|[3-9][0-9]{9,10})|` +
+	// dialableNumber matches the digits of one number: mobile, with an area code, local or short, a service number, and abroad.
+	dialableNumber = regexp.MustCompile(`^(?:(?:\+86|0086|86)?(?:1[0-9]{10})|(?:(?:\+86|0086|86)0?|0)(?:(?:10|2[0-9])[0-9]{8}|[3-9][0-9]{9,10})|` +
 		`[2-9][0-9]{2,7}|1[0-9]{2,5}|[48]00[0-9]{7}|(?:\+|00)(?:[1-79][0-9]|8[0-57-9])[0-9]{5,13})$`)
 )
 
-// onePhone returns a telephone number without its spaces; "" for two numbers, for too few digits, and for an extension that could be taken for part of the number.
-func onePhone(text string) string {
-	text = remark.ReplaceAllString(strings.Replace(tidyCode(text), "(+86)", "+86", 1), "")
+// normalizePhone returns a telephone number without its spaces; "" for two numbers, for too few digits, and for an extension that could be taken for part of the number.
+func normalizePhone(text string) string {
+	text = trailingRemark.ReplaceAllString(strings.Replace(normalizeCode(text), "(+86)", "+86", 1), "")
 	text = extension.ReplaceAllString(areaCode.ReplaceAllString(text, "$1$2-"), "-$1")
-	text = phoneForm.FindString(strings.ReplaceAll(text, " ", ""))
+	text = phonePattern.FindString(strings.ReplaceAll(text, " ", ""))
 	at := strings.LastIndexByte(text, '-')
-	if callable.MatchString(strings.ReplaceAll(text, "-", "")) || at >= 7 && len(text)-at-1 <= 6 && callable.MatchString(strings.ReplaceAll(text[:at], "-", "")) {
+	if dialableNumber.MatchString(strings.ReplaceAll(text, "-", "")) || at >= 7 && len(text)-at-1 <= 6 && dialableNumber.MatchString(strings.ReplaceAll(text[:at], "-", "")) {
 		return text
 	}
 	return ""
@@ -167,8 +167,8 @@ var synonyms = func() map[string]string {
 	return all
 }()
 
-// tidyChoice returns the stored word for a usual one. The column refuses those of other columns.
-func tidyChoice(text string) string {
+// normalizeChoice returns the stored word for a usual one. The column refuses those of other columns.
+func normalizeChoice(text string) string {
 	word := strings.ReplaceAll(strings.TrimSuffix(matchName(text), "\ufe0f"), " ", "")
 	if value, ok := synonyms[word]; ok {
 		return value

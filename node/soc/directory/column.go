@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	lettersMax = 64 // of one value
-	valuesMax  = 32 // of one list
-	yes, no    = "yes", "no"
+	maxValueRunes = 64 // of one value
+	maxListValues = 32 // of one list
+	yes, no       = "yes", "no"
 )
 
 // Fault is what is wrong with an entry.
@@ -56,16 +56,16 @@ type column struct {
 
 // format says what a column takes.
 type format struct {
-	required bool
-	refers   bool                                         // to something that must exist
-	want     string                                       // for errors
-	tidy     func(cell string) string                     // repairs the cell of a table before it is parsed; nil: tidyText
-	parse    func(k *known, text string) string           // what is stored; "" when the text will not do
-	show     func(k *known, value string, zh bool) string // the reverse; nil: as stored
+	required    bool
+	isReference bool                                              // to something that must exist
+	want        string                                            // for errors
+	normalize   func(cell string) string                          // repairs the cell of a table before it is parsed; nil: normalizeText
+	parse       func(k *references, text string) string           // what is stored; "" when the text will not do
+	display     func(k *references, value string, zh bool) string // the reverse; nil: as stored
 }
 
-// known is what entries may refer to.
-type known struct {
+// references is what entries may refer to.
+type references struct {
 	*View
 	plan      *plan.Plan
 	accounts  []string
@@ -87,15 +87,15 @@ func (c column) values() []string {
 }
 
 // set checks texts and stores what they stand for.
-func (c column) set(k *known, texts []string) *Fault {
+func (c column) set(k *references, texts []string) *Fault {
 	var values []string
 	for _, text := range texts {
 		value := strings.TrimSpace(text)
 		if value == "" {
 			continue
 		}
-		if utf8.RuneCountInString(value) > lettersMax || len(texts) > valuesMax {
-			return faultf(c.name, text, "long", "at most %d letters, and %d values in a list", lettersMax, valuesMax)
+		if utf8.RuneCountInString(value) > maxValueRunes || len(texts) > maxListValues {
+			return faultf(c.name, text, "long", "at most %d letters, and %d values in a list", maxValueRunes, maxListValues)
 		}
 		if !utf8.ValidString(value) || strings.ContainsFunc(value, unicode.IsControl) {
 			return faultf(c.name, text, "malformed", "%q is not one line of text", text)
@@ -104,7 +104,7 @@ func (c column) set(k *known, texts []string) *Fault {
 			value = c.parse(k, value)
 		}
 		switch {
-		case value == "" && c.refers:
+		case value == "" && c.isReference:
 			return faultf(c.name, text, "unknown", "%q is not %s", text, c.want)
 		case value == "":
 			return faultf(c.name, text, "malformed", "%q is not %s", text, c.want)
@@ -126,17 +126,17 @@ func (c column) set(k *known, texts []string) *Fault {
 	return nil
 }
 
-// read is set for the cell of a table.
-func (c column) read(k *known, cell string) *Fault {
-	tidy, parse, stored := c.tidy, c.parse, c.values()
-	if tidy == nil {
-		tidy = tidyText
+// setFromCell is set for the cell of a table.
+func (c column) setFromCell(k *references, cell string) *Fault {
+	normalize, parse, stored := c.normalize, c.parse, c.values()
+	if normalize == nil {
+		normalize = normalizeText
 	}
-	c.parse = func(k *known, text string) string {
+	c.parse = func(k *references, text string) string {
 		if parse == nil && slices.Contains(stored, text) { // an export imports as no change
 			return text
 		}
-		if text = tidy(text); parse == nil || text == "" {
+		if text = normalize(text); parse == nil || text == "" {
 			return text
 		}
 		return parse(k, text)
@@ -150,29 +150,29 @@ func (c column) read(k *known, cell string) *Fault {
 	return c.set(k, []string{cell})
 }
 
-// learn lets later rows name an entry.
-func (k *known) learn(e Entry) {
-	k.View.learn(e)
+// addEntry lets later rows name an entry.
+func (r *references) addEntry(e Entry) {
+	r.View.indexEntry(e)
 	if u, ok := e.(*Unit); ok {
-		k.learnName(u)
+		r.addUnitName(u)
 	}
 }
 
-func (k *known) learnName(u *Unit) {
+func (r *references) addUnitName(u *Unit) {
 	name := matchName(u.Name)
-	if other, taken := k.unitNames[name]; taken && other != u.ID {
-		k.unitNames[name] = ""
+	if other, taken := r.unitNames[name]; taken && other != u.ID {
+		r.unitNames[name] = ""
 	} else if name != "" {
-		k.unitNames[name] = u.ID
+		r.unitNames[name] = u.ID
 	}
 }
 
-// cell is the reverse of read.
-func (c column) cell(k *known, zh bool) string {
+// formatCell is the reverse of read.
+func (c column) formatCell(k *references, zh bool) string {
 	values := slices.Clone(c.values())
 	for i, v := range values {
-		if c.show != nil && v != "" {
-			values[i] = c.show(k, v, zh)
+		if c.display != nil && v != "" {
+			values[i] = c.display(k, v, zh)
 		}
 	}
 	return strings.Join(values, "; ")
@@ -181,14 +181,14 @@ func (c column) cell(k *known, zh bool) string {
 // oneOf takes pairs of a stored word and its Chinese.
 func oneOf(pairs ...string) format {
 	return format{
-		want: "one of " + strings.Join(pairs, ", "), tidy: tidyChoice,
-		parse: func(_ *known, text string) string {
+		want: "one of " + strings.Join(pairs, ", "), normalize: normalizeChoice,
+		parse: func(_ *references, text string) string {
 			if i := slices.Index(pairs, strings.ToLower(text)); i >= 0 {
 				return pairs[i-i%2]
 			}
 			return ""
 		},
-		show: func(_ *known, value string, zh bool) string {
+		display: func(_ *references, value string, zh bool) string {
 			if i := slices.Index(pairs, value); zh && i%2 == 0 {
 				return pairs[i+1]
 			}
@@ -198,50 +198,50 @@ func oneOf(pairs ...string) format {
 }
 
 var (
-	idForm    = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]{0,31}$`)
-	phoneForm = regexp.MustCompile(`^\+?[0-9][0-9-]{2,23}$`)
+	idPattern    = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]{0,31}$`)
+	phonePattern = regexp.MustCompile(`^\+?[0-9][0-9-]{2,23}$`)
 
-	free     = format{}
+	freeText = format{}
 	required = format{required: true}
 	// Names of two characters are padded to the width of three.
-	fullName = format{required: true, tidy: document.FoldName}
+	fullName = format{required: true, normalize: document.FoldName}
 
-	phone = format{want: "one number that can be called, like 13800138000 or 020-83123456-801", tidy: onePhone, parse: func(_ *known, text string) string {
-		if phoneForm.MatchString(text) { // as earlier releases have stored and filed it
+	phone = format{want: "one number that can be called, like 13800138000 or 020-83123456-801", normalize: normalizePhone, parse: func(_ *references, text string) string {
+		if phonePattern.MatchString(text) { // as earlier releases have stored and filed it
 			return text
 		}
-		return onePhone(text)
+		return normalizePhone(text)
 	}}
 
-	login = format{want: "a business system and an account, such as benefits:li.na", tidy: document.Fold, parse: func(_ *known, text string) string {
+	login = format{want: "a business system and an account, such as benefits:li.na", normalize: document.Fold, parse: func(_ *references, text string) string {
 		if system, account, _ := strings.Cut(text, ":"); system == "" || account == "" {
 			return ""
 		}
 		return strings.ToLower(text)
 	}}
 
-	mailbox = format{want: "one mail address", tidy: tidyMail, parse: func(_ *known, text string) string {
+	mailbox = format{want: "one mail address", normalize: normalizeMail, parse: func(_ *references, text string) string {
 		if a, err := mail.ParseAddress(text); err != nil || a.Address != text {
 			return ""
 		}
 		return text
 	}}
 
-	address = format{required: true, want: "an address like 10.20.6.11", tidy: tidyAddress, parse: func(_ *known, text string) string {
+	address = format{required: true, want: "an address like 10.20.6.11", normalize: normalizeAddress, parse: func(_ *references, text string) string {
 		if a, err := netip.ParseAddr(text); err == nil && a.Zone() == "" {
 			return a.Unmap().String()
 		}
 		return ""
 	}}
 
-	network = format{want: "a network like 10.20.0.0/16", tidy: tidyNetwork, parse: func(_ *known, text string) string {
+	network = format{want: "a network like 10.20.0.0/16", normalize: normalizeNetwork, parse: func(_ *references, text string) string {
 		if p, err := netip.ParsePrefix(text); err == nil {
 			return p.Masked().String()
 		}
 		return ""
 	}}
 
-	accountName = format{refers: true, want: "an account of this site", tidy: document.Fold, parse: func(k *known, text string) string {
+	accountName = format{isReference: true, want: "an account of this site", normalize: document.Fold, parse: func(k *references, text string) string {
 		if slices.Contains(k.accounts, text) {
 			return text
 		}
@@ -249,12 +249,12 @@ var (
 	}}
 
 	roleName = format{
-		refers: true, want: "a role of the plan",
-		parse: func(k *known, text string) string {
+		isReference: true, want: "a role of the plan",
+		parse: func(k *references, text string) string {
 			role, _ := k.plan.Role(text)
 			return role.EN
 		},
-		show: func(k *known, value string, zh bool) string {
+		display: func(k *references, value string, zh bool) string {
 			if role, ok := k.plan.Role(value); ok && zh {
 				return role.ZH
 			}
@@ -263,25 +263,25 @@ var (
 	}
 
 	unitName = format{
-		refers: true, want: "a unit of the directory",
-		parse: func(k *known, text string) string {
+		isReference: true, want: "a unit of the directory",
+		parse: func(k *references, text string) string {
 			if u := k.Unit(text); u != nil {
 				return u.ID
 			}
 			return k.unitNames[matchName(text)]
 		},
-		show: func(k *known, id string, _ bool) string { return k.UnitName(id) },
+		display: func(k *references, id string, _ bool) string { return k.UnitName(id) },
 	}
 
 	personName = format{
-		refers: true, want: "one person of the directory (of namesakes, give the id)",
-		parse: func(k *known, text string) string {
+		isReference: true, want: "one person of the directory (of namesakes, give the id)",
+		parse: func(k *references, text string) string {
 			if p := cmp.Or(k.Person(text), k.Person(document.FoldName(text))); p != nil {
 				return p.ID
 			}
 			return ""
 		},
-		show: func(k *known, id string, _ bool) string {
+		display: func(k *references, id string, _ bool) string {
 			if p := k.Person(id); p != nil && k.Person(p.Name) == p {
 				return p.Name
 			}

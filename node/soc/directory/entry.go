@@ -63,18 +63,20 @@ const (
 	EspeciallyImportant = "especially_important"
 )
 
-// checkEvery is how long an asset's entry is believed.
-const checkEvery = 31 * 24 * time.Hour
+// assetReviewInterval is how long an asset's entry is believed.
+const assetReviewInterval = 31 * 24 * time.Hour
 
-// Overdue tells that nobody has changed or checked the entry for a month.
-func (a *Asset) Overdue(now time.Time) bool { return now.Sub(a.Changed) > checkEvery }
+// IsOverdue tells that nobody has changed or checked the entry for a month.
+func (a *Asset) IsOverdue(now time.Time) bool { return now.Sub(a.Changed) > assetReviewInterval }
 
-// details are the four of the six attributes that may be empty.
-func (a *Asset) details() []*string { return []*string{&a.Type, &a.System, &a.Place, &a.Owner} }
+// optionalAttributes are the four of the six attributes that may be empty.
+func (a *Asset) optionalAttributes() []*string {
+	return []*string{&a.Type, &a.System, &a.Place, &a.Owner}
+}
 
 // Complete tells whether it has all six attributes.
 func (a *Asset) Complete() bool {
-	return !slices.ContainsFunc(a.details(), func(s *string) bool { return *s == "" })
+	return !slices.ContainsFunc(a.optionalAttributes(), func(s *string) bool { return *s == "" })
 }
 
 // Entry is a unit, a person or an asset.
@@ -104,7 +106,7 @@ func (u *Unit) columns() []column {
 		{"parent", "上级单位", &u.Parent, unitName},
 		{"roles", "预案角色", &u.Roles, roleName},
 		{"networks", "网段", &u.Networks, network},
-		{"group", "账号组", &u.Group, free},
+		{"group", "账号组", &u.Group, freeText},
 	}
 }
 
@@ -112,7 +114,7 @@ func (p *Person) columns() []column {
 	return []column{
 		{"name", "姓名", &p.Name, fullName},
 		{"unit", "单位", &p.Unit, unitName},
-		{"title", "职务", &p.Title, free},
+		{"title", "职务", &p.Title, freeText},
 		{"phone", "电话", &p.Phone, phone},
 		{"mail", "邮箱", &p.Mail, mailbox},
 		{"language", "语言", &p.Language, oneOf("zh", "中文", "en", "英文")},
@@ -127,23 +129,23 @@ func (p *Person) columns() []column {
 func (a *Asset) columns() []column {
 	return []column{
 		{"name", "名称", &a.Name, required},
-		{"type", "类型", &a.Type, free},
+		{"type", "类型", &a.Type, freeText},
 		{"ip", "IP地址", &a.IP, address},
-		{"system", "业务系统", &a.System, free},
-		{"place", "部署位置", &a.Place, free},
-		{"owner", "责任人", &a.Owner, format{tidy: fullName.tidy}},
+		{"system", "业务系统", &a.System, freeText},
+		{"place", "部署位置", &a.Place, freeText},
+		{"owner", "责任人", &a.Owner, format{normalize: fullName.normalize}},
 		{"unit", "单位", &a.Unit, unitName},
 		{"importance", "重要性", &a.Importance, oneOf(General, "一般", Important, "重要", EspeciallyImportant, "特别重要")},
 		{"cii", "关键信息基础设施", &a.CII, oneOf(yes, "是", no, "否")},
 		{"data", "数据标记", &a.Data, oneOf("state_secret", "国家秘密", "sensitive", "重要敏感信息", "key_data", "关键数据")},
-		{"tags", "标签", &a.Tags, free},
+		{"tags", "标签", &a.Tags, freeText},
 	}
 }
 
 func nameOf(e Entry) string { return e.columns()[0].values()[0] }
 
-// peerOf returns where an entry names another of its own kind; nil for an asset.
-func peerOf(e Entry) *string {
+// peerRef returns where an entry names another of its own kind; nil for an asset.
+func peerRef(e Entry) *string {
 	switch e := e.(type) {
 	case *Unit:
 		return &e.Parent
@@ -153,8 +155,8 @@ func peerOf(e Entry) *string {
 	return nil
 }
 
-// unitOf returns where an entry names the unit that it belongs to; nil for a unit.
-func unitOf(e Entry) *string {
+// unitRef returns where an entry names the unit that it belongs to; nil for a unit.
+func unitRef(e Entry) *string {
 	switch e := e.(type) {
 	case *Person:
 		return &e.Unit

@@ -3,14 +3,14 @@ package directory
 import "fengsui/gmcrypto/identity"
 
 func tableColumns(e Entry) []column {
-	return append(e.columns(), column{"id", "编号", &e.Heading().ID, free})
+	return append(e.columns(), column{"id", "编号", &e.Heading().ID, freeText})
 }
 
 // Export returns the entries of this site or of one below as a table that Import reads, headings first.
 func (l *List[E, P]) Export(site identity.Site, zh bool) ([][]string, error) {
-	k, err := l.book.known()
+	k, err := l.service.loadReferences()
 	if err == nil {
-		k.View, err = l.book.Below(site)
+		k.View, err = l.service.Below(site)
 	}
 	if err != nil {
 		return nil, err
@@ -21,10 +21,10 @@ func (l *List[E, P]) Export(site identity.Site, zh bool) ([][]string, error) {
 			rows[0][len(rows[0])-1] = c.zh
 		}
 	}
-	for _, e := range l.of(k.View) {
+	for _, e := range l.entriesOf(k.View) {
 		var row []string
 		for _, c := range tableColumns(e) {
-			row = append(row, c.cell(k, zh))
+			row = append(row, c.formatCell(k, zh))
 		}
 		rows = append(rows, row)
 	}

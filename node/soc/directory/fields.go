@@ -58,14 +58,14 @@ var headings = map[string]map[string]heading{
 	},
 }
 
-// alsoValues are aliases that stand in cells too. The reader is told of one only after it has found it among the headings, or it would take a row like
+// ambiguousAliases are aliases that stand in cells too. The reader is told of one only after it has found it among the headings, or it would take a row like
 // "10.0.0.1, 机房, 管理员" for the headings of a second table.
-var alsoValues = strings.Fields("机房 管理员 业务 设备 资产 联络员 联络人 联系人 负责人 app application device administrator contact")
+var ambiguousAliases = strings.Fields("机房 管理员 业务 设备 资产 联络员 联络人 联系人 负责人 app application device administrator contact")
 
 // fields lists the columns that an import knows.
 func (l *List[E, P]) fields() (fields []table.Field) {
 	for _, c := range tableColumns(P(new(E))) {
-		h := headings[l.word][c.name]
+		h := headings[l.kind][c.name]
 		f := table.Field{Name: c.name, ZH: c.zh, Required: c.required, Example: h.example, Aliases: strings.Fields(h.aliases)}
 		fields = append(fields, f)
 	}

@@ -21,12 +21,12 @@ const (
 	copiesMax      = 500_000 // entries of all sites below
 	siteCopiesMax  = unitsMax + personsMax + assetsMax
 	filingBytesMax = 16 << 10
-	// refileEvery is how often all is filed anew, which mends a copy whose site was restored or has given records up.
-	refileEvery = 7 * 24 * time.Hour
+	// fullFilingInterval is how often all is filed anew, which mends a copy whose site was restored or has given records up.
+	fullFilingInterval = 7 * 24 * time.Hour
 )
 
-// unfilled is filed for an empty attribute of an asset, which a parent on an earlier release would refuse.
-const unfilled = "（未填写）"
+// emptyAttributePlaceholder is filed for an empty attribute of an asset, which a parent on an earlier release would refuse.
+const emptyAttributePlaceholder = "（未填写）"
 
 // filing is what travels up, as JSON: an entry, a removal, or the end of a round. Fields are only ever added.
 type filing struct {
@@ -38,8 +38,8 @@ type filing struct {
 	End     bool    `json:"end,omitempty"`     // what this round has not named is gone
 }
 
-// copied is an entry of a site below. Its ID is site/kind/ID.
-type copied struct {
+// entryCopy is an entry of a site below. Its ID is site/kind/ID.
+type entryCopy struct {
 	docstore.Head
 	Site   identity.Site `json:"site"`
 	Filing filing        `json:"filing"`
@@ -55,31 +55,31 @@ type bookmark struct {
 	Position uint64    `json:"position,omitempty"`
 }
 
-func (b *Service) bookmark(id string) (bookmark, error) {
-	all, err := b.marks.All()
+func (s *Service) bookmark(id string) (bookmark, error) {
+	all, err := s.bookmarks.All()
 	return *cmp.Or(all[id], &bookmark{Head: docstore.Head{ID: id}}), err
 }
 
 // File hands send the records of what has changed since it last succeeded; for a new parent, of everything. mask covers the name of who answers for an asset.
-func (b *Service) File(ctx context.Context, parent string, mask func(string) string, send func(context.Context, [][]byte) error) error {
-	mark, err := b.bookmark("filed")
+func (s *Service) File(ctx context.Context, parent string, mask func(string) string, send func(context.Context, [][]byte) error) error {
+	mark, err := s.bookmark("filed")
 	if err != nil {
 		return err
 	}
 	from := mark.Changes
-	whole := parent != mark.Parent || time.Since(mark.Began).Abs() > refileEvery
-	if whole {
+	full := parent != mark.Parent || time.Since(mark.Began).Abs() > fullFilingInterval
+	if full {
 		from, mark.Parent, mark.Round, mark.Began = [3]uint64{}, parent, docstore.NewID(), time.Now()
 	}
-	units, errUnits := b.Units.drawer.Since(from[0])
-	persons, errPersons := b.Persons.drawer.Since(from[1])
-	assets, errAssets := b.Assets.drawer.Since(from[2])
+	units, errUnits := s.Units.collection.Since(from[0])
+	persons, errPersons := s.Persons.collection.Since(from[1])
+	assets, errAssets := s.Assets.collection.Since(from[2])
 	mark.Changes = [3]uint64{units.Change, persons.Change, assets.Change}
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil || mark.Changes == from {
 		return err
 	}
-	list := slices.Concat(filings("unit", units, mask), filings("person", persons, mask), filings("asset", assets, mask))
-	if whole {
+	list := slices.Concat(buildFilings("unit", units, mask), buildFilings("person", persons, mask), buildFilings("asset", assets, mask))
+	if full {
 		list = append(list, filing{End: true})
 	} else if units.Whole || persons.Whole || assets.Whole { // more was removed than is remembered: the next call begins a round
 		list, mark.Parent = nil, ""
@@ -94,11 +94,11 @@ func (b *Service) File(ctx context.Context, parent string, mask func(string) str
 	if err := send(ctx, records); err != nil {
 		return fmt.Errorf("file the directory: %w", err)
 	}
-	return b.cfg.Docs.Commit(ctx, "directory", "filed", b.marks.Put(&mark))
+	return s.cfg.Docs.Commit(ctx, "directory", "filed", s.bookmarks.Put(&mark))
 }
 
-// filings leaves out what is nobody's business above: accounts, and the persons who are not filed.
-func filings[P Entry](kind string, d docstore.Difference[P], mask func(string) string) (list []filing) {
+// buildFilings leaves out what is nobody's business above: accounts, and the persons who are not filed.
+func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(string) string) (list []filing) {
 	for _, id := range d.Removed {
 		list = append(list, filing{Removed: kind + "/" + id})
 	}
@@ -111,8 +111,8 @@ func filings[P Entry](kind string, d docstore.Difference[P], mask func(string) s
 			if e.Owner != "" {
 				e.Owner = cmp.Or(mask(e.Owner), "***")
 			}
-			for _, detail := range e.details() {
-				*detail = cmp.Or(*detail, unfilled)
+			for _, detail := range e.optionalAttributes() {
+				*detail = cmp.Or(*detail, emptyAttributePlaceholder)
 			}
 			list = append(list, filing{Asset: e})
 		case *Person:
@@ -127,7 +127,7 @@ func filings[P Entry](kind string, d docstore.Difference[P], mask func(string) s
 }
 
 // readFiling returns a filing and the kind/ID it is about. Another site's entries keep to the same forms as ours; what they refer to is their business.
-func readFiling(record []byte) (f filing, about string, err error) {
+func readFiling(record []byte) (f filing, entryKey string, err error) {
 	if len(record) > filingBytesMax {
 		return f, "", fmt.Errorf("it has %d bytes", len(record))
 	}
@@ -136,70 +136,70 @@ func readFiling(record []byte) (f filing, about string, err error) {
 	}
 	var e Entry
 	switch {
-	case len(f.Round) > lettersMax:
+	case len(f.Round) > maxValueRunes:
 		return f, "", errors.New("its round has too long a name")
 	case f.End || f.Removed != "":
 		return f, f.Removed, nil
 	case f.Unit != nil:
-		e, about, f = f.Unit, "unit/", filing{Round: f.Round, Unit: f.Unit}
+		e, entryKey, f = f.Unit, "unit/", filing{Round: f.Round, Unit: f.Unit}
 	case f.Person != nil:
-		e, about, f = f.Person, "person/", filing{Round: f.Round, Person: f.Person}
+		e, entryKey, f = f.Person, "person/", filing{Round: f.Round, Person: f.Person}
 	case f.Asset != nil:
-		e, about = f.Asset, "asset/"
-		for _, detail := range f.Asset.details() {
-			if *detail == unfilled {
+		e, entryKey = f.Asset, "asset/"
+		for _, detail := range f.Asset.optionalAttributes() {
+			if *detail == emptyAttributePlaceholder {
 				*detail = ""
 			}
 		}
 	}
-	if e == nil || !idForm.MatchString(e.Heading().ID) {
+	if e == nil || !idPattern.MatchString(e.Heading().ID) {
 		return f, "", errors.New("it names no entry")
 	}
 	for _, c := range e.columns() {
-		if c.refers {
+		if c.isReference {
 			c.parse = nil
 		}
-		if fault := c.set(nil, c.values()); fault != nil {
-			return f, "", fault
+		if invalid := c.set(nil, c.values()); invalid != nil {
+			return f, "", invalid
 		}
 	}
 	_, err = json.Marshal(f) // there are times that can be read but not written
-	return f, about + e.Heading().ID, err
+	return f, entryKey + e.Heading().ID, err
 }
 
 // Journal shows at most so many filings from a position on, with the site that the cascade knows them to be from, and returns where to go on.
-type Journal func(ctx context.Context, from uint64, most int, show func(origin identity.Site, record []byte)) (next uint64, err error)
+type Journal func(ctx context.Context, from uint64, limit int, show func(origin identity.Site, record []byte)) (next uint64, err error)
 
 // Collect copies what the sites below have filed, until there is no more.
-func (b *Service) Collect(ctx context.Context, read Journal) error {
+func (s *Service) Collect(ctx context.Context, read Journal) error {
 	for {
-		mark, err := b.bookmark("read")
+		mark, err := s.bookmark("read")
 		if err != nil {
 			return err
 		}
-		c := &collection{next: map[string]*copied{}}
-		if c.present, err = b.copies.All(); err != nil {
+		c := &copyBatch{next: map[string]*entryCopy{}}
+		if c.present, err = s.copies.All(); err != nil {
 			return err
 		}
-		var refusal error
+		var lastErr error
 		from := max(mark.Position, 1)
 		mark.Position, err = read(ctx, from, batchMax, func(origin identity.Site, record []byte) {
-			if origin == b.cfg.Site {
+			if origin == s.cfg.Site {
 				return
 			}
-			if err := c.take(origin, record); err != nil {
-				b.refused.Add(1)
-				refusal = fmt.Errorf("of %s: %w", origin, err)
+			if err := c.addFiling(origin, record); err != nil {
+				s.refused.Add(1)
+				lastErr = fmt.Errorf("of %s: %w", origin, err)
 			}
 		})
 		if err != nil || mark.Position == from {
 			return err
 		}
-		if refusal != nil {
-			b.cfg.Logger.Warn("entries that a site below has filed are left out", "last", refusal)
+		if lastErr != nil {
+			s.cfg.Logger.Warn("entries that a site below has filed are left out", "last", lastErr)
 		}
-		for batch := range slices.Chunk(append(c.changes(b.copies), b.marks.Put(&mark)), batchMax+1) {
-			if err := b.cfg.Docs.Commit(ctx, "directory", "collected", batch...); err != nil {
+		for batch := range slices.Chunk(append(c.changes(s.copies), s.bookmarks.Put(&mark)), batchMax+1) {
+			if err := s.cfg.Docs.Commit(ctx, "directory", "collected", batch...); err != nil {
 				return err
 			}
 		}
@@ -207,17 +207,17 @@ func (b *Service) Collect(ctx context.Context, read Journal) error {
 }
 
 // Refused counts the filings from below that this node has left out.
-func (b *Service) Refused() uint64 { return b.refused.Load() }
+func (s *Service) Refused() uint64 { return s.refused.Load() }
 
-// collection is some filings on their way into the collection.
-type collection struct {
-	present, next map[string]*copied // in next, nil is removed
+// copyBatch is some filings on their way into the collection.
+type copyBatch struct {
+	present, next map[string]*entryCopy // in next, nil is removed
 	counts        map[identity.Site]int
 }
 
-func (c *collection) take(origin identity.Site, record []byte) error {
-	f, about, err := readFiling(record)
-	id := origin.String() + "/" + about
+func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
+	f, entryKey, err := readFiling(record)
+	id := origin.String() + "/" + entryKey
 	switch {
 	case err != nil:
 		return err
@@ -236,17 +236,17 @@ func (c *collection) take(origin identity.Site, record []byte) error {
 	case f.Removed != "":
 		c.next[id] = nil
 	case c.present[id] != nil:
-		c.next[id] = &copied{Head: c.present[id].Head, Site: origin, Filing: f}
-	case c.room(origin):
-		c.next[id] = &copied{Head: docstore.Head{ID: id}, Site: origin, Filing: f}
+		c.next[id] = &entryCopy{Head: c.present[id].Head, Site: origin, Filing: f}
+	case c.reserveSlot(origin):
+		c.next[id] = &entryCopy{Head: docstore.Head{ID: id}, Site: origin, Filing: f}
 	default:
 		return docstore.ErrFull
 	}
 	return nil
 }
 
-// room takes one place of a county's share, which holds for whatever sites it invents below itself.
-func (c *collection) room(origin identity.Site) bool {
+// reserveSlot takes one place of a county's share, which holds for whatever sites it invents below itself.
+func (c *copyBatch) reserveSlot(origin identity.Site) bool {
 	county := func(s identity.Site) identity.Site { return s[:min(len(s), len("440106"))] }
 	if c.counts == nil {
 		c.counts = map[identity.Site]int{}
@@ -258,7 +258,7 @@ func (c *collection) room(origin identity.Site) bool {
 	return c.counts[county(origin)] <= siteCopiesMax && len(c.present)+len(c.next) < copiesMax
 }
 
-func (c *collection) changes(d *docstore.Collection[*copied]) (list []docstore.Change) {
+func (c *copyBatch) changes(d *docstore.Collection[*entryCopy]) (list []docstore.Change) {
 	for _, id := range slices.Sorted(maps.Keys(c.next)) {
 		if e := c.next[id]; e != nil {
 			list = append(list, d.Put(e))
@@ -272,24 +272,24 @@ func (c *collection) changes(d *docstore.Collection[*copied]) (list []docstore.C
 func emptyView() *View { return &View{Units: []*Unit{}, Persons: []*Person{}} }
 
 // Views returns the directories of this site and of all below it that have filed theirs.
-func (b *Service) Views() (map[identity.Site]*View, error) {
-	own, err := b.View()
+func (s *Service) Views() (map[identity.Site]*View, error) {
+	own, err := s.View()
 	if err != nil {
 		return nil, err
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	copies, at, err := b.copies.Read()
-	if b.below == nil || at != b.belowAt {
-		b.below, b.belowAt = viewsOf(copies), at
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	copies, at, err := s.copies.Read()
+	if s.below == nil || at != s.belowAt {
+		s.below, s.belowAt = viewsOf(copies), at
 	}
-	all := maps.Clone(b.below)
-	maps.DeleteFunc(all, func(site identity.Site, _ *View) bool { return !b.cfg.Tree.Above(b.cfg.Site, site) }) // it has moved away, or only passes through
-	all[b.cfg.Site] = own
+	all := maps.Clone(s.below)
+	maps.DeleteFunc(all, func(site identity.Site, _ *View) bool { return !s.cfg.Tree.Above(s.cfg.Site, site) }) // it has moved away, or only passes through
+	all[s.cfg.Site] = own
 	return all, err
 }
 
-func viewsOf(copies map[string]*copied) map[identity.Site]*View {
+func viewsOf(copies map[string]*entryCopy) map[identity.Site]*View {
 	views := map[identity.Site]*View{}
 	for _, e := range copies {
 		if views[e.Site] == nil {
@@ -311,10 +311,10 @@ func viewsOf(copies map[string]*copied) map[identity.Site]*View {
 }
 
 // Below returns what a site has filed, which may be nothing; for this site or none, the directory itself.
-func (b *Service) Below(site identity.Site) (*View, error) {
-	if site == "" || site == b.cfg.Site {
-		return b.View()
+func (s *Service) Below(site identity.Site) (*View, error) {
+	if site == "" || site == s.cfg.Site {
+		return s.View()
 	}
-	all, err := b.Views()
+	all, err := s.Views()
 	return cmp.Or(all[site], emptyView()), err
 }

@@ -12,22 +12,22 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// TakenBack is what became of filings that the parent has handed back.
-type TakenBack struct {
-	Changed int
-	Masked  int // assets whose owner came back masked
-	Unfit   int // entries that do not fit among the others any more
+// RecoveryResult is what became of filings that the parent has handed back.
+type RecoveryResult struct {
+	Changed  int
+	Masked   int // assets whose owner came back masked
+	Rejected int // entries that do not fit among the others any more
 }
 
-// TakeBack applies this site's own filings, the oldest first, which a restore at a time has lost. What was changed here since stays, and so does what
+// RecoverFilings applies this site's own filings, the oldest first, which a restore at a time has lost. What was changed here since stays, and so does what
 // filings leave out. mask is that of File. Calling it again does no harm.
-func (b *Service) TakeBack(ctx context.Context, records [][]byte, restored time.Time, mask func(string) string) (out TakenBack, err error) {
+func (s *Service) RecoverFilings(ctx context.Context, records [][]byte, restored time.Time, mask func(string) string) (out RecoveryResult, err error) {
 	units, persons, assets := map[string]*Unit{}, map[string]*Person{}, map[string]*Asset{}
 	for _, record := range records {
 		f, about, err := readFiling(record)
 		switch kind, id, _ := strings.Cut(about, "/"); {
 		case err != nil:
-			out.Unfit++
+			out.Rejected++
 		case kind == "unit":
 			units[id] = f.Unit
 		case kind == "person":
@@ -36,7 +36,7 @@ func (b *Service) TakeBack(ctx context.Context, records [][]byte, restored time.
 			assets[id] = f.Asset
 		}
 	}
-	known, err := b.Persons.drawer.All()
+	known, err := s.Persons.collection.All()
 	if err != nil {
 		return out, err
 	}
@@ -47,25 +47,25 @@ func (b *Service) TakeBack(ctx context.Context, records [][]byte, restored time.
 		}
 	}
 	err = errors.Join(
-		b.Units.takeBack(ctx, units, restored, &out, func(e, old *Unit) { e.Group = old.Group }),
-		b.Persons.takeBack(ctx, persons, restored, &out, func(e, old *Person) { e.Account, e.Logins = old.Account, old.Logins }),
-		b.Assets.takeBack(ctx, assets, restored, &out, func(e, old *Asset) {
+		s.Units.recoverEntries(ctx, units, restored, &out, func(e, old *Unit) { e.Group = old.Group }),
+		s.Persons.recoverEntries(ctx, persons, restored, &out, func(e, old *Person) { e.Account, e.Logins = old.Account, old.Logins }),
+		s.Assets.recoverEntries(ctx, assets, restored, &out, func(e, old *Asset) {
 			if old.Owner != "" && (e.Owner == mask(old.Owner) || e.Owner == "***") {
 				e.Owner = old.Owner
 			} else if strings.Contains(e.Owner, "*") {
 				out.Masked++
 			}
 		}),
-		b.Assets.removeAgain(ctx, assets, restored, &out), b.Units.removeAgain(ctx, units, restored, &out),
+		s.Assets.replayRemovals(ctx, assets, restored, &out), s.Units.replayRemovals(ctx, units, restored, &out),
 	)
 	return out, err
 }
 
-// takeBack enters filed entries; complete adds to one what its filing has left out.
-func (l *List[E, P]) takeBack(ctx context.Context, filed map[string]P, restored time.Time, out *TakenBack, complete func(e, old P)) error {
+// recoverEntries enters filed entries; complete adds to one what its filing has left out.
+func (l *List[E, P]) recoverEntries(ctx context.Context, filed map[string]P, restored time.Time, out *RecoveryResult, complete func(e, old P)) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	present, err := l.drawer.All()
+	present, err := l.collection.All()
 	if err != nil {
 		return err
 	}
@@ -85,42 +85,42 @@ func (l *List[E, P]) takeBack(ctx context.Context, filed map[string]P, restored 
 		}
 	}
 	for more := len(waiting) > 0; more; { // an entry may name another that comes later
-		k, err := l.book.known()
+		k, err := l.service.loadReferences()
 		if err != nil {
 			return err
 		}
-		taken := ownersOf(slices.DeleteFunc(slices.Clone(l.of(k.View)), func(e P) bool {
+		taken := newKeyIndex(slices.DeleteFunc(slices.Clone(l.entriesOf(k.View)), func(e P) bool {
 			next, named := filed[e.Heading().ID]
 			return named && next == nil // it is about to be removed
 		}))
-		var fit []P
+		var valid []P
 		waiting = slices.DeleteFunc(waiting, func(e P) bool {
 			if k.check(e, taken) != nil {
 				return false
 			}
 			taken.add(e)
-			fit = append(fit, e)
+			valid = append(valid, e)
 			return true
 		})
-		for batch := range slices.Chunk(fit, batchMax) {
+		for batch := range slices.Chunk(valid, batchMax) {
 			if err := l.put(ctx, batch...); err != nil {
 				return err
 			}
 		}
-		out.Changed, more = out.Changed+len(fit), len(fit) > 0 && len(waiting) > 0
+		out.Changed, more = out.Changed+len(valid), len(valid) > 0 && len(waiting) > 0
 	}
-	out.Unfit += len(waiting)
+	out.Rejected += len(waiting)
 	return nil
 }
 
-func (l *List[E, P]) removeAgain(ctx context.Context, filed map[string]P, restored time.Time, out *TakenBack) error {
-	present, err := l.drawer.All()
+func (l *List[E, P]) replayRemovals(ctx context.Context, filed map[string]P, restored time.Time, out *RecoveryResult) error {
+	present, err := l.collection.All()
 	for id, e := range filed {
 		if old := present[id]; err != nil || e != nil || old == nil || old.Heading().Changed.After(restored) {
 			continue
 		}
 		if err = l.Remove(ctx, id); errors.Is(err, docstore.ErrInvalid) {
-			out.Unfit, err = out.Unfit+1, nil
+			out.Rejected, err = out.Rejected+1, nil
 		} else if err == nil {
 			out.Changed++
 		}

@@ -87,52 +87,52 @@ func notesOf(counts map[string]int) (notes []Note) {
 
 // Import enters the good rows of a table and tells the bad ones; a trial only tells. A row changes the entry with its ID, or else with its address or name, and
 // leaves what it has no value for. So a table may be corrected and imported again.
-func (l *List[E, P]) Import(ctx context.Context, u Upload, trial bool) (Imported, error) {
+func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Imported, error) {
 	out := Imported{Faults: []*Fault{}}
 	rows, summary, err := readRows[P](u, l.fields())
-	if trial && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 { // the preview shows the columns, so that they can be mapped
-		return nothingRead(summary, err.Error()), nil
+	if dryRun && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 { // the preview shows the columns, so that they can be mapped
+		return emptyImportResult(summary, err.Error()), nil
 	} else if err != nil {
 		return out, docstore.Invalidf("%v", err)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	r, err := l.newReading(u, rows, summary)
+	r, err := l.newImporter(u, rows, summary)
 	if err != nil {
 		return out, err
 	}
 	if len(r.rows) == 0 && len(rows) > 0 {
-		return nothingRead(summary, "the table holds only the template's example: replace it with your own rows"), nil
+		return emptyImportResult(summary, "the table holds only the template's example: replace it with your own rows"), nil
 	} else if len(rows) == 0 && len(summary.Skipped) > 0 {
-		return nothingRead(summary, "no row was read: all were skipped"), nil
+		return emptyImportResult(summary, "no row was read: all were skipped"), nil
 	}
-	r.judge()
-	changes := r.account(&out)
-	if len(r.present)+out.Added > l.most {
-		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull, l.most, l.word, len(r.present), out.Added)
+	r.buildEntries()
+	changes := r.tally(&out)
+	if len(r.present)+out.Added > l.maxEntries {
+		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull, l.maxEntries, l.kind, len(r.present), out.Added)
 	}
 	if u.Typed && len(changes) <= 1 {
-		if trial {
+		if dryRun {
 			return out, nil
 		}
 		return out, l.put(ctx, changes...)
 	}
 	batches, err := batchesOf(changes, r.present)
-	if err != nil || trial || len(batches) == 0 {
+	if err != nil || dryRun || len(batches) == 0 {
 		return out, err
 	}
 	out.Undo = docstore.NewID()
-	return out, l.enter(ctx, out.Undo, batches)
+	return out, l.commitImport(ctx, out.Undo, batches)
 }
 
-// nothingRead is the account of a table that gave no entry. It counts as one bad row.
-func nothingRead(summary *table.Summary, why string) Imported {
-	return Imported{Bad: 1, Faults: []*Fault{faultf("", "", "unreadable", "%s", why)}, Table: summary}
+// emptyImportResult is the account of a table that gave no entry. It counts as one bad row.
+func emptyImportResult(summary *table.Summary, reason string) Imported {
+	return Imported{Bad: 1, Faults: []*Fault{faultf("", "", "unreadable", "%s", reason)}, Table: summary}
 }
 
-// account counts the rows, and returns the entries that have to be stored.
-func (r *reading[E, P]) account(out *Imported) (changes []P) {
-	for _, row := range r.rows {
+// tally counts the rows, and returns the entries that have to be stored.
+func (im *importer[E, P]) tally(out *Imported) (changes []P) {
+	for _, row := range im.rows {
 		if row.fault != nil {
 			if out.Bad++; out.Bad <= faultsMax {
 				row.fault.Sheet, row.fault.Row = row.Sheet, row.Number
@@ -140,50 +140,50 @@ func (r *reading[E, P]) account(out *Imported) (changes []P) {
 			}
 			continue
 		}
-		r.notes[noteKept] += row.kept
+		im.notes[noteKept] += row.keptCells
 		if row.sheetUnit != "" {
-			r.notes[noteSheetUnit]++
+			im.notes[noteSheetUnit]++
 		}
-		switch old := r.present[row.id]; {
+		switch old := im.present[row.id]; {
 		case old == nil:
 			out.Added++
-			if unit := unitOf(row.entry); unit != nil && *unit == "" && len(r.k.Units) > 0 && !r.Typed {
-				r.notes[noteNoUnit]++
+			if unit := unitRef(row.entry); unit != nil && *unit == "" && len(im.k.Units) > 0 && !im.Typed {
+				im.notes[noteNoUnit]++
 			}
 		case reflect.DeepEqual(old, row.entry):
 			out.Unchanged++
 			continue
 		default:
 			if out.Changed++; len(out.Changes) < faultsMax {
-				out.Changes = append(out.Changes, r.changes(row, old)...)
+				out.Changes = append(out.Changes, im.changes(row, old)...)
 			}
 		}
 		changes = append(changes, row.entry)
 	}
-	out.Changes, out.Notes, out.Table = out.Changes[:min(len(out.Changes), faultsMax)], notesOf(r.notes), r.summary
-	out.Ignored = r.summary.Ignored()
-	if r.Typed {
+	out.Changes, out.Notes, out.Table = out.Changes[:min(len(out.Changes), faultsMax)], notesOf(im.notes), im.summary
+	out.Ignored = im.summary.Ignored()
+	if im.Typed {
 		out.Table = nil
 	}
 	return changes
 }
 
-func (r *reading[E, P]) changes(row *row[P], old P) (list []Change) {
+func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
 	before := old.columns()
 	for i, c := range row.entry.columns() {
 		if !slices.Equal(before[i].values(), c.values()) {
 			list = append(list, Change{
-				Sheet: row.Sheet, Row: row.Number, Name: nameOf(old), Column: c.name, From: before[i].cell(r.k, false), To: c.cell(r.k, false),
+				Sheet: row.Sheet, Row: row.Number, Name: nameOf(old), Column: c.name, From: before[i].formatCell(im.k, false), To: c.formatCell(im.k, false),
 			})
 		}
 	}
 	return list
 }
 
-// reading is one table on its way in.
-type reading[E any, P Pointer[E]] struct {
+// importer is one table on its way in.
+type importer[E any, P Pointer[E]] struct {
 	Upload
-	k       *known
+	k       *references
 	present map[string]P
 	summary *table.Summary
 	rows    []*row[P]
@@ -196,89 +196,89 @@ type row[P Entry] struct {
 	Number    int
 	cells     map[string]string // by column; "" for an empty one
 	sheetUnit string            // the ID of the unit of its section, sheet or title, if it names none itself
-	lone      string            // its only text, which may head a section
+	loneText  string            // its only text, which may head a section
 	example   bool              // it says that it is one
 	id        string            // of the entry that it is about
 	byID      bool              // the row says so itself
 	hasUnit   bool              // in a cell, or by its sheet
 	entry     P
-	kept      int
+	keptCells int
 	fault     *Fault
 }
 
-func (l *List[E, P]) newReading(u Upload, rows []*row[P], summary *table.Summary) (r *reading[E, P], err error) {
+func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summary) (r *importer[E, P], err error) {
 	u.Overwrite, u.ClearEmpty = u.Overwrite || u.Typed, u.ClearEmpty || u.Typed
-	r = &reading[E, P]{Upload: u, summary: summary, notes: map[string]int{}}
-	if r.k, err = l.book.known(); err != nil {
+	r = &importer[E, P]{Upload: u, summary: summary, notes: map[string]int{}}
+	if r.k, err = l.service.loadReferences(); err != nil {
 		return nil, err
 	}
-	if r.present, err = l.drawer.All(); err != nil {
+	if r.present, err = l.collection.All(); err != nil {
 		return nil, err
 	}
-	r.take(rows, l.fields())
+	r.addRows(rows, l.fields())
 	return r, nil
 }
 
 // fill sets what a row says, and returns its first fault.
-func (r *reading[E, P]) fill(e P, row *row[P]) (first *Fault) {
-	row.kept = 0
+func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
+	row.keptCells = 0
 	for _, c := range e.columns() {
 		cell, has := row.cells[c.name]
-		switch empty := cell == "" || !r.Typed && c.saysNothing(cell); {
+		switch empty := cell == "" || !im.Typed && c.isPlaceholder(cell); {
 		case c.name == "unit" && row.sheetUnit != "":
-			*unitOf(e) = row.sheetUnit
+			*unitRef(e) = row.sheetUnit
 		case !has:
 		case !empty:
-			first = cmp.Or(first, c.read(r.k, cell))
-		case r.ClearEmpty:
-			first = cmp.Or(first, c.read(r.k, ""))
-		case c.filled():
-			row.kept++
+			first = cmp.Or(first, c.setFromCell(im.k, cell))
+		case im.ClearEmpty:
+			first = cmp.Or(first, c.setFromCell(im.k, ""))
+		case c.isFilled():
+			row.keptCells++
 		}
 	}
 	return first
 }
 
-// judge makes entries of rows. Rows may name each other in any order, as two who are each other's deputy must: so all are given their IDs first.
-func (r *reading[E, P]) judge() {
-	r.match()
-	taken, rowOf := ownersOf(listed(r.present)), map[string]*row[P]{}
-	for _, row := range r.rows {
+// buildEntries makes entries of rows. Rows may name each other in any order, as two who are each other's deputy must: so all are given their IDs first.
+func (im *importer[E, P]) buildEntries() {
+	im.match()
+	taken, rowOf := newKeyIndex(mapValues(im.present)), map[string]*row[P]{}
+	for _, row := range im.rows {
 		if row.fault != nil {
 			continue
 		}
 		e := row.entry
-		f := r.fill(e, row)
-		if old := r.present[row.id]; f == nil && old != nil && rowOf[row.id] == nil && !r.Overwrite {
-			f = r.conflict(row, old)
+		f := im.fill(e, row)
+		if old := im.present[row.id]; f == nil && old != nil && rowOf[row.id] == nil && !im.Overwrite {
+			f = im.conflict(row, old)
 		}
 		if f == nil {
-			f = r.k.check(e, taken)
+			f = im.k.check(e, taken)
 		}
 		if key := e.keys()[0]; f == nil || f.Code == "twice" {
 			if before := rowOf[taken[key]]; before != nil {
-				f = r.twice(key.column, r.shown(e, key.column), before)
+				f = im.duplicateFault(key.column, im.displayValue(e, key.column), before)
 			} else if before := rowOf[row.id]; before != nil && row.byID {
-				f = r.twice("id", row.id, before)
+				f = im.duplicateFault("id", row.id, before)
 			} else if before != nil {
-				f = r.twice(key.column, r.shown(e, key.column), before)
+				f = im.duplicateFault(key.column, im.displayValue(e, key.column), before)
 			}
 		}
 		if row.fault = f; f != nil {
-			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !r.Typed {
+			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !im.Typed {
 				f.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" + f.Column
 			}
 			continue
 		}
 		rowOf[row.id] = row
 		taken.add(e)
-		r.k.learn(e)
+		im.k.addEntry(e)
 	}
-	for _, row := range r.rows { // what names a bad row keeps what it had, and is made whole by the corrected table
-		if other := peerOf(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil && r.present[*other] == nil {
-			r.notes[noteReference]++
-			if *other = ""; r.present[row.id] != nil {
-				if *other = *peerOf(r.present[row.id]); r.k.check(row.entry, taken) != nil {
+	for _, row := range im.rows { // what names a bad row keeps what it had, and is made whole by the corrected table
+		if other := peerRef(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil && im.present[*other] == nil {
+			im.notes[noteReference]++
+			if *other = ""; im.present[row.id] != nil {
+				if *other = *peerRef(im.present[row.id]); im.k.check(row.entry, taken) != nil {
 					*other = ""
 				}
 			}
@@ -286,15 +286,15 @@ func (r *reading[E, P]) judge() {
 	}
 }
 
-func (r *reading[E, P]) twice(column, value string, before *row[P]) *Fault {
+func (im *importer[E, P]) duplicateFault(column, value string, before *row[P]) *Fault {
 	return faultf(column, value, "twice", "%q stands in %s already", value, table.Place(before.Sheet, before.Number))
 }
 
-// shown is a value of an entry as people know it.
-func (r *reading[E, P]) shown(e P, name string) string {
+// displayValue is a value of an entry as people know it.
+func (im *importer[E, P]) displayValue(e P, name string) string {
 	for _, c := range e.columns() {
 		if c.name == name {
-			return c.cell(r.k, false)
+			return c.formatCell(im.k, false)
 		}
 	}
 	return ""

@@ -33,10 +33,10 @@ func (v *View) index() *View {
 	v.units, v.assets = map[string]*Unit{}, make(map[netip.Addr]*Asset, len(v.Assets))
 	v.persons, v.accounts, v.staff = map[string]*Person{}, map[string]*Person{}, map[string][]*Person{}
 	for _, u := range v.Units {
-		v.learn(u)
+		v.indexEntry(u)
 	}
 	for _, p := range v.Persons {
-		v.learn(p)
+		v.indexEntry(p)
 		v.accounts[p.Account], v.staff[p.Unit] = p, append(v.staff[p.Unit], p)
 	}
 	delete(v.accounts, "")
@@ -72,8 +72,8 @@ func (v *View) heldRoles() map[string]bool {
 // Held tells whether a person holds a role, or a unit that has people or a group of accounts.
 func (v *View) Held(role string) bool { return v.held[role] }
 
-// learn lets an entry be found by ID and name. Where one's name is another's ID, the ID counts.
-func (v *View) learn(e Entry) {
+// indexEntry lets an entry be found by ID and name. Where one's name is another's ID, the ID counts.
+func (v *View) indexEntry(e Entry) {
 	switch e := e.(type) {
 	case *Unit:
 		if other := v.units[e.Name]; other == nil || other.ID != e.Name {
@@ -119,7 +119,7 @@ func (v *View) ByAccount(name string) *Person { return v.accounts[name] }
 // AssetAt finds the asset with an address; nil when there is none.
 func (v *View) AssetAt(a netip.Addr) *Asset { return v.assets[a.Unmap()] }
 
-func those[T any](list []T, keep func(T) bool) []T {
+func filterSlice[T any](list []T, keep func(T) bool) []T {
 	kept := []T{}
 	for _, e := range list {
 		if keep(e) {
@@ -131,12 +131,12 @@ func those[T any](list []T, keep func(T) bool) []T {
 
 // UnitsOf lists the units that have a role of the plan.
 func (v *View) UnitsOf(role string) []*Unit {
-	return those(v.Units, func(u *Unit) bool { return slices.Contains(u.Roles, role) })
+	return filterSlice(v.Units, func(u *Unit) bool { return slices.Contains(u.Roles, role) })
 }
 
 // PersonsOf lists who holds a role in person.
 func (v *View) PersonsOf(role string) []*Person {
-	return those(v.Persons, func(p *Person) bool { return slices.Contains(p.Roles, role) })
+	return filterSlice(v.Persons, func(p *Person) bool { return slices.Contains(p.Roles, role) })
 }
 
 // Staff lists the people of a unit.
@@ -144,7 +144,7 @@ func (v *View) Staff(unit string) []*Person { return v.staff[unit] }
 
 // FiledAs lists who of a unit is filed as its leader, or as a responder.
 func (v *View) FiledAs(unit, as string) []*Person {
-	return those(v.staff[unit], func(p *Person) bool { return p.Filed == as })
+	return filterSlice(v.staff[unit], func(p *Person) bool { return p.Filed == as })
 }
 
 // Acting returns who acts for somebody at a moment: the person, or the deputy of one who is away; nil when both are.

@@ -16,19 +16,19 @@ import (
 func matchName(name string) string { return strings.ToLower(document.Fold(document.FoldName(name))) }
 
 // match finds the entry that each row is about, or draws an ID for it.
-func (r *reading[E, P]) match() {
-	exact, similar, namesakes := ownersOf(listed(r.present)), map[string]string{}, map[string][]*Person{}
-	for _, id := range slices.Sorted(maps.Keys(r.present)) {
-		similar[similarKey(r.present[id])] = id
-		if p, ok := Entry(r.present[id]).(*Person); ok {
+func (im *importer[E, P]) match() {
+	exact, similar, namesakes := newKeyIndex(mapValues(im.present)), map[string]string{}, map[string][]*Person{}
+	for _, id := range slices.Sorted(maps.Keys(im.present)) {
+		similar[similarKey(im.present[id])] = id
+		if p, ok := Entry(im.present[id]).(*Person); ok {
 			namesakes[matchName(p.Name)] = append(namesakes[matchName(p.Name)], p)
 		}
 	}
 	claimed := map[string]bool{}
-	for _, row := range r.rows {
+	for _, row := range im.rows {
 		row.entry = P(new(E))
-		_ = r.fill(row.entry, row) // judge tells the faults
-		if unit := unitOf(row.entry); unit != nil {
+		_ = im.fill(row.entry, row) // judge tells the faults
+		if unit := unitRef(row.entry); unit != nil {
 			row.hasUnit = *unit != ""
 		}
 		row.id = document.Fold(row.cells["id"])
@@ -36,19 +36,19 @@ func (r *reading[E, P]) match() {
 		row.id = cmp.Or(row.id, exact[row.entry.keys()[0]], similar[similarKey(row.entry)])
 		claimed[row.id] = true
 	}
-	for _, row := range r.rows {
+	for _, row := range im.rows {
 		e := row.entry
-		if p, ok := Entry(e).(*Person); ok && row.id == "" && row.fault == nil && !r.Typed {
-			row.id, row.fault = namesake(p, namesakes[matchName(p.Name)], claimed)
+		if p, ok := Entry(e).(*Person); ok && row.id == "" && row.fault == nil && !im.Typed {
+			row.id, row.fault = matchNamesake(p, namesakes[matchName(p.Name)], claimed)
 		}
 		row.id = cmp.Or(row.id, similar[similarKey(e)], docstore.NewID())
 		if key := similarKey(e); similar[key] == "" && !row.byID { // a second row with it is the same entry
 			similar[key] = row.id
 		}
-		if e.Heading().ID = row.id; r.present[row.id] != nil {
-			*e = *r.present[row.id]
+		if e.Heading().ID = row.id; im.present[row.id] != nil {
+			*e = *im.present[row.id]
 		}
-		r.k.learn(P(new(*e)))
+		im.k.addEntry(P(new(*e)))
 	}
 }
 
@@ -62,16 +62,16 @@ func similarKey(e Entry) string {
 	return matchName(nameOf(e))
 }
 
-// namesake finds the person of a row where either the row or the stored entry has no unit.
-func namesake(p *Person, stored []*Person, claimed map[string]bool) (id string, f *Fault) {
+// matchNamesake finds the person of a row where either the row or the stored entry has no unit.
+func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id string, f *Fault) {
 	if p.Unit == "" && len(stored) > 1 {
-		stored = those(stored, func(other *Person) bool { return p.Phone != "" && other.Phone == p.Phone })
+		stored = filterSlice(stored, func(other *Person) bool { return p.Phone != "" && other.Phone == p.Phone })
 		if len(stored) != 1 {
 			return "", faultf("unit", "", "missing", "several persons are called %q: give the unit", p.Name)
 		}
 	}
 	for _, other := range stored {
-		if !claimed[other.ID] && (p.Unit == "" || other.Unit == "" && !replaced(other.Phone, p.Phone)) {
+		if !claimed[other.ID] && (p.Unit == "" || other.Unit == "" && !isReplaced(other.Phone, p.Phone)) {
 			claimed[other.ID] = true
 			return other.ID, nil
 		}
@@ -79,24 +79,24 @@ func namesake(p *Person, stored []*Person, claimed map[string]bool) (id string, 
 	return "", nil
 }
 
-// replaced tells that a value gives way to another. To fill an empty one, or to spell it differently, replaces nothing.
-func replaced(old, next string) bool {
+// isReplaced tells that a value gives way to another. To fill an empty one, or to spell it differently, replaces nothing.
+func isReplaced(old, next string) bool {
 	return old != "" && next != "" && old != next && matchName(old) != matchName(next)
 }
 
-// drawnID matches what docstore.NewID draws. Only an export of this directory has such an ID, whereas two offices may both number their assets ZC-001.
-var drawnID = regexp.MustCompile(`^[a-z2-7]{12}$`)
+// generatedIDPattern matches what docstore.NewID draws. Only an export of this directory has such an ID, whereas two offices may both number their assets ZC-001.
+var generatedIDPattern = regexp.MustCompile(`^[a-z2-7]{12}$`)
 
 // conflict refuses a row that would turn a stored entry into a different thing.
-func (r *reading[E, P]) conflict(row *row[P], old P) *Fault {
+func (im *importer[E, P]) conflict(row *row[P], old P) *Fault {
 	column := ""
 	switch e := Entry(row.entry).(type) {
 	case *Unit:
-		column = otherUnit(Entry(old).(*Unit), e, row.byID)
+		column = unitConflict(Entry(old).(*Unit), e, row.byID)
 	case *Person:
-		column = otherPerson(Entry(old).(*Person), e, row.byID || row.hasUnit)
+		column = personConflict(Entry(old).(*Person), e, row.byID || row.hasUnit)
 	case *Asset:
-		column = otherAsset(Entry(old).(*Asset), e, row.byID)
+		column = assetConflict(Entry(old).(*Asset), e, row.byID)
 	}
 	if column == "" {
 		return nil
@@ -110,26 +110,26 @@ func (r *reading[E, P]) conflict(row *row[P], old P) *Fault {
 	case column == "phone":
 		advice = "give the unit, to tell namesakes apart"
 	}
-	value := r.shown(row.entry, column)
-	return faultf(column, value, "conflict", "the row would turn %s into %s; %s; --overwrite replaces the entry", r.describe(old), r.describe(row.entry), advice)
+	value := im.displayValue(row.entry, column)
+	return faultf(column, value, "conflict", "the row would turn %s into %s; %s; --overwrite replaces the entry", im.describe(old), im.describe(row.entry), advice)
 }
 
-func otherUnit(old, e *Unit, byID bool) (column string) {
+func unitConflict(old, e *Unit, byID bool) (column string) {
 	switch {
-	case replaced(old.Name, e.Name):
+	case isReplaced(old.Name, e.Name):
 		return "name"
-	case !byID && replaced(old.Parent, e.Parent): // every bureau has a 办公室
+	case !byID && isReplaced(old.Parent, e.Parent): // every bureau has a 办公室
 		return "parent"
 	}
 	return ""
 }
 
-// otherPerson is told whether the row has more than a name to say who is meant.
-func otherPerson(old, e *Person, identified bool) (column string) {
-	switch phone := replaced(old.Phone, e.Phone); {
-	case replaced(old.Name, e.Name):
+// personConflict is told whether the row has more than a name to say who is meant.
+func personConflict(old, e *Person, identified bool) (column string) {
+	switch phone := isReplaced(old.Phone, e.Phone); {
+	case isReplaced(old.Name, e.Name):
 		return "name"
-	case replaced(old.Unit, e.Unit) && (phone || !drawnID.MatchString(e.ID)):
+	case isReplaced(old.Unit, e.Unit) && (phone || !generatedIDPattern.MatchString(e.ID)):
 		return "unit"
 	case phone && !identified:
 		return "phone"
@@ -137,13 +137,13 @@ func otherPerson(old, e *Person, identified bool) (column string) {
 	return ""
 }
 
-func otherAsset(old, e *Asset, byID bool) (column string) {
-	name, ip, unit := replaced(old.Name, e.Name), old.IP != e.IP, replaced(old.Unit, e.Unit)
-	system, place, owner := replaced(old.System, e.System), replaced(old.Place, e.Place), replaced(old.Owner, e.Owner)
-	switch more := unit || system || place || owner || replaced(old.Type, e.Type); {
+func assetConflict(old, e *Asset, byID bool) (column string) {
+	name, ip, unit := isReplaced(old.Name, e.Name), old.IP != e.IP, isReplaced(old.Unit, e.Unit)
+	system, place, owner := isReplaced(old.System, e.System), isReplaced(old.Place, e.Place), isReplaced(old.Owner, e.Owner)
+	switch more := unit || system || place || owner || isReplaced(old.Type, e.Type); {
 	case name && ip:
 		return "name"
-	case byID && drawnID.MatchString(e.ID):
+	case byID && generatedIDPattern.MatchString(e.ID):
 		return ""
 	case unit && (!byID || name || ip):
 		return "unit"
@@ -158,11 +158,11 @@ func otherAsset(old, e *Asset, byID bool) (column string) {
 }
 
 // describe names an entry with what tells it from others.
-func (r *reading[E, P]) describe(e P) string {
+func (im *importer[E, P]) describe(e P) string {
 	var traits []string
 	for _, c := range e.columns() {
-		if slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name) && c.filled() {
-			traits = append(traits, c.cell(r.k, false))
+		if slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name) && c.isFilled() {
+			traits = append(traits, c.formatCell(im.k, false))
 		}
 	}
 	if traits == nil {

@@ -27,13 +27,13 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 	hasUnits := slices.ContainsFunc(fields, func(f table.Field) bool { return f.Name == "unit" })
 	spare := spareColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
-		row := &row[P]{Sheet: in.Sheet, Number: in.Number, cells: map[string]string{}, lone: loneCell(in, hasUnits), example: isExample(in)}
+		row := &row[P]{Sheet: in.Sheet, Number: in.Number, cells: map[string]string{}, loneText: loneCell(in, hasUnits), example: isExample(in)}
 		for _, f := range fields {
 			if cell, has := in.Cell(f.Name); has {
 				row.cells[f.Name] = cell
 			}
 		}
-		takeSpare(row.cells, in, spare)
+		mergeSpareColumns(row.cells, in, spare)
 		if level := document.Fold(row.cells["importance"]); len(level) == 1 && level >= "1" && level <= "5" && strings.Contains(in.Heading("importance"), "保") {
 			row.cells["importance"] = level + "级"
 		}
@@ -79,7 +79,7 @@ func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) 
 
 var maskHeadings = strings.Fields("掩码 子网掩码 掩码长度 掩码位数 前缀长度 mask netmask")
 
-func takeSpare(cells map[string]string, in table.Row, spare map[string]string) {
+func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]string) {
 	if len(spare) == 0 {
 		return
 	}
@@ -88,7 +88,7 @@ func takeSpare(cells map[string]string, in table.Row, spare map[string]string) {
 		cell, has := cells[field]
 		switch {
 		case !has || more == "" || slices.Contains(placeholders, more):
-		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) && onePhone(more) != "":
+		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) && normalizePhone(more) != "":
 			cells[field] = more
 		case field == "networks" && cell != "" && !strings.ContainsAny(document.Fold(cell), "/-~*"):
 			cells[field] = cell + "/" + strings.TrimPrefix(more, "/")
@@ -96,11 +96,11 @@ func takeSpare(cells map[string]string, in table.Row, spare map[string]string) {
 	}
 }
 
-// readTable reads a second time if a column that was left out has one of alsoValues as its heading.
+// readTable reads a second time if a column that was left out has one of ambiguousAliases as its heading.
 func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	o := table.Options{Fields: slices.Clone(fields), Mapping: u.Columns, RowsMax: RowsMax}
 	for i, f := range fields {
-		o.Fields[i].Aliases = those(f.Aliases, func(alias string) bool { return !slices.Contains(alsoValues, alias) })
+		o.Fields[i].Aliases = filterSlice(f.Aliases, func(alias string) bool { return !slices.Contains(ambiguousAliases, alias) })
 	}
 	t, err := table.Read(u.Content, o)
 	if t == nil {
@@ -148,10 +148,10 @@ func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table
 	return []*row[P]{typed}, summary, nil
 }
 
-// take resolves what offices write for short, and leaves the template's example out.
-func (r *reading[E, P]) take(rows []*row[P], fields []table.Field) {
-	if r.Typed {
-		r.rows = rows
+// addRows resolves what offices write for short, and leaves the template's example out.
+func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
+	if im.Typed {
+		im.rows = rows
 		return
 	}
 	var above *row[P]
@@ -172,58 +172,58 @@ func (r *reading[E, P]) take(rows []*row[P], fields []table.Field) {
 			row.cells[f.Name], example = cell, example && cell == f.Example
 		}
 		if example || row.example {
-			r.notes[noteExample]++
+			im.notes[noteExample]++
 		} else {
-			r.rows, above = append(r.rows, row), row
+			im.rows, above = append(im.rows, row), row
 		}
 	}
-	r.takeSections()
-	if r.numbered(len(fields)) {
-		r.dropNumbers()
+	im.applySections()
+	if im.hasRowNumbersAsIDs(len(fields)) {
+		im.dropRowNumbers()
 	}
 }
 
 var runningNumber = regexp.MustCompile(`^[0-9]{1,11}$`)
 
-// numbered tells that the column taken for IDs holds the table's own numbering, which every office begins with 1.
-func (r *reading[E, P]) numbered(fields int) bool {
-	for _, field := range r.Columns {
+// hasRowNumbersAsIDs tells that the column taken for IDs holds the table's own numbering, which every office begins with 1.
+func (im *importer[E, P]) hasRowNumbersAsIDs(fields int) bool {
+	for _, field := range im.Columns {
 		if field == "id" {
 			return false
 		}
 	}
-	if slices.ContainsFunc(r.summary.Columns, func(c table.Column) bool { return c.Field == "id" && strings.TrimSpace(c.Heading) == "id" }) {
+	if slices.ContainsFunc(im.summary.Columns, func(c table.Column) bool { return c.Field == "id" && strings.TrimSpace(c.Heading) == "id" }) {
 		return false
 	}
 	key, values, numbers := P(new(E)).keys()[0].column, 0, map[string]bool{}
-	for _, row := range r.rows {
+	for _, row := range im.rows {
 		id := document.Fold(row.cells["id"])
 		if id == "" {
 			continue
 		}
-		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fields && r.present[id] != nil { // nothing else finds its entry, or it is an export
+		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fields && im.present[id] != nil { // nothing else finds its entry, or it is an export
 			return false
 		}
-		if runningNumber.MatchString(id) || !idForm.MatchString(id) {
+		if runningNumber.MatchString(id) || !idPattern.MatchString(id) {
 			numbers[id] = true
 		} else {
 			values++
 		}
 	}
 	refers := func(row *row[P]) bool { return numbers[row.cells["parent"]] || numbers[row.cells["deputy"]] }
-	return len(numbers) > values && !slices.ContainsFunc(r.rows, refers)
+	return len(numbers) > values && !slices.ContainsFunc(im.rows, refers)
 }
 
-func (r *reading[E, P]) dropNumbers() {
-	for _, row := range r.rows {
+func (im *importer[E, P]) dropRowNumbers() {
+	for _, row := range im.rows {
 		if row.cells["id"] != "" {
-			r.notes[noteNumbering]++
+			im.notes[noteNumbering]++
 		}
 		delete(row.cells, "id")
 	}
-	for i, c := range r.summary.Columns {
+	for i, c := range im.summary.Columns {
 		if c.Field == "id" {
-			r.summary.Columns[i].Field = ""
+			im.summary.Columns[i].Field = ""
 		}
 	}
 }

@@ -56,19 +56,19 @@ type Inventory struct {
 const groupsMax = 200
 
 // Search looks through the assets of this site and of those below.
-func (b *Service) Search(f Filter, now time.Time) (Inventory, error) {
+func (s *Service) Search(f Filter, now time.Time) (Inventory, error) {
 	out := Inventory{Assets: []Found{}, Counts: map[string]int{}, Groups: map[string][]Group{}}
-	views, err := b.Views()
+	views, err := s.Views()
 	code, alone := strings.CutSuffix(f.Scope, "!")
-	scope, words := cmp.Or(identity.Site(code), b.cfg.Site), strings.Fields(strings.ToLower(f.Text))
+	scope, words := cmp.Or(identity.Site(code), s.cfg.Site), strings.Fields(strings.ToLower(f.Text))
 	groups := map[string]map[string]int{"type": {}, "place": {}, "system": {}, "tag": {}}
 	for _, site := range slices.Sorted(maps.Keys(views)) {
-		if site != scope && (alone || !b.cfg.Tree.Contains(scope, site)) {
+		if site != scope && (alone || !s.cfg.Tree.Contains(scope, site)) {
 			continue
 		}
 		for _, a := range views[site].Assets {
-			found := Found{Site: site, Unit: views[site].UnitName(a.Unit), Overdue: a.Overdue(now), Asset: a}
-			if !f.takes(a) || !found.says(words) || !found.count(out.Counts, cmp.Or(f.Only, "all")) {
+			found := Found{Site: site, Unit: views[site].UnitName(a.Unit), Overdue: a.IsOverdue(now), Asset: a}
+			if !f.matches(a) || !found.containsAll(words) || !found.count(out.Counts, cmp.Or(f.Only, "all")) {
 				continue
 			}
 			if paging.Contains(out.Total, f.Offset, f.Limit) {
@@ -89,7 +89,7 @@ func (b *Service) Search(f Filter, now time.Time) (Inventory, error) {
 	return out, err
 }
 
-func (f *Filter) takes(a *Asset) bool {
+func (f *Filter) matches(a *Asset) bool {
 	is := func(want, value string) bool { return want == "" || want == value }
 	if f.units != nil && !slices.Contains(f.units, a.Unit) {
 		return false
@@ -97,7 +97,7 @@ func (f *Filter) takes(a *Asset) bool {
 	return is(f.Type, a.Type) && is(f.Place, a.Place) && is(f.System, a.System) && (f.Tag == "" || slices.Contains(a.Tags, f.Tag))
 }
 
-func (f Found) says(words []string) bool {
+func (f Found) containsAll(words []string) bool {
 	if len(words) == 0 {
 		return true
 	}

@@ -26,7 +26,7 @@ var (
 
 // loneCell returns the only text of a row that has room for more. Where rows belong to units, a section's number may have a cell of its own.
 func loneCell(in table.Row, hasUnits bool) string {
-	cells := those(in.Cells, func(cell string) bool { return cell != "" })
+	cells := filterSlice(in.Cells, func(cell string) bool { return cell != "" })
 	if hasUnits && len(cells) == 2 && sectionNumber.MatchString(document.Fold(cells[0])) {
 		cells = []string{strings.Trim(document.Fold(cells[0]), "()、.") + "、" + cells[1]}
 	}
@@ -36,59 +36,59 @@ func loneCell(in table.Row, hasUnits bool) string {
 	return cells[0]
 }
 
-// takeSections leaves the headings of sections out, and gives the rows that name no unit that of their section, sheet or title.
-func (r *reading[E, P]) takeSections() {
-	hasUnits := unitOf(P(new(E))) != nil
+// applySections leaves the headings of sections out, and gives the rows that name no unit that of their section, sheet or title.
+func (im *importer[E, P]) applySections() {
+	hasUnits := unitRef(P(new(E))) != nil
 	var rows []*row[P]
 	sheet, ofSheet, unit, sectioned := "", "", "", false
-	for i, row := range r.rows {
+	for i, row := range im.rows {
 		if i == 0 || row.Sheet != sheet {
-			sheet, ofSheet, sectioned = row.Sheet, r.unitOfSheet(row.Sheet), false
+			sheet, ofSheet, sectioned = row.Sheet, im.unitOfSheet(row.Sheet), false
 			unit = ofSheet
 		}
-		text := matchName(row.lone)
+		text := matchName(row.loneText)
 		bare, named := sectionMark.ReplaceAllString(text, ""), ""
 		if hasUnits {
-			named = cmp.Or(r.k.unitNames[text], r.k.unitNames[strings.Trim(bare, "0123456789.、: ")])
+			named = cmp.Or(im.k.unitNames[text], im.k.unitNames[strings.Trim(bare, "0123456789.、: ")])
 		}
 		_, person := Entry(P(new(E))).(*Person)
 		switch {
 		case text == "" || row.fault != nil:
 		case named != "" || bare != text:
 			unit, sectioned = cmp.Or(named, ofSheet), true
-			r.skipHeading(row)
+			im.skipHeading(row)
 			continue
 		case hasUnits && sectioned || person && unitLike.MatchString(text):
 			unit = ofSheet
-			row.fault = faultf("", row.lone, "unknown", "%.64q stands alone like the heading of a section, but is not a unit of the directory: add the unit, or fill a second cell", row.lone)
+			row.fault = faultf("", row.loneText, "unknown", "%.64q stands alone like the heading of a section, but is not a unit of the directory: add the unit, or fill a second cell", row.loneText)
 		}
 		if hasUnits && row.cells["unit"] == "" {
 			row.sheetUnit = unit
 		}
 		rows = append(rows, row)
 	}
-	r.rows = rows
+	im.rows = rows
 }
 
-func (r *reading[E, P]) skipHeading(row *row[P]) {
-	s := r.summary
+func (im *importer[E, P]) skipHeading(row *row[P]) {
+	s := im.summary
 	if s.Rows--; len(s.Skipped) < skipsMax {
-		s.Skipped = append(s.Skipped, table.Skip{Sheet: row.Sheet, Row: row.Number, Code: table.SkipHeading, Text: fmt.Sprintf("%.60s", row.lone)})
+		s.Skipped = append(s.Skipped, table.Skip{Sheet: row.Sheet, Row: row.Number, Code: table.SkipHeading, Text: fmt.Sprintf("%.60s", row.loneText)})
 	} else if s.Skipped[len(s.Skipped)-1].Code != table.SkipMore {
 		s.Skipped = append(s.Skipped, table.Skip{Code: table.SkipMore})
 	}
 }
 
 // unitOfSheet returns the ID of the unit that a sheet is named after, or else that its title names.
-func (r *reading[E, P]) unitOfSheet(sheet string) string {
+func (im *importer[E, P]) unitOfSheet(sheet string) string {
 	name := matchName(sheet) // not by ID: a sheet called 1 says nothing of a unit
-	if id := cmp.Or(r.k.unitNames[name], r.k.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]); id != "" {
+	if id := cmp.Or(im.k.unitNames[name], im.k.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]); id != "" {
 		return id
 	}
-	for _, skip := range r.summary.Skipped {
+	for _, skip := range im.summary.Skipped {
 		if skip.Sheet == sheet && skip.Code == table.SkipTitle {
 			if m := titleUnit.FindStringSubmatch(document.Fold(skip.Text)); m != nil {
-				return r.k.unitNames[matchName(m[1])]
+				return im.k.unitNames[matchName(m[1])]
 			}
 		}
 	}

@@ -44,10 +44,10 @@ type Service struct {
 	Persons *Persons
 	Assets  *Assets
 
-	cfg     Config
-	copies  *docstore.Collection[*copied]
-	marks   *docstore.Collection[*bookmark]
-	refused atomic.Uint64
+	cfg       Config
+	copies    *docstore.Collection[*entryCopy]
+	bookmarks *docstore.Collection[*bookmark]
+	refused   atomic.Uint64
 
 	mu      sync.Mutex
 	view    *View
@@ -58,7 +58,7 @@ type Service struct {
 
 // New returns a Service. It reads nothing before it is asked.
 func New(cfg Config) *Service {
-	b := &Service{cfg: cfg, copies: docstore.Open[*copied](cfg.Docs, "filed entries", copiesMax), marks: docstore.Open[*bookmark](cfg.Docs, "bookmarks", 2)}
+	b := &Service{cfg: cfg, copies: docstore.Open[*entryCopy](cfg.Docs, "filed entries", copiesMax), bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks", 2)}
 	b.Units = newList(b, "unit", unitsMax, func(v *View) []*Unit { return v.Units })
 	b.Persons = newList(b, "person", personsMax, func(v *View) []*Person { return v.Persons })
 	b.Assets = newList(b, "asset", assetsMax, func(v *View) []*Asset { return v.Assets })
@@ -66,39 +66,41 @@ func New(cfg Config) *Service {
 }
 
 // AssetCount is how many assets this site has registered.
-func (b *Service) AssetCount() uint64 { return b.Assets.drawer.Len() }
+func (s *Service) AssetCount() uint64 { return s.Assets.collection.Len() }
 
-func listed[T any](m map[string]T) []T { return slices.AppendSeq(make([]T, 0, len(m)), maps.Values(m)) }
+func mapValues[T any](m map[string]T) []T {
+	return slices.AppendSeq(make([]T, 0, len(m)), maps.Values(m))
+}
 
 // View returns the site's own directory: the same View until something changes.
-func (b *Service) View() (*View, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	units, u, errUnits := b.Units.drawer.Read()
-	persons, p, errPersons := b.Persons.drawer.Read()
-	assets, a, errAssets := b.Assets.drawer.Read()
+func (s *Service) View() (*View, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	units, u, errUnits := s.Units.collection.Read()
+	persons, p, errPersons := s.Persons.collection.Read()
+	assets, a, errAssets := s.Assets.collection.Read()
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return nil, err
 	}
-	if at := [3]uint64{u, p, a}; b.view == nil || at != b.viewAt {
-		b.view, b.viewAt = (&View{Units: listed(units), Persons: listed(persons), Assets: listed(assets)}).index(), at
+	if at := [3]uint64{u, p, a}; s.view == nil || at != s.viewAt {
+		s.view, s.viewAt = (&View{Units: mapValues(units), Persons: mapValues(persons), Assets: mapValues(assets)}).index(), at
 	}
-	return b.view, nil
+	return s.view, nil
 }
 
-// known returns what entries may refer to, in a View that is the caller's to add to.
-func (b *Service) known() (*known, error) {
-	v, err := b.View()
+// loadReferences returns what entries may refer to, in a View that is the caller's to add to.
+func (s *Service) loadReferences() (*references, error) {
+	v, err := s.View()
 	if err != nil {
 		return nil, err
 	}
-	k := &known{View: new(*v), unitNames: make(map[string]string, len(v.Units))}
+	k := &references{View: new(*v), unitNames: make(map[string]string, len(v.Units))}
 	for _, u := range v.Units {
-		k.learnName(u)
+		k.addUnitName(u)
 	}
 	k.units, k.persons = maps.Clone(v.units), maps.Clone(v.persons)
-	if k.plan, err = b.cfg.Plan(); err == nil {
-		k.accounts, err = b.cfg.Accounts()
+	if k.plan, err = s.cfg.Plan(); err == nil {
+		k.accounts, err = s.cfg.Accounts()
 	}
 	return k, err
 }
@@ -111,13 +113,13 @@ type Pointer[E any] interface {
 
 // List changes the entries of one kind.
 type List[E any, P Pointer[E]] struct {
-	book   *Service
-	word   string
-	most   int
-	drawer *docstore.Collection[P]
-	undo   *docstore.Collection[*undoPart]
-	of     func(*View) []P
-	mu     sync.Mutex // held from judging an entry until it is committed
+	service    *Service
+	kind       string
+	maxEntries int
+	collection *docstore.Collection[P]
+	undo       *docstore.Collection[*undoPart]
+	entriesOf  func(*View) []P
+	mu         sync.Mutex // held from judging an entry until it is committed
 }
 
 // The three lists.
@@ -127,43 +129,43 @@ type (
 	Assets  = List[Asset, *Asset]
 )
 
-func newList[E any, P Pointer[E]](b *Service, word string, most int, of func(*View) []P) *List[E, P] {
+func newList[E any, P Pointer[E]](b *Service, kind string, maxEntries int, entriesOf func(*View) []P) *List[E, P] {
 	return &List[E, P]{
-		book: b, word: word, most: most, of: of,
-		drawer: docstore.Open[P](b.cfg.Docs, word+"s", most), undo: docstore.Open[*undoPart](b.cfg.Docs, word+" imports", undoPartsMax),
+		service: b, kind: kind, maxEntries: maxEntries, entriesOf: entriesOf,
+		collection: docstore.Open[P](b.cfg.Docs, kind+"s", maxEntries), undo: docstore.Open[*undoPart](b.cfg.Docs, kind+" imports", undoPartsMax),
 	}
 }
 
-// owners says which entry has which key.
-type owners map[key]string
+// keyIndex says which entry has which key.
+type keyIndex map[key]string
 
-func ownersOf[P Entry](list []P) owners {
-	o := owners{}
+func newKeyIndex[P Entry](list []P) keyIndex {
+	o := keyIndex{}
 	for _, e := range list {
 		o.add(e)
 	}
 	return o
 }
 
-func (o owners) add(e Entry) {
+func (i keyIndex) add(e Entry) {
 	for _, k := range e.keys() {
 		if k.value != "" {
-			o[k] = e.Heading().ID
+			i[k] = e.Heading().ID
 		}
 	}
 }
 
 // check puts an entry's values into their stored form, and says why it does not fit among the others.
-func (k *known) check(e Entry, taken owners) *Fault {
+func (r *references) check(e Entry, taken keyIndex) *Fault {
 	id := e.Heading().ID
-	if !idForm.MatchString(id) {
+	if !idPattern.MatchString(id) {
 		return faultf("id", id, "malformed", "want up to 32 letters, digits and hyphens")
 	}
-	if f := missing(e); f != nil {
+	if f := checkMissing(e); f != nil {
 		return f
 	}
 	for _, c := range e.columns() {
-		if f := c.set(k, c.values()); f != nil {
+		if f := c.set(r, c.values()); f != nil {
 			return f
 		}
 	}
@@ -174,7 +176,7 @@ func (k *known) check(e Entry, taken owners) *Fault {
 	}
 	switch e := e.(type) {
 	case *Unit:
-		for up, depth := k.Unit(e.Parent), 1; up != nil; up, depth = k.Unit(up.Parent), depth+1 {
+		for up, depth := r.Unit(e.Parent), 1; up != nil; up, depth = r.Unit(up.Parent), depth+1 {
 			if up.ID == id || depth == depthMax {
 				return faultf("parent", up.Name, "circle", "the unit would lie within itself, or %d deep", depthMax)
 			}
@@ -189,8 +191,8 @@ func (k *known) check(e Entry, taken owners) *Fault {
 	return nil
 }
 
-// missing names all required columns at once where more than one is empty.
-func missing(e Entry) *Fault {
+// checkMissing names all required columns at once where more than one is empty.
+func checkMissing(e Entry) *Fault {
 	var names []string
 	for _, c := range e.columns() {
 		if c.required && strings.TrimSpace(strings.Join(c.values(), "")) == "" {
@@ -207,7 +209,7 @@ func missing(e Entry) *Fault {
 func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	k, err := l.book.known()
+	k, err := l.service.loadReferences()
 	if err != nil {
 		return nil, err
 	}
@@ -217,33 +219,33 @@ func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	if p, ok := Entry(e).(*Person); ok && !strings.ContainsFunc(p.Name, unicode.IsControl) {
 		p.Name = document.FoldName(p.Name)
 	}
-	if f := k.check(e, ownersOf(l.of(k.View))); f != nil {
+	if f := k.check(e, newKeyIndex(l.entriesOf(k.View))); f != nil {
 		return nil, f
 	}
 	if err := l.put(ctx, e); err != nil {
 		return nil, err
 	}
-	return l.drawer.Get(head.ID)
+	return l.collection.Get(head.ID)
 }
 
 func (l *List[E, P]) put(ctx context.Context, entries ...P) error {
-	object, what, changes := l.puts(entries)
-	return l.book.cfg.Docs.Commit(ctx, object, what, changes...)
+	object, action, changes := l.putChanges(entries)
+	return l.service.cfg.Docs.Commit(ctx, object, action, changes...)
 }
 
-// puts returns the changes that store entries, and what the audit says of them.
-func (l *List[E, P]) puts(entries []P) (object, what string, changes []docstore.Change) {
+// putChanges returns the changes that store entries, and what the audit says of them.
+func (l *List[E, P]) putChanges(entries []P) (object, action string, changes []docstore.Change) {
 	for _, e := range entries {
-		changes = append(changes, l.drawer.Put(e))
+		changes = append(changes, l.collection.Put(e))
 	}
 	if len(entries) == 1 {
-		return l.word + " " + entries[0].Heading().ID, "saved" + powers(entries[0]), changes
+		return l.kind + " " + entries[0].Heading().ID, "saved" + describePrivileges(entries[0]), changes
 	}
-	return l.word + "s", fmt.Sprintf("imported: %d", len(entries)), changes
+	return l.kind + "s", fmt.Sprintf("imported: %d", len(entries)), changes
 }
 
-// powers tells the audit what in an entry lets somebody act.
-func powers(e Entry) (text string) {
+// describePrivileges tells the audit what in an entry lets somebody act.
+func describePrivileges(e Entry) (text string) {
 	for _, c := range e.columns() {
 		if value := strings.Join(c.values(), ", "); value != "" && slices.Contains([]string{"unit", "roles", "deputy", "group"}, c.name) {
 			text += "; " + c.name + ": " + value
@@ -254,26 +256,26 @@ func powers(e Entry) (text string) {
 
 // Remove removes an entry to which no other refers.
 func (l *List[E, P]) Remove(ctx context.Context, id string) error {
-	e, err := l.drawer.Get(id)
+	e, err := l.collection.Get(id)
 	if err != nil {
 		return err
 	}
-	v, err := l.book.View()
+	v, err := l.service.View()
 	if err != nil {
 		return err
 	}
 	if n := v.references(e); n > 0 {
-		return fmt.Errorf("%w: %d other entries name this %s: change them first", docstore.ErrInvalid, n, l.word)
+		return fmt.Errorf("%w: %d other entries name this %s: change them first", docstore.ErrInvalid, n, l.kind)
 	}
-	return l.book.cfg.Docs.Commit(ctx, l.word+" "+id, "removed", l.drawer.Remove(e))
+	return l.service.cfg.Docs.Commit(ctx, l.kind+" "+id, "removed", l.collection.Remove(e))
 }
 
 func (v *View) references(e Entry) int {
 	switch e := e.(type) {
 	case *Unit:
-		return len(v.staff[e.ID]) + len(those(v.Units, func(u *Unit) bool { return u.Parent == e.ID })) + len(those(v.Assets, func(a *Asset) bool { return a.Unit == e.ID }))
+		return len(v.staff[e.ID]) + len(filterSlice(v.Units, func(u *Unit) bool { return u.Parent == e.ID })) + len(filterSlice(v.Assets, func(a *Asset) bool { return a.Unit == e.ID }))
 	case *Person:
-		return len(those(v.Persons, func(p *Person) bool { return p.Deputy == e.ID }))
+		return len(filterSlice(v.Persons, func(p *Person) bool { return p.Deputy == e.ID }))
 	}
 	return 0
 }

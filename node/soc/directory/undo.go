@@ -42,8 +42,8 @@ func (p *undoPart) bytes() (n int) {
 	return n
 }
 
-// content encodes an entry without its ID and version, so that it is the same after a later import has been undone.
-func content[E any, P Pointer[E]](e P) ([]byte, error) {
+// encodeContent encodes an entry without its ID and version, so that it is the same after a later import has been undone.
+func encodeContent[E any, P Pointer[E]](e P) ([]byte, error) {
 	bare := P(new(*e))
 	*bare.Heading() = docstore.Head{}
 	return json.Marshal(bare)
@@ -65,10 +65,10 @@ type batch[P Entry] struct {
 func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches []*batch[P], err error) {
 	total := 0
 	for _, e := range changes {
-		after, err := content(e)
+		after, err := encodeContent(e)
 		u := undoEntry{ID: e.Heading().ID, After: fingerprint(after)}
 		if old := present[u.ID]; old != nil && err == nil {
-			u.Before, err = content(old)
+			u.Before, err = encodeContent(old)
 		}
 		if err != nil {
 			return nil, docstore.Invalidf("%v", err)
@@ -98,8 +98,8 @@ func (l *List[E, P]) imports() ([][]*undoPart, error) {
 	}), err
 }
 
-// enter stores the batches of an import, and forgets the oldest imports beyond the bounds.
-func (l *List[E, P]) enter(ctx context.Context, id string, batches []*batch[P]) error {
+// commitImport stores the batches of an import, and forgets the oldest imports beyond the bounds.
+func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*batch[P]) error {
 	earlier, err := l.imports()
 	if err != nil {
 		return err
@@ -115,13 +115,13 @@ func (l *List[E, P]) enter(ctx context.Context, id string, batches []*batch[P]) 
 			bytes += p.bytes()
 		}
 		if i+1 >= undoImportsMax || bytes > undoBytesMax {
-			forget = append(forget, l.forget(parts)...)
+			forget = append(forget, l.removeUndoParts(parts)...)
 		}
 	}
 	for i, b := range batches {
 		b.part.ID, b.part.Import, b.part.Order = fmt.Sprintf("%s/%04d", id, i), id, order
-		object, what, changes := l.puts(b.entries)
-		if err := l.book.cfg.Docs.Commit(ctx, object, what+"; import "+id, slices.Concat(changes, forget, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
+		object, action, changes := l.putChanges(b.entries)
+		if err := l.service.cfg.Docs.Commit(ctx, object, action+"; import "+id, slices.Concat(changes, forget, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
 			if done == 0 {
 				return err
 			}
@@ -132,7 +132,7 @@ func (l *List[E, P]) enter(ctx context.Context, id string, batches []*batch[P]) 
 	return nil
 }
 
-func (l *List[E, P]) forget(parts []*undoPart) (changes []docstore.Change) {
+func (l *List[E, P]) removeUndoParts(parts []*undoPart) (changes []docstore.Change) {
 	for _, p := range parts {
 		changes = append(changes, l.undo.Remove(p))
 	}
@@ -160,58 +160,58 @@ type Refusal struct {
 func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	u := &undoing[E, P]{restore: map[string]P{}, remove: map[string]bool{}, out: Undone{Refusals: []Refusal{}}}
-	kept, err := l.imports()
+	u := &undoState[E, P]{restore: map[string]P{}, remove: map[string]bool{}, out: Undone{Refusals: []Refusal{}}}
+	history, err := l.imports()
 	if err != nil {
 		return u.out, err
 	}
-	at := slices.IndexFunc(kept, func(parts []*undoPart) bool { return id == "" || parts[0].Import == id })
+	at := slices.IndexFunc(history, func(parts []*undoPart) bool { return id == "" || parts[0].Import == id })
 	if at < 0 {
-		return u.out, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d", docstore.ErrUnknown, l.word, undoImportsMax)
+		return u.out, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d", docstore.ErrUnknown, l.kind, undoImportsMax)
 	}
-	u.out.ID = kept[at][0].Import
-	if u.present, err = l.drawer.All(); err != nil {
+	u.out.ID = history[at][0].Import
+	if u.present, err = l.collection.All(); err != nil {
 		return u.out, err
 	}
-	if err := u.plan(kept[at]); err != nil {
+	if err := u.plan(history[at]); err != nil {
 		return u.out, err
 	}
 	for refused := -1; refused != u.out.Refused; { // an entry that stays may be in the way of another
 		refused = u.out.Refused
-		k, err := l.book.known()
+		k, err := l.service.loadReferences()
 		if err != nil {
 			return u.out, err
 		}
-		u.keepUnfit(k)
-		u.keepNamed(k.View)
+		u.keepConflicting(k)
+		u.keepReferenced(k.View)
 	}
 	var changes []docstore.Change
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
-		changes = append(changes, l.drawer.Put(u.restore[id]))
+		changes = append(changes, l.collection.Put(u.restore[id]))
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.remove)) {
-		changes = append(changes, l.drawer.Remove(u.present[id]))
+		changes = append(changes, l.collection.Remove(u.present[id]))
 	}
 	if u.out.Restored, u.out.Removed = len(u.restore), len(u.remove); u.out.Refused == 0 {
-		changes = append(changes, l.forget(kept[at])...)
+		changes = append(changes, l.removeUndoParts(history[at])...)
 	}
-	what := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.out.ID, u.out.Restored, u.out.Removed)
+	action := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.out.ID, u.out.Restored, u.out.Removed)
 	for chunk := range slices.Chunk(changes, batchMax) {
-		if err := l.book.cfg.Docs.Commit(ctx, l.word+"s", what, chunk...); err != nil {
+		if err := l.service.cfg.Docs.Commit(ctx, l.kind+"s", action, chunk...); err != nil {
 			return u.out, fmt.Errorf("undo import %s (repeat it to finish): %w", u.out.ID, err)
 		}
 	}
 	return u.out, nil
 }
 
-// undoing is one undo on its way.
-type undoing[E any, P Pointer[E]] struct {
+// undoState is one undo on its way.
+type undoState[E any, P Pointer[E]] struct {
 	present, restore map[string]P
 	remove           map[string]bool
 	out              Undone
 }
 
-func (u *undoing[E, P]) refuse(e P, code, text string) {
+func (u *undoState[E, P]) refuse(e P, code, text string) {
 	id := e.Heading().ID
 	delete(u.restore, id)
 	delete(u.remove, id)
@@ -220,7 +220,7 @@ func (u *undoing[E, P]) refuse(e P, code, text string) {
 	}
 }
 
-func (u *undoing[E, P]) plan(parts []*undoPart) error {
+func (u *undoState[E, P]) plan(parts []*undoPart) error {
 	for _, part := range parts {
 		for _, entry := range part.Entries {
 			now, before := u.present[entry.ID], P(new(E))
@@ -235,7 +235,7 @@ func (u *undoing[E, P]) plan(parts []*undoPart) error {
 				}
 				continue
 			}
-			stored, err := content(now)
+			stored, err := encodeContent(now)
 			switch {
 			case err != nil:
 				return fmt.Errorf("undo import %s: %w", part.Import, err)
@@ -253,12 +253,12 @@ func (u *undoing[E, P]) plan(parts []*undoPart) error {
 	return nil
 }
 
-// keepUnfit keeps the entries whose earlier form takes another's address or name, or names what is gone.
-func (u *undoing[E, P]) keepUnfit(k *known) {
-	taken := owners{}
+// keepConflicting keeps the entries whose earlier form takes another's address or name, or names what is gone.
+func (u *undoState[E, P]) keepConflicting(k *references) {
+	taken := keyIndex{}
 	for id, e := range u.present {
 		if before := u.restore[id]; before != nil {
-			k.learn(before)
+			k.addEntry(before)
 		} else if !u.remove[id] {
 			taken.add(e)
 		}
@@ -271,18 +271,18 @@ func (u *undoing[E, P]) keepUnfit(k *known) {
 	}
 }
 
-// keepNamed keeps the added entries that a remaining one names.
-func (u *undoing[E, P]) keepNamed(v *View) {
+// keepReferenced keeps the added entries that a remaining one names.
+func (u *undoState[E, P]) keepReferenced(v *View) {
 	keep := func(id, by string) {
 		for u.remove[id] {
 			e := u.present[id]
 			u.refuse(e, "named", fmt.Sprintf("%q names it", by))
-			id, by = *peerOf(e), nameOf(e)
+			id, by = *peerRef(e), nameOf(e)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.present)) {
-		if e := cmp.Or(u.restore[id], u.present[id]); !u.remove[id] && peerOf(e) != nil {
-			keep(*peerOf(e), nameOf(e))
+		if e := cmp.Or(u.restore[id], u.present[id]); !u.remove[id] && peerRef(e) != nil {
+			keep(*peerRef(e), nameOf(e))
 		}
 	}
 	if _, units := Entry(P(new(E))).(*Unit); units {

@@ -8,6 +8,6 @@ import (
 )
 
 // TakeBack applies the site's own filings that the parent has handed back after a restore.
-func (o *Service) TakeBack(ctx context.Context, records [][]byte, restored time.Time) (directory.TakenBack, error) {
-	return o.Directory.TakeBack(ctx, records, restored, o.cfg.Mask)
+func (o *Service) TakeBack(ctx context.Context, records [][]byte, restored time.Time) (directory.RecoveryResult, error) {
+	return o.Directory.RecoverFilings(ctx, records, restored, o.cfg.Mask)
 }

@@ -103,7 +103,7 @@ func (d *Service) Indicators(ctx context.Context, period string) (Indicators, er
 		}},
 		{cases.Word{ZH: "安全建设指标", EN: "Construction"}, []Indicator{
 			shareOf("资产信息完整率", "Assets with all six attributes", v.Assets, nil, (*directory.Asset).Complete),
-			shareOf("资产按期核对率", "Assets checked within a month", v.Assets, nil, func(a *directory.Asset) bool { return !a.Overdue(now) }),
+			shareOf("资产按期核对率", "Assets checked within a month", v.Assets, nil, func(a *directory.Asset) bool { return !a.IsOverdue(now) }),
 		}},
 		{cases.Word{ZH: "运行能力指标", EN: "Operation"}, []Indicator{
 			share("工单办结率", "Tickets closed", n[stats.Closed], n[stats.Tickets]),
