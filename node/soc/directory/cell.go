@@ -12,12 +12,13 @@ import (
 	"fengsui/analyze/document"
 )
 
-// The functions of this file repair a cell as offices write it, where that is unambiguous. What they cannot repair they leave to the column's parser to refuse.
+// The functions in this file normalize hand-written table cells where the meaning is unambiguous. Other text is left
+// for the column's parser to reject.
 
-// placeholders stand in a cell that has no value.
+// placeholders are texts that people put in a cell that has no value.
 var placeholders = []string{"-", "--", "—", "——", "–", "/", "\\", "无", "暂无", "没有", "未知", "不详", "待定", "不涉及", "空", "n/a", "none", "null"}
 
-// isPlaceholder tells that a cell is only a placeholder.
+// isPlaceholder reports whether a cell holds only a placeholder.
 func (c column) isPlaceholder(cell string) bool {
 	if c.required && c.name != "name" && !c.isFilled() || c.name == "cii" && synonyms[document.Fold(cell)] == no || slices.Contains(c.values(), cell) {
 		return false
@@ -25,7 +26,7 @@ func (c column) isPlaceholder(cell string) bool {
 	return slices.Contains(placeholders, strings.ToLower(document.Fold(cell)))
 }
 
-// isFilled tells that the column holds more than its default.
+// isFilled reports whether the column holds a value other than its default.
 func (c column) isFilled() bool {
 	switch f := c.field.(type) {
 	case *[]string:
@@ -36,7 +37,7 @@ func (c column) isFilled() bool {
 	return slices.Contains(c.values(), yes)
 }
 
-// normalizeText removes invisible marks and odd spaces, and keeps the spaces between words.
+// normalizeText removes invisible characters and unusual spaces, and keeps the spaces between words.
 func normalizeText(text string) string {
 	if !strings.ContainsFunc(text, func(r rune) bool { return r == ' ' || r == '\u00a0' || r == '\u3000' }) {
 		return document.FoldName(text)
@@ -68,7 +69,7 @@ func normalizeNumbers(text string) string {
 	return text
 }
 
-// normalizeAddress also takes an address with the length of its network, unless it is the network itself.
+// normalizeAddress also accepts an address with a prefix length, unless it is the network address itself.
 func normalizeAddress(text string) string {
 	text = normalizeNumbers(text)
 	if strings.Contains(text, "/") {
@@ -79,7 +80,8 @@ func normalizeAddress(text string) string {
 	return text
 }
 
-// normalizeNetwork also takes a dotted mask, 10.1.2.*, and a range that is exactly one network or all the hosts of a /24 or wider one.
+// normalizeNetwork also accepts a dotted mask, 10.1.2.*, and a range that covers exactly one network, or all the hosts
+// of a /24 or wider network.
 func normalizeNetwork(text string) string {
 	text = normalizeNumbers(text)
 	if stars := strings.Count(text, "*"); stars > 0 && stars < 4 && strings.HasSuffix(text, strings.Repeat(".*", stars)) {
@@ -119,12 +121,14 @@ var (
 	areaCode  = regexp.MustCompile(`^(\+86 ?)?\((0?[0-9]{2,3})\)[ -]?`)
 	extension = regexp.MustCompile(`(?i) *\(?(?:转|转分机|分机|分机号|ext\.?|x):? *([0-9]{1,6})\)?$`)
 
-	// dialableNumber matches the digits of one number: mobile, with an area code, local or short, a service number, and abroad.
+	// dialableNumber matches the digits of one phone number: mobile, with an area code, local or short, a service
+	// number, or international.
 	dialableNumber = regexp.MustCompile(`^(?:(?:\+86|0086|86)?(?:1[0-9]{10})|(?:(?:\+86|0086|86)0?|0)(?:(?:10|2[0-9])[0-9]{8}|[3-9][0-9]{9,10})|` +
 		`[2-9][0-9]{2,7}|1[0-9]{2,5}|[48]00[0-9]{7}|(?:\+|00)(?:[1-79][0-9]|8[0-57-9])[0-9]{5,13})$`)
 )
 
-// normalizePhone returns a telephone number without its spaces; "" for two numbers, for too few digits, and for an extension that could be taken for part of the number.
+// normalizePhone returns a phone number without spaces. It returns "" for two numbers, for too few digits, and for an
+// extension that could be mistaken for part of the number.
 func normalizePhone(text string) string {
 	text = trailingRemark.ReplaceAllString(strings.Replace(normalizeCode(text), "(+86)", "+86", 1), "")
 	text = extension.ReplaceAllString(areaCode.ReplaceAllString(text, "$1$2-"), "-$1")
@@ -136,7 +140,7 @@ func normalizePhone(text string) string {
 	return ""
 }
 
-// synonyms are the usual words for the fixed values. The levels are those of classified protection (等级保护).
+// synonyms maps common words to the stored enum values. The levels are those of classified protection (等级保护).
 var synonyms = func() map[string]string {
 	all := map[string]string{}
 	for value, words := range map[string]string{
@@ -167,7 +171,8 @@ var synonyms = func() map[string]string {
 	return all
 }()
 
-// normalizeChoice returns the stored word for a usual one. The column refuses those of other columns.
+// normalizeChoice maps a common word to its stored enum value. The column's parser rejects values that belong to other
+// columns.
 func normalizeChoice(text string) string {
 	word := strings.ReplaceAll(strings.TrimSuffix(matchName(text), "\ufe0f"), " ", "")
 	if value, ok := synonyms[word]; ok {

@@ -17,12 +17,12 @@ import (
 )
 
 const (
-	maxValueRunes = 64 // of one value
-	maxListValues = 32 // of one list
+	maxValueRunes = 64 // per value
+	maxListValues = 32 // per list
 	yes, no       = "yes", "no"
 )
 
-// Fault is what is wrong with an entry.
+// Fault is a validation error of an entry.
 type Fault struct {
 	Sheet  string `json:"sheet,omitempty" doc:"of a workbook with rows on several"`
 	Row    int    `json:"row,omitempty" doc:"as a spreadsheet counts"`
@@ -44,7 +44,7 @@ func (f *Fault) Error() string {
 	return f.Column + ": " + f.Text
 }
 
-// Unwrap makes it one of the document store's errors.
+// Unwrap returns docstore.ErrInvalid.
 func (f *Fault) Unwrap() error { return docstore.ErrInvalid }
 
 // column is one field of one entry.
@@ -54,22 +54,22 @@ type column struct {
 	format
 }
 
-// format says what a column takes.
+// format describes the values that a column accepts.
 type format struct {
 	required    bool
-	isReference bool                                              // to something that must exist
-	want        string                                            // for errors
-	normalize   func(cell string) string                          // repairs the cell of a table before it is parsed; nil: normalizeText
-	parse       func(k *references, text string) string           // what is stored; "" when the text will not do
-	display     func(k *references, value string, zh bool) string // the reverse; nil: as stored
+	isReference bool                                              // the value names something that must exist
+	want        string                                            // the expected form, for error messages
+	normalize   func(cell string) string                          // cleans a table cell before parsing; nil means normalizeText
+	parse       func(k *references, text string) string           // returns the stored form, or "" for invalid text
+	display     func(k *references, value string, zh bool) string // the reverse of parse; nil shows the stored form
 }
 
-// references is what entries may refer to.
+// references holds everything that entries may refer to: other entries, plan roles and accounts.
 type references struct {
 	*View
 	plan      *plan.Plan
 	accounts  []string
-	unitNames map[string]string // IDs by matchName; "" for a name that two have
+	unitNames map[string]string // IDs by matchName; "" for an ambiguous name
 }
 
 func (c column) values() []string {
@@ -86,7 +86,7 @@ func (c column) values() []string {
 	return []string{no}
 }
 
-// set checks texts and stores what they stand for.
+// set validates texts and stores their parsed values in the field.
 func (c column) set(k *references, texts []string) *Fault {
 	var values []string
 	for _, text := range texts {
@@ -126,14 +126,14 @@ func (c column) set(k *references, texts []string) *Fault {
 	return nil
 }
 
-// setFromCell is set for the cell of a table.
+// setFromCell normalizes a table cell, splits it if the field is a list, and calls set.
 func (c column) setFromCell(k *references, cell string) *Fault {
 	normalize, parse, stored := c.normalize, c.parse, c.values()
 	if normalize == nil {
 		normalize = normalizeText
 	}
 	c.parse = func(k *references, text string) string {
-		if parse == nil && slices.Contains(stored, text) { // an export imports as no change
+		if parse == nil && slices.Contains(stored, text) { // re-importing an export changes nothing
 			return text
 		}
 		if text = normalize(text); parse == nil || text == "" {
@@ -150,7 +150,7 @@ func (c column) setFromCell(k *references, cell string) *Fault {
 	return c.set(k, []string{cell})
 }
 
-// addEntry lets later rows name an entry.
+// addEntry lets later rows refer to e.
 func (r *references) addEntry(e Entry) {
 	r.View.indexEntry(e)
 	if u, ok := e.(*Unit); ok {
@@ -167,7 +167,7 @@ func (r *references) addUnitName(u *Unit) {
 	}
 }
 
-// formatCell is the reverse of read.
+// formatCell is the reverse of setFromCell.
 func (c column) formatCell(k *references, zh bool) string {
 	values := slices.Clone(c.values())
 	for i, v := range values {
@@ -178,7 +178,7 @@ func (c column) formatCell(k *references, zh bool) string {
 	return strings.Join(values, "; ")
 }
 
-// oneOf takes pairs of a stored word and its Chinese.
+// oneOf returns an enum format. The arguments are pairs of a stored value and its Chinese label.
 func oneOf(pairs ...string) format {
 	return format{
 		want: "one of " + strings.Join(pairs, ", "), normalize: normalizeChoice,
@@ -203,11 +203,11 @@ var (
 
 	freeText = format{}
 	required = format{required: true}
-	// Names of two characters are padded to the width of three.
+	// fullName removes spaces, because people pad two-character names to the width of three.
 	fullName = format{required: true, normalize: document.FoldName}
 
 	phone = format{want: "one number that can be called, like 13800138000 or 020-83123456-801", normalize: normalizePhone, parse: func(_ *references, text string) string {
-		if phonePattern.MatchString(text) { // as earlier releases have stored and filed it
+		if phonePattern.MatchString(text) { // the form that earlier releases stored and filed
 			return text
 		}
 		return normalizePhone(text)

@@ -1,9 +1,12 @@
-// Package directory knows who and what belongs to a site: units and their offices, persons with their deputies and the roles of the plan they hold, and assets.
+// Package directory records a site's organisation: units and their offices, persons with their deputies and emergency
+// plan roles, and assets.
 //
-// A Book changes entries, one at a time or from the rows of a table. A View is the directory at one moment, and answers all questions about it. Every change is
-// filed with the sites above as a record of the cascade; they keep a copy that they cannot change.
+// A Service changes entries, one at a time or from the rows of a table. A View is an immutable snapshot of the
+// directory, and serves all lookups. Every change is filed with (reported to) the sites above as a cascade record;
+// those sites keep a read-only copy.
 //
-// Accounts belong to package user: a person may name one, a unit a group of them. An import can be undone.
+// Accounts belong to package user: a person may refer to an account, and a unit to a group of accounts. An import can
+// be undone.
 //
-// Concurrency: a Service and its Views may be used by any number of goroutines.
+// Concurrency: a Service and its Views are safe for concurrent use.
 package directory

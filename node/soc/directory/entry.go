@@ -17,7 +17,7 @@ type Unit struct {
 	Group    string   `json:"group,omitempty" doc:"a group of accounts whose members belong to it"`
 }
 
-// Person is somebody who can be reached, with or without an account.
+// Person is a contact, with or without an account.
 type Person struct {
 	docstore.Head
 	Name     string    `json:"name"`
@@ -34,7 +34,7 @@ type Person struct {
 	Back     time.Time `json:"back,omitzero" doc:"away until then"`
 }
 
-// As what a person is filed.
+// Values of Person.Filed: the role in which a person is registered with the sites above.
 const (
 	FiledLeader    = "leader"
 	FiledResponder = "responder"
@@ -63,18 +63,18 @@ const (
 	EspeciallyImportant = "especially_important"
 )
 
-// assetReviewInterval is how long an asset's entry is believed.
+// assetReviewInterval is how long an asset's entry is considered up to date.
 const assetReviewInterval = 31 * 24 * time.Hour
 
-// IsOverdue tells that nobody has changed or checked the entry for a month.
+// IsOverdue reports whether the entry has not been changed or reviewed for a month.
 func (a *Asset) IsOverdue(now time.Time) bool { return now.Sub(a.Changed) > assetReviewInterval }
 
-// optionalAttributes are the four of the six attributes that may be empty.
+// optionalAttributes returns the four of the six standard attributes that may be empty.
 func (a *Asset) optionalAttributes() []*string {
 	return []*string{&a.Type, &a.System, &a.Place, &a.Owner}
 }
 
-// Complete tells whether it has all six attributes.
+// Complete reports whether the asset has all six standard attributes.
 func (a *Asset) Complete() bool {
 	return !slices.ContainsFunc(a.optionalAttributes(), func(s *string) bool { return *s == "" })
 }
@@ -82,9 +82,10 @@ func (a *Asset) Complete() bool {
 // Entry is a unit, a person or an asset.
 type Entry interface {
 	docstore.Document
-	// columns lists the fields, for tables and for checking.
+	// columns lists the fields, for tables and for validation.
 	columns() []column
-	// keys returns what no two entries may share. By the first a row without an ID finds its entry.
+	// keys returns the values that must be unique among entries. A row without an ID is matched to its entry by the
+	// first key.
 	keys() []key
 }
 
@@ -144,7 +145,7 @@ func (a *Asset) columns() []column {
 
 func nameOf(e Entry) string { return e.columns()[0].values()[0] }
 
-// peerRef returns where an entry names another of its own kind; nil for an asset.
+// peerRef returns the field in which an entry refers to another of its own kind, or nil for an asset.
 func peerRef(e Entry) *string {
 	switch e := e.(type) {
 	case *Unit:
@@ -155,7 +156,7 @@ func peerRef(e Entry) *string {
 	return nil
 }
 
-// unitRef returns where an entry names the unit that it belongs to; nil for a unit.
+// unitRef returns the field that holds the unit to which an entry belongs, or nil for a unit.
 func unitRef(e Entry) *string {
 	switch e := e.(type) {
 	case *Person:

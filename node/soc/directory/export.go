@@ -6,7 +6,8 @@ func tableColumns(e Entry) []column {
 	return append(e.columns(), column{"id", "编号", &e.Heading().ID, freeText})
 }
 
-// Export returns the entries of this site or of one below as a table that Import reads, headings first.
+// Export returns the entries of this site, or of a site below, as a table that Import can read. The first row holds the
+// headings.
 func (l *List[E, P]) Export(site identity.Site, zh bool) ([][]string, error) {
 	k, err := l.service.loadReferences()
 	if err == nil {

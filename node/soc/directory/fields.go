@@ -7,7 +7,8 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// heading is what offices call a column besides its two names, the best first, and its value in the template.
+// heading holds a column's example value for the template, and the aliases that people use besides its English and
+// Chinese names, best first.
 type heading struct{ example, aliases string }
 
 const unitHeadings = "所属单位 单位名称 责任单位 主管单位 归属单位 使用单位 管理单位 工作单位 所在单位 单位全称 运营单位 建设单位 填报单位 所属机构 机构名称 机构 所属组织 组织 " +
@@ -58,11 +59,11 @@ var headings = map[string]map[string]heading{
 	},
 }
 
-// ambiguousAliases are aliases that stand in cells too. The reader is told of one only after it has found it among the headings, or it would take a row like
-// "10.0.0.1, 机房, 管理员" for the headings of a second table.
+// ambiguousAliases are aliases that also occur as cell values. The table reader is given one only after it has found it
+// among the headings. Otherwise it would mistake a row like "10.0.0.1, 机房, 管理员" for the headings of a second table.
 var ambiguousAliases = strings.Fields("机房 管理员 业务 设备 资产 联络员 联络人 联系人 负责人 app application device administrator contact")
 
-// fields lists the columns that an import knows.
+// fields lists the columns that an import recognizes.
 func (l *List[E, P]) fields() (fields []table.Field) {
 	for _, c := range tableColumns(P(new(E))) {
 		h := headings[l.kind][c.name]

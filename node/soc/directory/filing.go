@@ -14,38 +14,41 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// RecordType names filings among the records of the cascade.
+// RecordType is the cascade record type of filings, which report directory changes to the sites above.
 const RecordType = "directory"
 
 const (
 	copiesMax      = 500_000 // entries of all sites below
 	siteCopiesMax  = unitsMax + personsMax + assetsMax
 	filingBytesMax = 16 << 10
-	// fullFilingInterval is how often all is filed anew, which mends a copy whose site was restored or has given records up.
+	// fullFilingInterval is how often the whole directory is filed again. This repairs the copy of a site that was
+	// restored or has shed records.
 	fullFilingInterval = 7 * 24 * time.Hour
 )
 
-// emptyAttributePlaceholder is filed for an empty attribute of an asset, which a parent on an earlier release would refuse.
+// emptyAttributePlaceholder is filed in place of an empty asset attribute, which a parent on an earlier release would
+// reject.
 const emptyAttributePlaceholder = "（未填写）"
 
-// filing is what travels up, as JSON: an entry, a removal, or the end of a round. Fields are only ever added.
+// filing is the JSON record that is sent to the sites above: an entry, a removal, or the end of a round (a filing of
+// the whole directory). Fields may only be added.
 type filing struct {
-	Round   string  `json:"round"` // drawn whenever all is filed
+	Round   string  `json:"round"` // random ID, new for each round
 	Unit    *Unit   `json:"unit,omitempty"`
 	Person  *Person `json:"person,omitempty"`
 	Asset   *Asset  `json:"asset,omitempty"`
 	Removed string  `json:"removed,omitempty"` // kind/ID
-	End     bool    `json:"end,omitempty"`     // what this round has not named is gone
+	End     bool    `json:"end,omitempty"`     // entries not named in this round are deleted
 }
 
-// entryCopy is an entry of a site below. Its ID is site/kind/ID.
+// entryCopy is the local copy of an entry of a site below. Its ID is site/kind/ID.
 type entryCopy struct {
 	docstore.Head
 	Site   identity.Site `json:"site"`
 	Filing filing        `json:"filing"`
 }
 
-// bookmark is how far the site has filed its own changes, or has read those from below.
+// bookmark records how far the site has filed its own changes, or has read the filings from below.
 type bookmark struct {
 	docstore.Head
 	Changes  [3]uint64 `json:"changes"`
@@ -60,7 +63,8 @@ func (s *Service) bookmark(id string) (bookmark, error) {
 	return *cmp.Or(all[id], &bookmark{Head: docstore.Head{ID: id}}), err
 }
 
-// File hands send the records of what has changed since it last succeeded; for a new parent, of everything. mask covers the name of who answers for an asset.
+// File calls send with a record for each change since its last successful call, or for every entry if the parent is
+// new. mask masks the name of an asset's owner.
 func (s *Service) File(ctx context.Context, parent string, mask func(string) string, send func(context.Context, [][]byte) error) error {
 	mark, err := s.bookmark("filed")
 	if err != nil {
@@ -81,7 +85,7 @@ func (s *Service) File(ctx context.Context, parent string, mask func(string) str
 	list := slices.Concat(buildFilings("unit", units, mask), buildFilings("person", persons, mask), buildFilings("asset", assets, mask))
 	if full {
 		list = append(list, filing{End: true})
-	} else if units.Whole || persons.Whole || assets.Whole { // more was removed than is remembered: the next call begins a round
+	} else if units.Whole || persons.Whole || assets.Whole { // the removal history is incomplete, so the next call starts a new round
 		list, mark.Parent = nil, ""
 	}
 	records := make([][]byte, len(list))
@@ -97,7 +101,8 @@ func (s *Service) File(ctx context.Context, parent string, mask func(string) str
 	return s.cfg.Docs.Commit(ctx, "directory", "filed", s.bookmarks.Put(&mark))
 }
 
-// buildFilings leaves out what is nobody's business above: accounts, and the persons who are not filed.
+// buildFilings converts changes to filings. It omits data that is private to the site: accounts, and persons whose
+// Filed is empty.
 func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(string) string) (list []filing) {
 	for _, id := range d.Removed {
 		list = append(list, filing{Removed: kind + "/" + id})
@@ -126,7 +131,8 @@ func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(stri
 	return list
 }
 
-// readFiling returns a filing and the kind/ID it is about. Another site's entries keep to the same forms as ours; what they refer to is their business.
+// readFiling decodes a filing and returns it with its kind/ID. Another site's entries must have the same formats as
+// local ones, but their references are not checked.
 func readFiling(record []byte) (f filing, entryKey string, err error) {
 	if len(record) > filingBytesMax {
 		return f, "", fmt.Errorf("it has %d bytes", len(record))
@@ -163,14 +169,15 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 			return f, "", invalid
 		}
 	}
-	_, err = json.Marshal(f) // there are times that can be read but not written
+	_, err = json.Marshal(f) // some times can be decoded but not encoded
 	return f, entryKey + e.Heading().ID, err
 }
 
-// Journal shows at most so many filings from a position on, with the site that the cascade knows them to be from, and returns where to go on.
+// Journal calls show for up to limit filings, starting at position from, each with its origin as established by the
+// cascade. It returns the next position.
 type Journal func(ctx context.Context, from uint64, limit int, show func(origin identity.Site, record []byte)) (next uint64, err error)
 
-// Collect copies what the sites below have filed, until there is no more.
+// Collect copies the filings of the sites below until none are left.
 func (s *Service) Collect(ctx context.Context, read Journal) error {
 	for {
 		mark, err := s.bookmark("read")
@@ -206,12 +213,12 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 	}
 }
 
-// Refused counts the filings from below that this node has left out.
+// Refused returns the number of filings from below that this node has rejected.
 func (s *Service) Refused() uint64 { return s.refused.Load() }
 
-// copyBatch is some filings on their way into the collection.
+// copyBatch accumulates filings before they are committed to the collection of copies.
 type copyBatch struct {
-	present, next map[string]*entryCopy // in next, nil is removed
+	present, next map[string]*entryCopy // a nil value in next is a removal
 	counts        map[identity.Site]int
 }
 
@@ -245,7 +252,8 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 	return nil
 }
 
-// reserveSlot takes one place of a county's share, which holds for whatever sites it invents below itself.
+// reserveSlot counts one entry against the quota of the origin's county, and reports whether it fits. The quota also
+// covers any sites that the county invents below itself.
 func (c *copyBatch) reserveSlot(origin identity.Site) bool {
 	county := func(s identity.Site) identity.Site { return s[:min(len(s), len("440106"))] }
 	if c.counts == nil {
@@ -284,7 +292,7 @@ func (s *Service) Views() (map[identity.Site]*View, error) {
 		s.below, s.belowAt = viewsOf(copies), at
 	}
 	all := maps.Clone(s.below)
-	maps.DeleteFunc(all, func(site identity.Site, _ *View) bool { return !s.cfg.Tree.Above(s.cfg.Site, site) }) // it has moved away, or only passes through
+	maps.DeleteFunc(all, func(site identity.Site, _ *View) bool { return !s.cfg.Tree.Above(s.cfg.Site, site) }) // the site has moved away, or its records are only relayed here
 	all[s.cfg.Site] = own
 	return all, err
 }
@@ -310,7 +318,8 @@ func viewsOf(copies map[string]*entryCopy) map[identity.Site]*View {
 	return views
 }
 
-// Below returns what a site has filed, which may be nothing; for this site or none, the directory itself.
+// Below returns the directory that a site has filed, which may be empty. For this site or "", it returns the local
+// directory.
 func (s *Service) Below(site identity.Site) (*View, error) {
 	if site == "" || site == s.cfg.Site {
 		return s.View()

@@ -12,15 +12,16 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// RecoveryResult is what became of filings that the parent has handed back.
+// RecoveryResult counts the outcomes of the filings that the parent has returned after a restore.
 type RecoveryResult struct {
 	Changed  int
 	Masked   int // assets whose owner came back masked
-	Rejected int // entries that do not fit among the others any more
+	Rejected int // entries that are no longer valid or conflict with others
 }
 
-// RecoverFilings applies this site's own filings, the oldest first, which a restore at a time has lost. What was changed here since stays, and so does what
-// filings leave out. mask is that of File. Calling it again does no harm.
+// RecoverFilings applies this site's own filings, oldest first, which were lost in a restore at the time restored. It
+// keeps entries that were changed locally since then, and the fields that filings omit. mask must be the one given to
+// File. It is idempotent.
 func (s *Service) RecoverFilings(ctx context.Context, records [][]byte, restored time.Time, mask func(string) string) (out RecoveryResult, err error) {
 	units, persons, assets := map[string]*Unit{}, map[string]*Person{}, map[string]*Asset{}
 	for _, record := range records {
@@ -61,7 +62,7 @@ func (s *Service) RecoverFilings(ctx context.Context, records [][]byte, restored
 	return out, err
 }
 
-// recoverEntries enters filed entries; complete adds to one what its filing has left out.
+// recoverEntries stores filed entries. complete fills in the fields that an entry's filing omits.
 func (l *List[E, P]) recoverEntries(ctx context.Context, filed map[string]P, restored time.Time, out *RecoveryResult, complete func(e, old P)) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -84,7 +85,7 @@ func (l *List[E, P]) recoverEntries(ctx context.Context, filed map[string]P, res
 			waiting = append(waiting, e)
 		}
 	}
-	for more := len(waiting) > 0; more; { // an entry may name another that comes later
+	for more := len(waiting) > 0; more; { // an entry may refer to one that comes later
 		k, err := l.service.loadReferences()
 		if err != nil {
 			return err

@@ -13,23 +13,24 @@ import (
 )
 
 const (
-	// RowsMax is how many rows one import takes.
+	// RowsMax is the maximum number of rows in one import.
 	RowsMax   = assetsMax
-	faultsMax = 1000 // that are told one by one; changes too
+	faultsMax = 1000 // faults, and changes, that are listed individually
 	batchMax  = 500  // entries in one commit, so that alerts do not wait behind an import
 )
 
-// Upload is a table, and how to read it.
+// Upload is a table file and the options for importing it.
 type Upload struct {
 	Content    []byte
 	Columns    table.Mapping
 	Overwrite  bool // rows may turn an entry into a different thing
-	ClearEmpty bool // an empty cell clears what is stored
-	// Typed marks one entry that somebody has typed. It overwrites and clears, is taken literally, and does not push an import out of those that can be undone.
+	ClearEmpty bool // an empty cell clears the stored value
+	// Typed marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty, is read literally, and
+	// does not evict an import from the undo history.
 	Typed bool
 }
 
-// Imported says what became of the rows of a table.
+// Imported is the result of an import.
 type Imported struct {
 	Added     int            `json:"added"`
 	Changed   int            `json:"changed"`
@@ -53,7 +54,7 @@ type Change struct {
 	To     string `json:"to"`
 }
 
-// Note is something that an import did on its own, and that its user should know.
+// Note reports an automatic decision of an import that the user should know about.
 type Note struct {
 	Code  string `json:"code" enum:"example,numbering,sheet_unit,no_unit,kept,reference"`
 	Count int    `json:"count" doc:"of rows; for kept, of cells"`
@@ -85,8 +86,9 @@ func notesOf(counts map[string]int) (notes []Note) {
 	return notes
 }
 
-// Import enters the good rows of a table and tells the bad ones; a trial only tells. A row changes the entry with its ID, or else with its address or name, and
-// leaves what it has no value for. So a table may be corrected and imported again.
+// Import stores the valid rows of a table and reports the invalid ones; a dry run only reports. A row updates the entry
+// with its ID, or else with its address or name, and keeps the fields for which it has no value. A table can therefore
+// be corrected and imported again.
 func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Imported, error) {
 	out := Imported{Faults: []*Fault{}}
 	rows, summary, err := readRows[P](u, l.fields())
@@ -125,12 +127,12 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 	return out, l.commitImport(ctx, out.Undo, batches)
 }
 
-// emptyImportResult is the account of a table that gave no entry. It counts as one bad row.
+// emptyImportResult returns the result for a table that yielded no entry. It counts as one bad row.
 func emptyImportResult(summary *table.Summary, reason string) Imported {
 	return Imported{Bad: 1, Faults: []*Fault{faultf("", "", "unreadable", "%s", reason)}, Table: summary}
 }
 
-// tally counts the rows, and returns the entries that have to be stored.
+// tally counts the rows by outcome, and returns the entries that must be stored.
 func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 	for _, row := range im.rows {
 		if row.fault != nil {
@@ -180,7 +182,7 @@ func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
 	return list
 }
 
-// importer is one table on its way in.
+// importer holds the state of one import.
 type importer[E any, P Pointer[E]] struct {
 	Upload
 	k       *references
@@ -190,16 +192,16 @@ type importer[E any, P Pointer[E]] struct {
 	notes   map[string]int
 }
 
-// row is one row of it.
+// row is one row of an imported table.
 type row[P Entry] struct {
 	Sheet     string
 	Number    int
-	cells     map[string]string // by column; "" for an empty one
-	sheetUnit string            // the ID of the unit of its section, sheet or title, if it names none itself
-	loneText  string            // its only text, which may head a section
-	example   bool              // it says that it is one
-	id        string            // of the entry that it is about
-	byID      bool              // the row says so itself
+	cells     map[string]string // by column; "" for an empty cell
+	sheetUnit string            // ID of the unit named by the section, sheet or title, if the row names none
+	loneText  string            // the row's only text, which may be a section heading
+	example   bool              // the row is marked as an example
+	id        string            // of the entry that the row describes
+	byID      bool              // the row gives the ID itself
 	hasUnit   bool              // in a cell, or by its sheet
 	entry     P
 	keptCells int
@@ -219,7 +221,7 @@ func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summar
 	return r, nil
 }
 
-// fill sets what a row says, and returns its first fault.
+// fill copies a row's values into e, and returns the first fault.
 func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 	row.keptCells = 0
 	for _, c := range e.columns() {
@@ -239,7 +241,8 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 	return first
 }
 
-// buildEntries makes entries of rows. Rows may name each other in any order, as two who are each other's deputy must: so all are given their IDs first.
+// buildEntries converts the rows to entries and validates them. All rows get their IDs first, because rows may refer to
+// each other in any order, as two mutual deputies must.
 func (im *importer[E, P]) buildEntries() {
 	im.match()
 	taken, rowOf := newKeyIndex(mapValues(im.present)), map[string]*row[P]{}
@@ -274,7 +277,7 @@ func (im *importer[E, P]) buildEntries() {
 		taken.add(e)
 		im.k.addEntry(e)
 	}
-	for _, row := range im.rows { // what names a bad row keeps what it had, and is made whole by the corrected table
+	for _, row := range im.rows { // a reference to a bad row keeps its old value until a corrected table is imported
 		if other := peerRef(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil && im.present[*other] == nil {
 			im.notes[noteReference]++
 			if *other = ""; im.present[row.id] != nil {
@@ -290,7 +293,7 @@ func (im *importer[E, P]) duplicateFault(column, value string, before *row[P]) *
 	return faultf(column, value, "twice", "%q stands in %s already", value, table.Place(before.Sheet, before.Number))
 }
 
-// displayValue is a value of an entry as people know it.
+// displayValue returns the named column of an entry in its human-readable form.
 func (im *importer[E, P]) displayValue(e P, name string) string {
 	for _, c := range e.columns() {
 		if c.name == name {
@@ -300,8 +303,8 @@ func (im *importer[E, P]) displayValue(e P, name string) string {
 	return ""
 }
 
-// Place says where the row stands in its file.
+// Place returns the row's position in its file.
 func (f *Fault) Place() string { return table.Place(f.Sheet, f.Row) }
 
-// Place says where the row stands in its file.
+// Place returns the row's position in its file.
 func (c Change) Place() string { return table.Place(c.Sheet, c.Row) }

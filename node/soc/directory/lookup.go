@@ -10,14 +10,14 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// View is a site's directory at one moment. Nobody changes it, or its entries.
+// View is a snapshot of a site's directory. Callers must not modify it or its entries.
 type View struct {
-	Units   []*Unit   // by name
-	Persons []*Person // by name
-	Assets  []*Asset  // by address
+	Units   []*Unit   // sorted by name
+	Persons []*Person // sorted by name
+	Assets  []*Asset  // sorted by address
 
 	units    map[string]*Unit   // by ID and name
-	persons  map[string]*Person // by ID and name; nil for a name that two have
+	persons  map[string]*Person // by ID and name; nil for an ambiguous name
 	accounts map[string]*Person
 	staff    map[string][]*Person // by unit
 	held     map[string]bool      // by role
@@ -44,7 +44,7 @@ func (v *View) index() *View {
 	v.held = v.heldRoles()
 	at := make(map[*Asset]netip.Addr, len(v.Assets))
 	for _, a := range v.Assets {
-		at[a], _ = netip.ParseAddr(a.IP) // checked when it was entered
+		at[a], _ = netip.ParseAddr(a.IP) // validated when it was stored
 		v.assets[at[a]] = a
 	}
 	slices.SortFunc(v.Assets, func(a, b *Asset) int { return at[a].Compare(at[b]) })
@@ -69,10 +69,10 @@ func (v *View) heldRoles() map[string]bool {
 	return held
 }
 
-// Held tells whether a person holds a role, or a unit that has people or a group of accounts.
+// Held reports whether a role is held by a person, or by a unit that has staff or a group of accounts.
 func (v *View) Held(role string) bool { return v.held[role] }
 
-// indexEntry lets an entry be found by ID and name. Where one's name is another's ID, the ID counts.
+// indexEntry indexes an entry by ID and name. If one entry's name equals another's ID, the ID wins.
 func (v *View) indexEntry(e Entry) {
 	switch e := e.(type) {
 	case *Unit:
@@ -93,7 +93,7 @@ func (v *View) indexEntry(e Entry) {
 // Unit finds a unit by ID or name; nil when there is none.
 func (v *View) Unit(name string) *Unit { return v.units[name] }
 
-// UnitName is what people call a unit.
+// UnitName returns the name of a unit, or id if the unit is unknown.
 func (v *View) UnitName(id string) string {
 	if u := v.units[id]; u != nil {
 		return u.Name
@@ -101,10 +101,10 @@ func (v *View) UnitName(id string) string {
 	return id
 }
 
-// Person finds somebody by ID, or by a name that only one has; nil when there is none.
+// Person finds a person by ID or by unambiguous name. It returns nil if there is none.
 func (v *View) Person(name string) *Person { return v.persons[name] }
 
-// ByLogin finds who has an account in a business system; nil when the directory does not know.
+// ByLogin returns the person who has an account in a business system, or nil.
 func (v *View) ByLogin(system, account string) *Person {
 	login := system + ":" + account
 	if i := slices.IndexFunc(v.Persons, func(p *Person) bool { return slices.Contains(p.Logins, login) }); i >= 0 {
@@ -113,7 +113,7 @@ func (v *View) ByLogin(system, account string) *Person {
 	return nil
 }
 
-// ByAccount finds who logs in under a name; nil when the directory does not know.
+// ByAccount returns the person who has the named account, or nil.
 func (v *View) ByAccount(name string) *Person { return v.accounts[name] }
 
 // AssetAt finds the asset with an address; nil when there is none.
@@ -134,7 +134,7 @@ func (v *View) UnitsOf(role string) []*Unit {
 	return filterSlice(v.Units, func(u *Unit) bool { return slices.Contains(u.Roles, role) })
 }
 
-// PersonsOf lists who holds a role in person.
+// PersonsOf lists the persons who hold a role directly, not through their unit.
 func (v *View) PersonsOf(role string) []*Person {
 	return filterSlice(v.Persons, func(p *Person) bool { return slices.Contains(p.Roles, role) })
 }
@@ -142,12 +142,13 @@ func (v *View) PersonsOf(role string) []*Person {
 // Staff lists the people of a unit.
 func (v *View) Staff(unit string) []*Person { return v.staff[unit] }
 
-// FiledAs lists who of a unit is filed as its leader, or as a responder.
+// FiledAs lists the persons of a unit who are filed in the given role, FiledLeader or FiledResponder.
 func (v *View) FiledAs(unit, as string) []*Person {
 	return filterSlice(v.staff[unit], func(p *Person) bool { return p.Filed == as })
 }
 
-// Acting returns who acts for somebody at a moment: the person, or the deputy of one who is away; nil when both are.
+// Acting returns the person with the given ID, or the deputy if the person is away at that time. It returns nil if both
+// are away.
 func (v *View) Acting(id string, at time.Time) *Person {
 	p := v.persons[id]
 	if p != nil && p.Back.After(at) {
@@ -159,13 +160,13 @@ func (v *View) Acting(id string, at time.Time) *Person {
 	return p
 }
 
-// Member is what an account is in the directory.
+// Member is an account's person, unit and roles in the directory.
 type Member struct {
 	Person, Unit string   // IDs; "" for none
-	Roles        []string // its own, its unit's, and those held in person by whom it acts for
+	Roles        []string // the person's, the unit's, and the direct roles of absent persons whose deputy this is
 }
 
-// Member says what an account with its groups is at a moment.
+// Member returns the membership of an account with the given groups at the given time.
 func (v *View) Member(account string, groups []string, at time.Time) (m Member) {
 	if p := v.accounts[account]; p != nil {
 		m = Member{Person: p.ID, Unit: p.Unit, Roles: slices.Clone(p.Roles)}
@@ -188,7 +189,7 @@ func (v *View) Member(account string, groups []string, at time.Time) (m Member) 
 	return m
 }
 
-// Holding says who holds a role of the plan.
+// Holding lists the holders of one role of the plan.
 type Holding struct {
 	Role    string   `json:"role"`
 	ZH      string   `json:"zh"`
@@ -198,7 +199,7 @@ type Holding struct {
 	Lack    string   `json:"lack,omitempty" enum:"nobody,deputy" doc:"of a role of ours: nobody holds it, or one person without a deputy"`
 }
 
-// Holdings lists all roles of a plan. Those of the given tiers are the site's to fill.
+// Holdings lists all roles of a plan. The site must fill the roles of the given tiers.
 func (v *View) Holdings(p *plan.Plan, tiers ...string) []Holding {
 	list := []Holding{}
 	for _, r := range p.Roles {
@@ -239,7 +240,7 @@ func (v *View) networks(unit string) (list []netip.Prefix) {
 	return list
 }
 
-// Addresses says whose addresses are, for events and alerts.
+// Addresses maps networks and asset addresses to their owners, for enriching events and alerts.
 func (v *View) Addresses() map[netip.Prefix]asset.Asset {
 	all := make(map[netip.Prefix]asset.Asset, len(v.assets))
 	if v.ownership != nil {

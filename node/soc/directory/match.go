@@ -12,10 +12,10 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// matchName is the form in which two spellings of a name are equal.
+// matchName normalizes a name, so that different spellings of it compare equal.
 func matchName(name string) string { return strings.ToLower(document.Fold(document.FoldName(name))) }
 
-// match finds the entry that each row is about, or draws an ID for it.
+// match finds the stored entry that each row describes, or generates a new ID for the row.
 func (im *importer[E, P]) match() {
 	exact, similar, namesakes := newKeyIndex(mapValues(im.present)), map[string]string{}, map[string][]*Person{}
 	for _, id := range slices.Sorted(maps.Keys(im.present)) {
@@ -27,7 +27,7 @@ func (im *importer[E, P]) match() {
 	claimed := map[string]bool{}
 	for _, row := range im.rows {
 		row.entry = P(new(E))
-		_ = im.fill(row.entry, row) // judge tells the faults
+		_ = im.fill(row.entry, row) // buildEntries reports the faults
 		if unit := unitRef(row.entry); unit != nil {
 			row.hasUnit = *unit != ""
 		}
@@ -42,7 +42,7 @@ func (im *importer[E, P]) match() {
 			row.id, row.fault = matchNamesake(p, namesakes[matchName(p.Name)], claimed)
 		}
 		row.id = cmp.Or(row.id, similar[similarKey(e)], docstore.NewID())
-		if key := similarKey(e); similar[key] == "" && !row.byID { // a second row with it is the same entry
+		if key := similarKey(e); similar[key] == "" && !row.byID { // a second row with this key is the same entry
 			similar[key] = row.id
 		}
 		if e.Heading().ID = row.id; im.present[row.id] != nil {
@@ -62,7 +62,7 @@ func similarKey(e Entry) string {
 	return matchName(nameOf(e))
 }
 
-// matchNamesake finds the person of a row where either the row or the stored entry has no unit.
+// matchNamesake matches a row to a stored person of the same name, when either the row or the stored entry has no unit.
 func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id string, f *Fault) {
 	if p.Unit == "" && len(stored) > 1 {
 		stored = filterSlice(stored, func(other *Person) bool { return p.Phone != "" && other.Phone == p.Phone })
@@ -79,12 +79,14 @@ func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id str
 	return "", nil
 }
 
-// isReplaced tells that a value gives way to another. To fill an empty one, or to spell it differently, replaces nothing.
+// isReplaced reports whether next is a different value from old. Filling in an empty value or changing the spelling
+// does not count.
 func isReplaced(old, next string) bool {
 	return old != "" && next != "" && old != next && matchName(old) != matchName(next)
 }
 
-// generatedIDPattern matches what docstore.NewID draws. Only an export of this directory has such an ID, whereas two offices may both number their assets ZC-001.
+// generatedIDPattern matches the IDs from docstore.NewID. Only an export of this directory has such an ID, whereas two
+// offices may both number their assets ZC-001.
 var generatedIDPattern = regexp.MustCompile(`^[a-z2-7]{12}$`)
 
 // conflict refuses a row that would turn a stored entry into a different thing.
@@ -124,7 +126,8 @@ func unitConflict(old, e *Unit, byID bool) (column string) {
 	return ""
 }
 
-// personConflict is told whether the row has more than a name to say who is meant.
+// personConflict returns the column that shows e to be a different person from old, or "". identified means that the
+// row identifies the person by more than a name.
 func personConflict(old, e *Person, identified bool) (column string) {
 	switch phone := isReplaced(old.Phone, e.Phone); {
 	case isReplaced(old.Name, e.Name):
@@ -157,7 +160,7 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 	return ""
 }
 
-// describe names an entry with what tells it from others.
+// describe returns an entry's name with the attributes that distinguish it from others.
 func (im *importer[E, P]) describe(e P) string {
 	var traits []string
 	for _, c := range e.columns() {

@@ -9,8 +9,9 @@ import (
 // Owner is a unit, by its ID, or a group of accounts, by its name. One of the two is set.
 type Owner struct{ Unit, Group string }
 
-// Ownership says whose each address is. The most specific claim wins: a registered asset beats any network, and a longer prefix beats a shorter
-// one. Owners that claim the same network share it. An Ownership never changes, and a nil one has no claims.
+// Ownership maps addresses to their owners. The most specific claim wins: a registered asset beats any network, and a
+// longer prefix beats a shorter one. Owners that claim the same network share it. An Ownership is immutable, and a nil
+// one has no claims.
 type Ownership struct {
 	assets   map[netip.Addr][]Owner
 	networks map[netip.Prefix][]Owner
@@ -43,7 +44,7 @@ func (v *View) Ownership(groupNetworks map[string][]netip.Prefix) *Ownership {
 }
 
 func (o *Ownership) addNetwork(owner Owner, network netip.Prefix) {
-	const mappedBits = 96 // of ::ffff:0:0/96, in which IPv6 writes IPv4 addresses
+	const mappedBits = 96 // prefix length of ::ffff:0:0/96, the IPv4-mapped addresses
 	network = network.Masked()
 	if network.Addr().Is4In6() {
 		network = netip.PrefixFrom(network.Addr().Unmap(), network.Bits()-mappedBits)
@@ -102,7 +103,7 @@ func (o *Ownership) BelongsToAny(addr netip.Addr, owners []Owner) bool {
 	return slices.ContainsFunc(o.OwnersOf(addr), func(owner Owner) bool { return slices.Contains(owners, owner) })
 }
 
-// Claims lists an owner's networks, and then those of its assets that the networks do not give it.
+// Claims lists an owner's networks, followed by its assets that it does not already own through those networks.
 func (o *Ownership) Claims(owner Owner) []netip.Prefix {
 	if o == nil {
 		return nil

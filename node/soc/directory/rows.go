@@ -15,7 +15,8 @@ import (
 
 const typedBytesMax = 32 << 10
 
-// readRows returns the rows of a file, and says how it was read. With table.ErrNoHeader it says so too.
+// readRows returns the rows of a file and a summary of how it was read. The summary is also returned with
+// table.ErrNoHeader.
 func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary *table.Summary, err error) {
 	if u.Typed {
 		return readTyped[P](u.Content, fields)
@@ -51,7 +52,8 @@ var (
 	exampleRemark = regexp.MustCompile(`^(?:[此本]行[为是]?)?(?:填写)?[示样]例(?:行|数据)?(?:$|[,，;；。(（])`)
 )
 
-// isExample finds the row with which an office's own form shows how to fill it: it says so in place of a running number, beside the name, or in a remark.
+// isExample reports whether a row is the example in an office's own form. Such a row is marked in place of its row
+// number, beside the name, or in a remark.
 func isExample(in table.Row) bool {
 	name, _ := in.Cell("name")
 	if at := slices.Index(in.Headings, "备注"); at >= 0 && at < len(in.Cells) && exampleRemark.MatchString(in.Cells[at]) {
@@ -60,7 +62,7 @@ func isExample(in table.Row) bool {
 	return exampleName.MatchString(name) || in.Cells[0] != name && exampleMark.MatchString(matchName(in.Cells[0]))
 }
 
-// spareColumns finds the columns that no field has taken, but that complete one: a second telephone, and the mask of a network.
+// spareColumns finds the unmapped columns that supplement a field: a second phone number, and the mask of a network.
 func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) map[string]string {
 	spare := map[string]string{} // fields by heading
 	for _, heading := range s.Ignored() {
@@ -96,7 +98,7 @@ func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]s
 	}
 }
 
-// readTable reads a second time if a column that was left out has one of ambiguousAliases as its heading.
+// readTable reads the table, and reads it again if the heading of an ignored column is one of ambiguousAliases.
 func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	o := table.Options{Fields: slices.Clone(fields), Mapping: u.Columns, RowsMax: RowsMax}
 	for i, f := range fields {
@@ -120,7 +122,7 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	return t, err
 }
 
-// readTyped reads headings and one row as they are, for a typed name may well look like a heading or a total.
+// readTyped reads the headings and one row literally, because a typed name may look like a heading or a total.
 func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table.Summary, error) {
 	if len(content) > typedBytesMax {
 		return nil, nil, fmt.Errorf("a typed entry has at most %d KiB", typedBytesMax>>10)
@@ -148,7 +150,7 @@ func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table
 	return []*row[P]{typed}, summary, nil
 }
 
-// addRows resolves what offices write for short, and leaves the template's example out.
+// addRows expands shorthand such as ditto marks, and skips example rows.
 func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 	if im.Typed {
 		im.rows = rows
@@ -185,7 +187,8 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 
 var runningNumber = regexp.MustCompile(`^[0-9]{1,11}$`)
 
-// hasRowNumbersAsIDs tells that the column taken for IDs holds the table's own numbering, which every office begins with 1.
+// hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers, which every
+// office starts at 1.
 func (im *importer[E, P]) hasRowNumbersAsIDs(fields int) bool {
 	for _, field := range im.Columns {
 		if field == "id" {
@@ -201,7 +204,7 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fields int) bool {
 		if id == "" {
 			continue
 		}
-		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fields && im.present[id] != nil { // nothing else finds its entry, or it is an export
+		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fields && im.present[id] != nil { // only the ID can match the row, or the table is an export
 			return false
 		}
 		if runningNumber.MatchString(id) || !idPattern.MatchString(id) {

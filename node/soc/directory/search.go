@@ -11,7 +11,7 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// Filter chooses assets. What is empty does not filter.
+// Filter selects assets. An empty field matches everything.
 type Filter struct {
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string `query:"q" maxLength:"256" doc:"words that must all occur"`
@@ -23,15 +23,15 @@ type Filter struct {
 	Offset int    `query:"offset" minimum:"0"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 
-	units []string // nil: of whomever
+	units []string // nil means any unit
 }
 
-// OfUnits chooses the first thousand assets of some units of a site; of no units, none.
+// OfUnits returns a filter for the first 1000 assets of the given units of a site. With no units, it matches nothing.
 func OfUnits(site identity.Site, units []string) Filter {
 	return Filter{Scope: site.String() + "!", Limit: 1000, units: append([]string{}, units...)}
 }
 
-// Found is an asset and whose it is.
+// Found is a search result: an asset with its site and unit.
 type Found struct {
 	Site    identity.Site `json:"site"`
 	Unit    string        `json:"unit,omitempty" doc:"its name"`
@@ -39,13 +39,13 @@ type Found struct {
 	Asset   *Asset        `json:"asset"`
 }
 
-// Group is how many assets have a value.
+// Group is the number of assets that share a value.
 type Group struct {
 	Value string `json:"value" doc:"empty: all beyond the 200 largest groups"`
 	Count int    `json:"count"`
 }
 
-// Inventory is a page of assets, and figures about all that the filter chooses.
+// Inventory is a page of assets, with statistics on all assets that match the filter.
 type Inventory struct {
 	Assets []Found            `json:"assets" doc:"by site and address"`
 	Total  int                `json:"total"`
@@ -106,7 +106,7 @@ func (f Found) containsAll(words []string) bool {
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
-// count counts the asset in each selection it belongs to, and tells whether the chosen one is among them.
+// count increments the counter of each category that the asset belongs to, and reports whether chosen is one of them.
 func (f Found) count(counts map[string]int, chosen string) (in bool) {
 	for _, s := range [...]struct {
 		name string
@@ -120,7 +120,7 @@ func (f Found) count(counts map[string]int, chosen string) (in bool) {
 	return in
 }
 
-// Largest lists counts by size, and sums up those beyond the first 200.
+// Largest lists counts in descending order, and sums those beyond the first 200 into one group.
 func Largest(counts map[string]int) []Group {
 	list := []Group{}
 	for value, n := range counts {

@@ -10,21 +10,22 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Offices often name a unit once for many rows: on the tab of a sheet, in its title, or in a row that heads a section.
+// Tables often name a unit once for many rows: on the tab of a sheet, in its title, or in a section heading.
 
-const skipsMax = 200 // that a summary lists
+const skipsMax = 200 // skipped rows that a summary lists
 
 var (
-	// sheetSuffix is what follows a unit's name on the tab of a sheet.
+	// sheetSuffix matches the text that follows a unit's name on the tab of a sheet.
 	sheetSuffix = regexp.MustCompile(`(信息|网络|资产|设备|人员|联络员|联系人|通讯录|台账|台帐|清单|名单|登记|汇总|统计|明细|表|年|[-_ ()0-9])+$`)
 	titleUnit   = regexp.MustCompile(`(?:^| )(?:填报|填表|报送|所属)?单位(?:名称)?(?:\([^)]*\))? ?: ?([^ ]+?)(?:\([盖公签]章\))?(?: |$)`)
-	// sectionMark is the number before a section's heading, or the count behind it.
+	// sectionMark matches the number before a section heading, or the count after it.
 	sectionMark   = regexp.MustCompile(`^(?:[一二三四五六七八九十]{1,3}[、.]|\([一二三四五六七八九十]{1,3}\)) ?| ?\(共? ?\d+ ?[人名台个项家]\):?$`)
 	sectionNumber = regexp.MustCompile(`^\(?[一二三四五六七八九十]{1,3}[)、.]?$`)
 	unitLike      = regexp.MustCompile(`^.{2,}(?:[局委办厅室处部院校所站队股]|中心|单位|街道|政府|公司|领导|班子)$`)
 )
 
-// loneCell returns the only text of a row that has room for more. Where rows belong to units, a section's number may have a cell of its own.
+// loneCell returns the text of a multi-column row in which only one cell is filled, or "". If rows belong to units, a
+// section number may be in a cell of its own.
 func loneCell(in table.Row, hasUnits bool) string {
 	cells := filterSlice(in.Cells, func(cell string) bool { return cell != "" })
 	if hasUnits && len(cells) == 2 && sectionNumber.MatchString(document.Fold(cells[0])) {
@@ -36,7 +37,8 @@ func loneCell(in table.Row, hasUnits bool) string {
 	return cells[0]
 }
 
-// applySections leaves the headings of sections out, and gives the rows that name no unit that of their section, sheet or title.
+// applySections removes section headings, and gives each row that names no unit the unit of its section, sheet or
+// title.
 func (im *importer[E, P]) applySections() {
 	hasUnits := unitRef(P(new(E))) != nil
 	var rows []*row[P]
@@ -81,7 +83,7 @@ func (im *importer[E, P]) skipHeading(row *row[P]) {
 
 // unitOfSheet returns the ID of the unit that a sheet is named after, or else that its title names.
 func (im *importer[E, P]) unitOfSheet(sheet string) string {
-	name := matchName(sheet) // not by ID: a sheet called 1 says nothing of a unit
+	name := matchName(sheet) // not by ID: a sheet called 1 does not name a unit
 	if id := cmp.Or(im.k.unitNames[name], im.k.unitNames[sheetSuffix.ReplaceAllString(strings.TrimLeft(name, "0123456789.、-_ "), "")]); id != "" {
 		return id
 	}

@@ -25,20 +25,20 @@ const (
 	unitsMax   = 5_000
 	personsMax = 20_000
 	assetsMax  = 50_000
-	depthMax   = 8 // of offices within offices
+	depthMax   = 8 // nesting depth of units
 )
 
-// Config is what a Service needs.
+// Config holds the dependencies of a Service.
 type Config struct {
 	Site     identity.Site
-	Tree     *topology.Lineage // nil: sites stand as their codes say
+	Tree     *topology.Lineage // nil derives the hierarchy from site codes
 	Docs     *docstore.Store
-	Plan     func() (*plan.Plan, error) // in force
-	Accounts func() ([]string, error)   // their names
+	Plan     func() (*plan.Plan, error) // returns the plan in force
+	Accounts func() ([]string, error)   // returns the account names
 	Logger   *slog.Logger
 }
 
-// Service is the directory of a site, and what the sites below have filed.
+// Service manages a site's directory and the copies that the sites below have filed.
 type Service struct {
 	Units   *Units
 	Persons *Persons
@@ -56,7 +56,7 @@ type Service struct {
 	belowAt uint64
 }
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. Data is loaded on first use.
 func New(cfg Config) *Service {
 	b := &Service{cfg: cfg, copies: docstore.Open[*entryCopy](cfg.Docs, "filed entries", copiesMax), bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks", 2)}
 	b.Units = newList(b, "unit", unitsMax, func(v *View) []*Unit { return v.Units })
@@ -65,7 +65,7 @@ func New(cfg Config) *Service {
 	return b
 }
 
-// AssetCount is how many assets this site has registered.
+// AssetCount returns the number of assets that this site has registered.
 func (s *Service) AssetCount() uint64 { return s.Assets.collection.Len() }
 
 func mapValues[T any](m map[string]T) []T {
@@ -88,7 +88,7 @@ func (s *Service) View() (*View, error) {
 	return s.view, nil
 }
 
-// loadReferences returns what entries may refer to, in a View that is the caller's to add to.
+// loadReferences returns everything that entries may refer to. Its View is a copy to which the caller may add entries.
 func (s *Service) loadReferences() (*references, error) {
 	v, err := s.View()
 	if err != nil {
@@ -105,7 +105,7 @@ func (s *Service) loadReferences() (*references, error) {
 	return k, err
 }
 
-// Pointer is the Entry that points to an E.
+// Pointer constrains a type to be a pointer to E that implements Entry.
 type Pointer[E any] interface {
 	*E
 	Entry
@@ -119,7 +119,7 @@ type List[E any, P Pointer[E]] struct {
 	collection *docstore.Collection[P]
 	undo       *docstore.Collection[*undoPart]
 	entriesOf  func(*View) []P
-	mu         sync.Mutex // held from judging an entry until it is committed
+	mu         sync.Mutex // held from validating an entry until it is committed
 }
 
 // The three lists.
@@ -136,7 +136,7 @@ func newList[E any, P Pointer[E]](b *Service, kind string, maxEntries int, entri
 	}
 }
 
-// keyIndex says which entry has which key.
+// keyIndex maps each unique key to the ID of the entry that has it.
 type keyIndex map[key]string
 
 func newKeyIndex[P Entry](list []P) keyIndex {
@@ -155,7 +155,8 @@ func (i keyIndex) add(e Entry) {
 	}
 }
 
-// check puts an entry's values into their stored form, and says why it does not fit among the others.
+// check converts an entry's values to their stored form, and returns a fault if the entry is invalid or conflicts with
+// others.
 func (r *references) check(e Entry, taken keyIndex) *Fault {
 	id := e.Heading().ID
 	if !idPattern.MatchString(id) {
@@ -191,7 +192,7 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	return nil
 }
 
-// checkMissing names all required columns at once where more than one is empty.
+// checkMissing returns one fault that names all empty required columns, if there are several.
 func checkMissing(e Entry) *Fault {
 	var names []string
 	for _, c := range e.columns() {
@@ -205,7 +206,7 @@ func checkMissing(e Entry) *Fault {
 	return faultf(names[0], "", "missing", "it must not be empty, nor must %s", strings.Join(names[1:], ", "))
 }
 
-// Save enters an entry or a new version of one, and returns it as stored. Units, persons and roles in it may be given by name.
+// Save creates or updates an entry, and returns it as stored. Units, persons and roles in it may be given by name.
 func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -233,7 +234,7 @@ func (l *List[E, P]) put(ctx context.Context, entries ...P) error {
 	return l.service.cfg.Docs.Commit(ctx, object, action, changes...)
 }
 
-// putChanges returns the changes that store entries, and what the audit says of them.
+// putChanges returns the changes that store entries, with the object and action for the audit record.
 func (l *List[E, P]) putChanges(entries []P) (object, action string, changes []docstore.Change) {
 	for _, e := range entries {
 		changes = append(changes, l.collection.Put(e))
@@ -244,7 +245,7 @@ func (l *List[E, P]) putChanges(entries []P) (object, action string, changes []d
 	return l.kind + "s", fmt.Sprintf("imported: %d", len(entries)), changes
 }
 
-// describePrivileges tells the audit what in an entry lets somebody act.
+// describePrivileges returns the audit text for the fields of an entry that grant authority.
 func describePrivileges(e Entry) (text string) {
 	for _, c := range e.columns() {
 		if value := strings.Join(c.values(), ", "); value != "" && slices.Contains([]string{"unit", "roles", "deputy", "group"}, c.name) {

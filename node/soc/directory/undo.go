@@ -12,27 +12,28 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Bounds of what is kept to undo the imports of one kind.
+// Limits on the undo history of one kind of entry.
 const (
 	undoImportsMax = 10
 	undoBytesMax   = 32 << 20
 	undoPartsMax   = 2000
-	partBytesMax   = 512 << 10 // half of what a document may have
-	undoEntryBytes = 80        // around an entry's earlier form
+	partBytesMax   = 512 << 10 // half the maximum size of a document
+	undoEntryBytes = 80        // overhead per entry, besides its earlier content
 )
 
-// undoPart is what one commit of an import replaced. It is written in that commit, as an ordinary document, which nodes of any release apply.
+// undoPart holds the values that one commit of an import replaced. It is written in that commit as an ordinary
+// document, so nodes of any release can apply it.
 type undoPart struct {
 	docstore.Head
 	Import  string      `json:"import"`
-	Order   uint64      `json:"order"` // of the import among those kept
+	Order   uint64      `json:"order"` // the import's position in the undo history
 	Entries []undoEntry `json:"entries"`
 }
 
 type undoEntry struct {
 	ID     string          `json:"id"`
 	Before json.RawMessage `json:"before,omitempty"` // absent: the import added it
-	After  uint64          `json:"after"`            // the fingerprint of what the import stored
+	After  uint64          `json:"after"`            // fingerprint of the content that the import stored
 }
 
 func (p *undoPart) bytes() (n int) {
@@ -42,7 +43,8 @@ func (p *undoPart) bytes() (n int) {
 	return n
 }
 
-// encodeContent encodes an entry without its ID and version, so that it is the same after a later import has been undone.
+// encodeContent encodes an entry without its ID and version, so that the encoding is the same after a later import has
+// been undone.
 func encodeContent[E any, P Pointer[E]](e P) ([]byte, error) {
 	bare := P(new(*e))
 	*bare.Heading() = docstore.Head{}
@@ -98,7 +100,8 @@ func (l *List[E, P]) imports() ([][]*undoPart, error) {
 	}), err
 }
 
-// commitImport stores the batches of an import, and forgets the oldest imports beyond the bounds.
+// commitImport stores the batches of an import, and evicts the oldest imports that exceed the limits of the undo
+// history.
 func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*batch[P]) error {
 	earlier, err := l.imports()
 	if err != nil {
@@ -139,7 +142,7 @@ func (l *List[E, P]) removeUndoParts(parts []*undoPart) (changes []docstore.Chan
 	return changes
 }
 
-// Undone says what became of the entries of an import.
+// Undone is the result of undoing an import.
 type Undone struct {
 	ID       string    `json:"id" doc:"of the import"`
 	Removed  int       `json:"removed" doc:"entries that it had added"`
@@ -148,7 +151,7 @@ type Undone struct {
 	Refusals []Refusal `json:"refusals" doc:"the first 1000"`
 }
 
-// Refusal is why an entry stays as it is.
+// Refusal gives the reason why an undo left an entry unchanged.
 type Refusal struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`
@@ -156,7 +159,8 @@ type Refusal struct {
 	Text string `json:"text"`
 }
 
-// Undo removes what an import added and restores what it changed; without an ID, the latest. Entries that have changed since stay, and so do those that others name.
+// Undo removes the entries that an import added and restores those that it changed. An empty id means the latest
+// import. Entries that have changed since, or that others refer to, are left as they are.
 func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -176,7 +180,7 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	if err := u.plan(history[at]); err != nil {
 		return u.out, err
 	}
-	for refused := -1; refused != u.out.Refused; { // an entry that stays may be in the way of another
+	for refused := -1; refused != u.out.Refused; { // a kept entry may conflict with another
 		refused = u.out.Refused
 		k, err := l.service.loadReferences()
 		if err != nil {
@@ -204,7 +208,7 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	return u.out, nil
 }
 
-// undoState is one undo on its way.
+// undoState holds the state of one undo.
 type undoState[E any, P Pointer[E]] struct {
 	present, restore map[string]P
 	remove           map[string]bool
@@ -239,7 +243,7 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 			switch {
 			case err != nil:
 				return fmt.Errorf("undo import %s: %w", part.Import, err)
-			case string(stored) == string(entry.Before): // by an earlier attempt
+			case string(stored) == string(entry.Before): // restored by an earlier attempt
 			case fingerprint(stored) != entry.After:
 				u.refuse(now, "changed", "it has been changed since")
 			case entry.Before == nil:
@@ -253,7 +257,8 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 	return nil
 }
 
-// keepConflicting keeps the entries whose earlier form takes another's address or name, or names what is gone.
+// keepConflicting leaves an entry unchanged if its earlier content has another entry's address or name, or refers to a
+// deleted entry.
 func (u *undoState[E, P]) keepConflicting(k *references) {
 	taken := keyIndex{}
 	for id, e := range u.present {
@@ -271,7 +276,7 @@ func (u *undoState[E, P]) keepConflicting(k *references) {
 	}
 }
 
-// keepReferenced keeps the added entries that a remaining one names.
+// keepReferenced keeps the added entries to which a remaining entry refers.
 func (u *undoState[E, P]) keepReferenced(v *View) {
 	keep := func(id, by string) {
 		for u.remove[id] {
