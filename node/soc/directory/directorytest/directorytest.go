@@ -29,14 +29,14 @@ func Rows(lines ...string) directory.Upload {
 // County returns a directory with two units and five persons.
 func County(t testing.TB, s *docstore.Store) *directory.Service {
 	t.Helper()
-	whole := func(done directory.Imported, err error) {
+	mustImport := func(done directory.Imported, err error) {
 		if err != nil || done.Bad > 0 {
 			t.Fatal(done.Faults, err)
 		}
 	}
 	b := Empty(s, "440106")
-	whole(b.Units.Import(t.Context(), Rows("id,name,roles,group,networks", "office,网信办,县委网信办", "school,教育局,成员单位,teachers,10.1.0.0/16"), false))
-	whole(b.Persons.Import(t.Context(), Rows(
+	mustImport(b.Units.Import(t.Context(), Rows("id,name,roles,group,networks", "office,网信办,县委网信办", "school,教育局,成员单位,teachers,10.1.0.0/16"), false))
+	mustImport(b.Persons.Import(t.Context(), Rows(
 		"id,name,unit,account,phone,mail,filed,deputy,roles,language",
 		"chen,陈志远,网信办,chen,10000000001,chen@example.cn,responder,郑凯",
 		"zheng,郑凯,网信办,zheng,10000000002,,,陈志远,,en",
