@@ -19,26 +19,26 @@ import (
 )
 
 const (
-	window    = 10 * time.Minute // of the cap
-	stale     = time.Hour        // after which a group that has fallen silent wakes nobody
-	lookEvery = 10 * time.Second // without a new alert
-	groupsMax = 10_000
-	triedMax  = 100 // messages of a lane in a window, with those that failed: all of them may go out when a gateway is back
-	namedMax  = 10  // titles in a summary
+	rateWindow           = 10 * time.Minute // of the cap
+	staleGroupAge        = time.Hour        // after which a group that has fallen silent wakes nobody
+	pollInterval         = 10 * time.Second // without a new alert
+	groupsMax            = 10_000
+	maxAttemptsPerWindow = 100 // messages of a lane in a window, with those that failed: all of them may go out when a gateway is back
+	maxSummaryTitles     = 10  // titles in a summary
 
-	critical      = "1"
-	criticalPause = time.Minute // between two summaries, while the site has new critical groups
+	critical                = "1"
+	criticalSummaryInterval = time.Minute // between two summaries, while the site has new critical groups
 )
 
-// lane is alerts that share a cap, so that a flood in one silences no other. Keys of messages are lane/group, and lane/more/time for the rest of a flood.
-type lane struct {
+// alertClass is alerts that share a cap, so that a flood in one silences no other. Keys of messages are lane/group, and lane/more/time for the rest of a flood.
+type alertClass struct {
 	name, level string
 	below       bool
-	what        notify.Text
+	label       notify.Text
 }
 
-func lanes() []lane {
-	return []lane{
+func alertClasses() []alertClass {
+	return []alertClass{
 		{"critical", critical, false, notify.Text{ZH: "危急告警", EN: "Critical alert"}},
 		{"high", "2", false, notify.Text{ZH: "高危告警", EN: "High alert"}},
 		{"below", critical, true, notify.Text{ZH: "下级未认领的危急告警", EN: "Critical alert unassigned below"}},
@@ -55,66 +55,66 @@ func groupOf(n *notify.Notice) triage.ID {
 	return ""
 }
 
-// lookout calls the duty room for groups of alerts that nobody has taken: for the site's own at once, for those of a site below when that has had its time. So a
+// alertWatcher calls the duty room for groups of alerts that nobody has taken: for the site's own at once, for those of a site below when that has had its time. So a
 // call climbs to the next tier without a word from below, where nobody may be left to say it.
-type lookout struct {
+type alertWatcher struct {
 	*Service
-	alarms uint64
-	looked time.Time
+	alarms   uint64
+	lastPoll time.Time
 }
 
-func (l *lookout) look(ctx context.Context) error {
-	alarms, now := l.cfg.Alarms(), time.Now()
-	if alarms == l.alarms && now.Sub(l.looked) < lookEvery {
+func (w *alertWatcher) poll(ctx context.Context) error {
+	alarms, now := w.cfg.AlarmCount(), time.Now()
+	if alarms == w.alarms && now.Sub(w.lastPoll) < pollInterval {
 		return nil
 	}
-	if l.alarms, l.looked = alarms, now; !l.Notifier.Attended() {
+	if w.alarms, w.lastPoll = alarms, now; !w.Notifier.Attended() {
 		return nil
 	}
-	rules, errRules := l.Notifier.Rules()
-	sent, err := l.Notifier.Notices(func(n *notify.Notice) bool { return n.Kind == notify.KindAlert && now.Sub(n.At) < 7*24*time.Hour })
+	rules, errRules := w.Notifier.Rules()
+	sent, err := w.Notifier.Notices(func(n *notify.Notice) bool { return n.Kind == notify.KindAlert && now.Sub(n.At) < 7*24*time.Hour })
 	if err = errors.Join(err, errRules); err != nil {
 		return err
 	}
-	for _, lane := range lanes() {
-		if lane.calledBy(l.planned()) {
-			err = errors.Join(err, l.call(ctx, lane, rules, sent, now))
+	for _, class := range alertClasses() {
+		if class.shouldNotify(w.notifyPlan()) {
+			err = errors.Join(err, w.notifyClass(ctx, class, rules, sent, now))
 		}
 	}
-	return errors.Join(err, l.hangUp(ctx, sent))
+	return errors.Join(err, w.confirmHandledCalls(ctx, sent))
 }
 
-func (l *lookout) call(ctx context.Context, lane lane, rules *notify.Rules, sent []*notify.Notice, now time.Time) error {
-	climb := time.Duration(rules.Climb) * time.Minute
-	f := triage.Filter{Scope: triage.Scope(l.cfg.Site + "!"), From: now.Add(-stale), Levels: []string{lane.level}, States: []string{string(triage.StateOpen)}, Limit: groupsMax}
-	if lane.below {
-		f.Scope, f.From = "", f.From.Add(-3*climb)
+func (w *alertWatcher) notifyClass(ctx context.Context, class alertClass, rules *notify.Rules, sent []*notify.Notice, now time.Time) error {
+	escalationDelay := time.Duration(rules.Climb) * time.Minute
+	f := triage.Filter{Scope: triage.Scope(w.cfg.Site + "!"), From: now.Add(-staleGroupAge), Levels: []string{class.level}, States: []string{string(triage.StateOpen)}, Limit: groupsMax}
+	if class.below {
+		f.Scope, f.From = "", f.From.Add(-3*escalationDelay)
 	}
-	open, err := l.cfg.Alerts().List(ctx, triage.Person{}, f)
+	open, err := w.cfg.Alerts().List(ctx, triage.Person{}, f)
 	if err != nil {
 		return err
 	}
-	messages, planned := lane.messages(l.cfg.Site, open.Groups, rules, sent, now), l.planned()
+	messages, planned := class.messages(w.cfg.Site, open.Groups, rules, sent, now), w.notifyPlan()
 	for i := range messages {
-		l.follow(&messages[i], planned.Fitting(plan.ForAlert, lane.severity(), ""))
+		w.applyPlanRules(&messages[i], planned.Fitting(plan.ForAlert, class.severity(), ""))
 	}
-	return l.Notifier.Send(ctx, messages...)
+	return w.Notifier.Send(ctx, messages...)
 }
 
 // messages returns what is to be sent for the open groups, which like the notices come newest first.
-func (l lane) messages(site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time) (messages []notify.Message) {
-	room, tries, told, summed := rules.Cap, triedMax, map[triage.ID]bool{}, time.Time{}
+func (c alertClass) messages(site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time) (messages []notify.Message) {
+	remaining, tries, notified, lastSummary := rules.Cap, maxAttemptsPerWindow, map[triage.ID]bool{}, time.Time{}
 	for _, n := range sent {
 		switch id := groupOf(n); {
-		case !strings.HasPrefix(n.Key, l.name+"/"), n.Copy:
+		case !strings.HasPrefix(n.Key, c.name+"/"), n.Copy:
 		case id == "":
-			summed = cmp.Or(summed, n.At)
+			lastSummary = cmp.Or(lastSummary, n.At)
 		default:
-			if told[id] = true; now.Sub(n.At) >= window {
+			if notified[id] = true; now.Sub(n.At) >= rateWindow {
 				continue
 			}
 			if tries--; !n.Undelivered() {
-				room--
+				remaining--
 			}
 		}
 	}
@@ -125,34 +125,34 @@ func (l lane) messages(site identity.Site, open []triage.Group, rules *notify.Ru
 		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2
 		due := slices.MinFunc([]time.Time{g.First, received}, time.Time.Compare).Add(time.Duration(tiers*rules.Climb) * time.Minute) // its clock may be ahead
 		switch {
-		case told[g.ID] || l.below && (g.Origin == site || due.After(now)):
-		case !due.After(summed) && !received.After(summed): // it was among the rest of a flood, and has been silent since
-		case len(messages) < min(room, tries):
-			messages = append(messages, l.one(g))
-		case due.After(summed):
+		case notified[g.ID] || c.below && (g.Origin == site || due.After(now)):
+		case !due.After(lastSummary) && !received.After(lastSummary): // it was among the rest of a flood, and has been silent since
+		case len(messages) < min(remaining, tries):
+			messages = append(messages, c.groupMessage(g))
+		case due.After(lastSummary):
 			fresh = append(fresh, g)
 		default:
 			known = append(known, g)
 		}
 	}
-	pause := window
-	if l.level == critical && !l.below && len(fresh) > 0 {
-		pause = criticalPause
+	pause := rateWindow
+	if c.level == critical && !c.below && len(fresh) > 0 {
+		pause = criticalSummaryInterval
 	}
-	if more := append(fresh, known...); len(more) > 0 && now.Sub(summed) >= pause {
-		messages = append(messages, l.rest(more, now))
+	if more := append(fresh, known...); len(more) > 0 && now.Sub(lastSummary) >= pause {
+		messages = append(messages, c.summaryMessage(more, now))
 	}
 	return messages
 }
 
-func (l lane) message(key, link string, title, body notify.Text) notify.Message {
+func (c alertClass) message(key, link string, title, body notify.Text) notify.Message {
 	return notify.Message{
-		Key: l.name + "/" + key, Kind: notify.KindAlert, To: []notify.Address{{Post: duty.Officer}}, Link: link, Urgent: l.urgent(), Confirm: true,
-		Title: notify.Text{ZH: l.what.ZH + "：" + title.ZH, EN: l.what.EN + ": " + title.EN}, Body: body,
+		Key: c.name + "/" + key, Kind: notify.KindAlert, To: []notify.Address{{Post: duty.Officer}}, Link: link, Urgent: c.isUrgent(), Confirm: true,
+		Title: notify.Text{ZH: c.label.ZH + "：" + title.ZH, EN: c.label.EN + ": " + title.EN}, Body: body,
 	}
 }
 
-func (l lane) one(g *triage.Group) notify.Message {
+func (c alertClass) groupMessage(g *triage.Group) notify.Message {
 	body := func(attacker, victim, outcome string) string {
 		words := []string{g.First.In(duty.Zone).Format("01-02 15:04"), g.Origin.String()}
 		if g.Attacker != "" {
@@ -167,7 +167,7 @@ func (l lane) one(g *triage.Group) notify.Message {
 		return strings.Join(slices.DeleteFunc(append(words, g.Asset, outcome), func(w string) bool { return w == "" }), " · ")
 	}
 	outcome := outcomes[g.Outcome]
-	return l.message(string(g.ID), "/alerts/"+string(g.ID), notify.Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},
+	return c.message(string(g.ID), "/alerts/"+string(g.ID), notify.Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},
 		notify.Text{ZH: body("攻击源", "受害主机", outcome.ZH), EN: body("attacker", "victim", outcome.EN)})
 }
 
@@ -175,8 +175,8 @@ var outcomes = map[alert.Outcome]notify.Text{
 	alert.OutcomeAttempt: {ZH: "攻击尝试", EN: "attempt"}, alert.OutcomeFailed: {ZH: "攻击失败", EN: "failed"}, alert.OutcomeSucceeded: {ZH: "疑似成功", EN: "likely succeeded"},
 }
 
-// rest is the summary of a flood. It names the alerts, each title once with the number of its groups.
-func (l lane) rest(groups []*triage.Group, now time.Time) notify.Message {
+// summaryMessage is the summary of a flood. It names the alerts, each title once with the number of its groups.
+func (c alertClass) summaryMessage(groups []*triage.Group, now time.Time) notify.Message {
 	var titles []notify.Text
 	count := map[notify.Text]int{}
 	for _, g := range groups {
@@ -186,30 +186,30 @@ func (l lane) rest(groups []*triage.Group, now time.Time) notify.Message {
 		}
 	}
 	var body notify.Text
-	for _, title := range titles[:min(len(titles), namedMax)] {
+	for _, title := range titles[:min(len(titles), maxSummaryTitles)] {
 		body.ZH += fmt.Sprintf("· %s（%d 组）\n", title.ZH, count[title])
 		body.EN += fmt.Sprintf("· %s (%d)\n", title.EN, count[title])
 	}
-	if n := len(titles) - namedMax; n > 0 {
+	if n := len(titles) - maxSummaryTitles; n > 0 {
 		body.ZH += fmt.Sprintf("另有 %d 种告警。", n)
 		body.EN += fmt.Sprintf("And %d more kinds. ", n)
 	}
 	body.ZH += "告警较多，已合并通知，请到平台查看。"
 	body.EN += "They are too many for a message each: see the console."
-	return l.message(fmt.Sprintf("more/%d", now.Unix()), "/alerts?severity="+l.level,
+	return c.message(fmt.Sprintf("more/%d", now.Unix()), "/alerts?severity="+c.level,
 		notify.Text{ZH: fmt.Sprintf("另有 %d 组（%s）", len(groups), titles[0].ZH), EN: fmt.Sprintf("%d more groups (%s)", len(groups), titles[0].EN)}, body)
 }
 
-// hangUp ends the calls for groups that somebody, at whatever tier, has taken or ended.
-func (l *lookout) hangUp(ctx context.Context, sent []*notify.Notice) error {
+// confirmHandledCalls ends the calls for groups that somebody, at whatever tier, has taken or ended.
+func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.Notice) error {
 	for _, n := range sent {
 		if groupOf(n) == "" || !n.Awaited() || time.Since(n.At) > 24*time.Hour {
 			continue
 		}
-		g, acts, err := l.cfg.Alerts().Group(ctx, groupOf(n))
+		g, acts, err := w.cfg.Alerts().Group(ctx, groupOf(n))
 		if err == nil && g.State != triage.StateOpen && len(acts) > 0 {
 			by := acts[len(acts)-1].By
-			_, err = l.Notifier.Confirm(ctx, n.ID, "", notify.Answer{By: cmp.Or(by.Full, by.String())})
+			_, err = w.Notifier.Confirm(ctx, n.ID, "", notify.Answer{By: cmp.Or(by.Full, by.String())})
 		}
 		if err != nil && !errors.Is(err, triage.ErrUnknown) {
 			return err
@@ -219,11 +219,11 @@ func (l *lookout) hangUp(ctx context.Context, sent []*notify.Notice) error {
 }
 
 // Confirm is somebody's answer to a notice of their own. Who may take alerts takes the group by it, and so spares the tier above its call.
-func (o *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
-	n, err := o.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.Full, a.Name)})
+func (svc *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
+	n, err := svc.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.Full, a.Name)})
 	if err == nil && n.Awaited() && groupOf(n) != "" && a.May(user.RightTriage) {
-		me := triage.Person{Site: o.cfg.Site, Name: a.Name, Full: a.Full}
-		_, err = o.cfg.Alerts().Decide(ctx, me, triage.Decision{Verb: triage.Take, Groups: []triage.ID{groupOf(n)}})
+		me := triage.Person{Site: svc.cfg.Site, Name: a.Name, Full: a.Full}
+		_, err = svc.cfg.Alerts().Decide(ctx, me, triage.Decision{Verb: triage.Take, Groups: []triage.ID{groupOf(n)}})
 	}
 	return err
 }

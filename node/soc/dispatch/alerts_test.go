@@ -27,7 +27,7 @@ func (f *flood) alerts(n int, title string, d notify.Delivery) []notify.Message 
 		g.ID, g.Origin, g.Msg, g.First, g.Last = triage.ID(fmt.Sprint("g", len(f.open))), "440106", title, f.now, f.now
 		f.open = slices.Insert(f.open, 0, g)
 	}
-	messages := lanes()[0].messages("440106", f.open, &notify.Rules{Cap: 5, Climb: 10}, f.sent, f.now)
+	messages := alertClasses()[0].messages("440106", f.open, &notify.Rules{Cap: 5, Climb: 10}, f.sent, f.now)
 	for _, m := range messages {
 		f.sent = slices.Insert(f.sent, 0, &notify.Notice{Message: m, At: f.now, Rounds: []notify.Round{{Deliveries: []notify.Delivery{d}}}})
 	}
@@ -51,9 +51,9 @@ func TestOnlyWhatWasSentCountsAgainstTheCap(t *testing.T) {
 		for range 11 {
 			f.alerts(1, "扫描", c.before)
 		}
-		f.now = f.now.Add(criticalPause)
+		f.now = f.now.Add(criticalSummaryInterval)
 		f.alerts(0, "", c.before)
-		f.now = f.now.Add(criticalPause)
+		f.now = f.now.Add(criticalSummaryInterval)
 		if got := f.alerts(1, "反弹 Shell", accepted); len(got) != 1 || got[0].Title.ZH != c.want {
 			t.Errorf("after %v: %v, want %s", c.before, got, c.want)
 		}
@@ -65,12 +65,12 @@ func TestAFloodAtAFailingGatewayIsBoundedAndNamed(t *testing.T) {
 	for i := range 50 {
 		f.alerts(10, fmt.Sprint("规则 ", i), notify.Delivery{State: notify.Failed, Error: "refused"})
 	}
-	if len(f.sent) != triedMax+1 {
-		t.Errorf("%d messages, want %d and a summary", len(f.sent), triedMax)
+	if len(f.sent) != maxAttemptsPerWindow+1 {
+		t.Errorf("%d messages, want %d and a summary", len(f.sent), maxAttemptsPerWindow)
 	}
-	f.now = f.now.Add(criticalPause)
+	f.now = f.now.Add(criticalSummaryInterval)
 	got := f.alerts(0, "", accepted)
-	if len(got) != 1 || strings.Count(got[0].Body.ZH, "· 规则") != namedMax || !strings.Contains(got[0].Body.ZH, "另有 30 种告警") {
+	if len(got) != 1 || strings.Count(got[0].Body.ZH, "· 规则") != maxSummaryTitles || !strings.Contains(got[0].Body.ZH, "另有 30 种告警") {
 		t.Errorf("the next summary: %v", got)
 	}
 }

@@ -16,14 +16,14 @@ import (
 )
 
 // viewOf is empty while the directory cannot be read, which Run says: a case must open all the same.
-func (o *Service) viewOf(site identity.Site) *directory.View {
-	v, _ := o.Directory.Below(site)
+func (svc *Service) viewOf(site identity.Site) *directory.View {
+	v, _ := svc.Directory.Below(site)
 	return cmp.Or(v, &directory.View{})
 }
 
 // Units implements cases.Directory.
-func (o *Service) Units(site identity.Site, roles ...string) (list []cases.Unit) {
-	for _, u := range o.viewOf(site).Units {
+func (svc *Service) Units(site identity.Site, roles ...string) (list []cases.Unit) {
+	for _, u := range svc.viewOf(site).Units {
 		if len(roles) == 0 || slices.ContainsFunc(u.Roles, func(r string) bool { return slices.Contains(roles, r) }) {
 			list = append(list, cases.Unit{ID: u.ID, Name: u.Name})
 		}
@@ -32,8 +32,8 @@ func (o *Service) Units(site identity.Site, roles ...string) (list []cases.Unit)
 }
 
 // Asset implements cases.Directory. Of an address that is no asset it may still know the unit, by its network.
-func (o *Service) Asset(site identity.Site, address string) cases.Asset {
-	v := o.viewOf(site)
+func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
+	v := svc.viewOf(site)
 	at, _ := netip.ParseAddr(address) // what is none is not found
 	a := cmp.Or(v.AssetAt(at), &directory.Asset{})
 	known := cases.Asset{Name: a.Name, System: a.System, Place: a.Place, Unit: v.UnitAt(at), CII: a.CII, Vital: a.Importance == directory.EspeciallyImportant}
@@ -47,14 +47,14 @@ func (o *Service) Asset(site identity.Site, address string) cases.Asset {
 }
 
 // HasHolder implements cases.Directory. In doubt a role is held, for anybody may act in one that is not.
-func (o *Service) HasHolder(role string) bool {
-	v, err := o.Directory.View()
+func (svc *Service) HasHolder(role string) bool {
+	v, err := svc.Directory.View()
 	return err != nil || v.Held(role)
 }
 
 // Place returns the units and the roles of an account. At a site without units, groups of accounts stand for them.
-func (o *Service) Place(a *user.Account) (units, roles []string, err error) {
-	v, err := o.Directory.View()
+func (svc *Service) Place(a *user.Account) (units, roles []string, err error) {
+	v, err := svc.Directory.View()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -68,22 +68,22 @@ func (o *Service) Place(a *user.Account) (units, roles []string, err error) {
 }
 
 // Notify tells people what their cases have to say.
-func (o *Service) Notify(ctx context.Context, notices []cases.Notice) error {
+func (svc *Service) Notify(ctx context.Context, notices []cases.Notice) error {
 	messages := make([]notify.Message, len(notices))
 	for i := range notices {
-		messages[i] = o.messageOf(&notices[i])
+		messages[i] = svc.messageOf(&notices[i])
 	}
-	return o.Notifier.Send(ctx, messages...)
+	return svc.Notifier.Send(ctx, messages...)
 }
 
 // Outcome implements cases.Messenger.
-func (o *Service) Outcome(key string) (*cases.Outcome, error) {
-	return outcomeOf(o.Notifier.Result(caseKey + key))
+func (svc *Service) Outcome(key string) (*cases.Outcome, error) {
+	return outcomeOf(svc.Notifier.Result(caseKeyPrefix + key))
 }
 
 // Preview implements cases.Messenger.
-func (o *Service) Preview(n cases.Notice) (*cases.Outcome, error) {
-	return outcomeOf(o.Notifier.Preview(o.messageOf(&n)))
+func (svc *Service) Preview(n cases.Notice) (*cases.Outcome, error) {
+	return outcomeOf(svc.Notifier.Preview(svc.messageOf(&n)))
 }
 
 func outcomeOf(r *notify.Result, err error) (*cases.Outcome, error) {
@@ -97,12 +97,12 @@ func outcomeOf(r *notify.Result, err error) (*cases.Outcome, error) {
 	return out, err
 }
 
-// caseKey keeps the keys of cases apart from those of other messages.
-const caseKey = "case/"
+// caseKeyPrefix keeps the keys of cases apart from those of other messages.
+const caseKeyPrefix = "case/"
 
-func (o *Service) messageOf(n *cases.Notice) notify.Message {
+func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	m := notify.Message{
-		Key: caseKey + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
+		Key: caseKeyPrefix + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
 		Title: notify.Text{ZH: n.Title.ZH, EN: n.Title.EN}, Body: notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
 		// All else is chased by the case itself, with its clocks and receipts.
 		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.Clock && len(n.Roles) == 0,
@@ -123,13 +123,13 @@ func (o *Service) messageOf(n *cases.Notice) notify.Message {
 		m.To = append(m.To, notify.Address{Post: duty.Leader})
 	}
 	for _, role := range n.Roles {
-		if !n.Duty || o.HasHolder(role) { // otherwise the officer stands in
+		if !n.Duty || svc.HasHolder(role) { // otherwise the officer stands in
 			m.To = append(m.To, notify.Address{Role: role})
 		}
 	}
 	for _, unit := range n.Units {
 		if m.To = append(m.To, notify.Address{Unit: unit}); n.Everyone {
-			m.To = append(m.To, o.everyone(unit)...)
+			m.To = append(m.To, svc.unitAddresses(unit)...)
 		}
 	}
 	if n.Analyst {
@@ -142,26 +142,26 @@ func (o *Service) messageOf(n *cases.Notice) notify.Message {
 		m.Body, m.Link = notify.Text{ZH: n.Text}, ""
 		return m
 	}
-	planned := o.planned()
+	planned := svc.notifyPlan()
 	m.Urgent = m.Urgent || n.Clock && planned.ClocksBreakQuiet
-	o.follow(&m, planned.Fitting(m.Kind, 0, n.Left))
+	svc.applyPlanRules(&m, planned.Fitting(m.Kind, 0, n.Left))
 	return m
 }
 
-// everyoneMax bounds the persons, and the accounts, that one message to a whole unit names.
-const everyoneMax = 500
+// maxUnitRecipients bounds the persons, and the accounts, that one message to a whole unit names.
+const maxUnitRecipients = 500
 
-// everyone addresses each person and each account of a unit.
-func (o *Service) everyone(unit string) (list []notify.Address) {
-	v, group := o.viewOf(o.cfg.Site), unit
+// unitAddresses addresses each person and each account of a unit.
+func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
+	v, group := svc.viewOf(svc.cfg.Site), unit
 	if u := v.Unit(unit); u != nil {
 		group = u.Group
 	}
-	staff, accounts := v.Staff(unit), o.members()[group]
-	for _, p := range staff[:min(len(staff), everyoneMax)] {
+	staff, accounts := v.Staff(unit), svc.members()[group]
+	for _, p := range staff[:min(len(staff), maxUnitRecipients)] {
 		list = append(list, notify.Address{Person: p.ID})
 	}
-	for _, name := range accounts[:min(len(accounts), everyoneMax)] {
+	for _, name := range accounts[:min(len(accounts), maxUnitRecipients)] {
 		if p := v.ByAccount(name); p == nil || p.Unit == "" {
 			list = append(list, notify.Address{Account: name})
 		}
@@ -170,8 +170,8 @@ func (o *Service) everyone(unit string) (list []notify.Address) {
 }
 
 // Notified lists the people to whom a notice of a case has gone.
-func (o *Service) Notified(key string) (list []cases.Addressee, err error) {
-	notices, err := o.Notifier.Of(caseKey + key)
+func (svc *Service) Notified(key string) (list []cases.Addressee, err error) {
+	notices, err := svc.Notifier.Of(caseKeyPrefix + key)
 	for _, n := range notices {
 		for _, r := range n.Rounds {
 			for _, p := range r.People {

@@ -31,16 +31,16 @@ type Contacts struct {
 }
 
 // Contacts returns those of this site, or what a site below has filed.
-func (o *Service) Contacts(site identity.Site) (Contacts, error) {
-	site = cmp.Or(site, o.cfg.Site)
-	all, errAll := o.Directory.Views()
-	v, errSite := o.Directory.Below(site)
-	p, err := o.cfg.Plan()
+func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
+	site = cmp.Or(site, svc.cfg.Site)
+	all, errAll := svc.Directory.Views()
+	v, errSite := svc.Directory.Below(site)
+	p, err := svc.cfg.Plan()
 	if err = errors.Join(err, errAll, errSite); err != nil {
 		return Contacts{}, err
 	}
 	tier := ""
-	if site == o.cfg.Site { // of others we know only who is filed
+	if site == svc.cfg.Site { // of others we know only who is filed
 		tier = tierOf(site, p)
 	}
 	c := Contacts{Site: site, Sites: slices.Sorted(maps.Keys(all)), Units: v.Units, Persons: v.Persons, Roles: v.Holdings(p, tier), Unfiled: []string{}}
@@ -58,12 +58,12 @@ func (o *Service) Contacts(site identity.Site) (Contacts, error) {
 }
 
 // OwnAssets lists those of an account's unit.
-func (o *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
-	units, _, err := o.Place(a)
+func (svc *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
+	units, _, err := svc.Place(a)
 	if err != nil {
 		return directory.Inventory{}, err
 	}
-	return o.Directory.Search(directory.OfUnits(o.cfg.Site, units), time.Now())
+	return svc.Directory.Search(directory.OfUnits(svc.cfg.Site, units), time.Now())
 }
 
 // tierOf says which roles of a plan a site has to fill. A plan that knows tiers above its own is a county's.
@@ -85,24 +85,24 @@ type Overview struct {
 	Notes   []*duty.Note `json:"notes" doc:"of the week and the day before it, and all that is still handed on; for who may read alerts"`
 }
 
-// Board returns the present watch, and the week in which a moment lies.
-func (o *Service) Board(within time.Time) (b Overview, err error) {
+// DutyOverview returns the present watch, and the week in which a moment lies.
+func (svc *Service) DutyOverview(within time.Time) (b Overview, err error) {
 	t := cmp.Or(within, time.Now()).In(duty.Zone)
 	b.Monday = time.Date(t.Year(), t.Month(), t.Day()-(int(t.Weekday())+6)%7, 0, 0, 0, 0, duty.Zone)
 	var errs [5]error
-	if b.Now, errs[0] = o.Duty.At(time.Now()); b.Now != nil {
-		b.Next, errs[1] = o.Duty.At(b.Now.End)
+	if b.Now, errs[0] = svc.Duty.At(time.Now()); b.Now != nil {
+		b.Next, errs[1] = svc.Duty.At(b.Now.End)
 	}
-	b.Watches, errs[2] = o.Duty.Watches(b.Monday, b.Monday.AddDate(0, 0, 7))
+	b.Watches, errs[2] = svc.Duty.Watches(b.Monday, b.Monday.AddDate(0, 0, 7))
 	b.Watches = slices.DeleteFunc(b.Watches, func(w duty.Watch) bool { return w.Start.Before(b.Monday) })
-	b.Roster, errs[3] = o.Duty.Latest()
-	b.Notes, errs[4] = o.Duty.Notes(b.Monday.AddDate(0, 0, -1), b.Monday.AddDate(0, 0, 7))
+	b.Roster, errs[3] = svc.Duty.Latest()
+	b.Notes, errs[4] = svc.Duty.Notes(b.Monday.AddDate(0, 0, -1), b.Monday.AddDate(0, 0, 7))
 	return b, errors.Join(errs[:]...)
 }
 
-// tellGaps tells who leads the duty room, once, of each watch of the next two days that lacks somebody.
-func (o *Service) tellGaps(ctx context.Context) error {
-	watches, err := o.Duty.Watches(time.Now(), time.Now().Add(48*time.Hour))
+// notifyRosterGaps tells who leads the duty room, once, of each watch of the next two days that lacks somebody.
+func (svc *Service) notifyRosterGaps(ctx context.Context) error {
+	watches, err := svc.Duty.Watches(time.Now(), time.Now().Add(48*time.Hour))
 	var messages []notify.Message
 	for _, w := range watches {
 		open := slices.DeleteFunc(w.Seats, func(s duty.Seat) bool { return s.Person != "" })
@@ -117,15 +117,15 @@ func (o *Service) tellGaps(ctx context.Context) error {
 	if err != nil || messages == nil {
 		return err
 	}
-	return o.Notifier.Send(ctx, messages...)
+	return svc.Notifier.Send(ctx, messages...)
 }
 
-// tellBroken tells the officer, once a day and by whatever still works, of a channel that fails.
-func (o *Service) tellBroken(ctx context.Context) error {
-	channels, err := o.Notifier.Channels()
+// notifyFailingChannels tells the officer, once a day and by whatever still works, of a channel that fails.
+func (svc *Service) notifyFailingChannels(ctx context.Context) error {
+	channels, err := svc.Notifier.Channels()
 	for _, s := range channels {
 		if name := s.Channel.ID; s.Error != "" && !s.Channel.Off {
-			err = errors.Join(err, o.Notifier.Send(ctx, notify.Message{
+			err = errors.Join(err, svc.Notifier.Send(ctx, notify.Message{
 				Key: "broken/" + name + time.Now().In(duty.Zone).Format("/20060102"), Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Officer}},
 				Title: notify.Text{ZH: "通道发不出去：" + name, EN: "The channel " + name + " fails"}, Link: "/duty/notices?only=troubled",
 			}))
@@ -141,17 +141,17 @@ type Test struct {
 }
 
 const (
-	testKey  = "test/"
-	testsMax = 20 // in ten minutes
+	testKeyPrefix = "test/"
+	testsMax      = 20 // in ten minutes
 )
 
 // Test sends a message that says it is one, and returns its notices.
-func (o *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Notice, error) {
-	o.testing.Lock()
-	defer o.testing.Unlock()
-	channels, errChannels := o.Notifier.Channels()
-	recent, err := o.Notifier.Notices(func(n *notify.Notice) bool {
-		return strings.HasPrefix(n.Key, testKey) && !n.Copy && time.Since(n.At) < window
+func (svc *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Notice, error) {
+	svc.testMu.Lock()
+	defer svc.testMu.Unlock()
+	channels, errChannels := svc.Notifier.Channels()
+	recent, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
+		return strings.HasPrefix(n.Key, testKeyPrefix) && !n.Copy && time.Since(n.At) < rateWindow
 	})
 	switch err = errors.Join(err, errChannels); {
 	case err != nil:
@@ -162,7 +162,7 @@ func (o *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Notice
 		return nil, fmt.Errorf("%w: the channel %q", docstore.ErrUnknown, t.Channel)
 	}
 	m := notify.Message{
-		Key: testKey + docstore.NewID(), Kind: notify.KindDuty, To: t.To, Only: t.Channel, Urgent: true, Confirm: t.Channel == "",
+		Key: testKeyPrefix + docstore.NewID(), Kind: notify.KindDuty, To: t.To, Only: t.Channel, Urgent: true, Confirm: t.Channel == "",
 		Title: notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
 		Body:  notify.Text{ZH: by + " 正在测试通知是否可达，并非真实事件。", EN: by + " is testing notifications. This is not an incident."},
 	}
@@ -171,19 +171,19 @@ func (o *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Notice
 	}
 	if len(m.To) == 0 {
 		m.To = []notify.Address{{Post: duty.Officer}}
-		if w, _ := o.Duty.At(time.Now()); w != nil && m.Confirm { // Send meets the same error
+		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm { // Send meets the same error
 			for _, s := range w.Seats {
 				m.To = append(m.To, notify.Address{Post: s.Post})
 			}
 		}
 	}
-	if err := o.checkTestRepeats(m, channels); err != nil {
+	if err := svc.checkTestRepeats(m, channels); err != nil {
 		return nil, err
 	}
-	if err := o.Notifier.Send(ctx, m); err != nil {
+	if err := svc.Notifier.Send(ctx, m); err != nil {
 		return nil, err
 	}
-	return o.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
+	return svc.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
 }
 
 // Filter chooses notices.
@@ -200,18 +200,18 @@ type Receipts struct {
 	Total   int              `json:"total"`
 }
 
-// Receipts says what became of messages. Who is not privy to alerts and cases sees only tests, and what concerns the roster.
-func (o *Service) Receipts(f Filter, privy bool) (Receipts, error) {
-	list, err := o.Notifier.Notices(func(n *notify.Notice) bool {
+// ListReceipts says what became of messages. Who is not privy to alerts and cases sees only tests, and what concerns the roster.
+func (svc *Service) ListReceipts(f Filter, maySeeAll bool) (Receipts, error) {
+	list, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
 		switch {
-		case !privy && n.Kind != notify.KindDuty, f.Key != "" && f.Key != n.Key:
+		case !maySeeAll && n.Kind != notify.KindDuty, f.Key != "" && f.Key != n.Key:
 			return false
 		case f.Only == "calling":
 			return n.State == notify.Calling
 		case f.Only == "troubled":
 			return n.Troubled()
 		}
-		return f.Only == "" || strings.HasPrefix(n.Key, testKey)
+		return f.Only == "" || strings.HasPrefix(n.Key, testKeyPrefix)
 	})
 	page, total := paging.Slice(list, f.Offset, f.Limit)
 	return Receipts{page, total}, err

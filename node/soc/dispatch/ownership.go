@@ -20,15 +20,15 @@ type ownershipCache struct {
 }
 
 // Ownership says whose this site's addresses are now. It returns the same value until the directory or the networks of a group change.
-func (o *Service) Ownership() (*directory.Ownership, error) {
-	cache := &o.ownership
+func (svc *Service) Ownership() (*directory.Ownership, error) {
+	cache := &svc.ownership
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
-	view, err := o.Directory.View()
+	view, err := svc.Directory.View()
 	if err != nil {
 		return nil, err
 	}
-	groupNetworks, err := o.cfg.GroupNetworks()
+	groupNetworks, err := svc.cfg.GroupNetworks()
 	if err != nil {
 		return nil, err
 	}
@@ -41,8 +41,8 @@ func (o *Service) Ownership() (*directory.Ownership, error) {
 }
 
 // OwnersFor returns the owners whose addresses are an account's own: its unit and its groups.
-func (o *Service) OwnersFor(a *user.Account) ([]directory.Owner, error) {
-	view, err := o.Directory.View()
+func (svc *Service) OwnersFor(a *user.Account) ([]directory.Owner, error) {
+	view, err := svc.Directory.View()
 	if err != nil {
 		return nil, err
 	}
@@ -58,12 +58,12 @@ func (o *Service) OwnersFor(a *user.Account) ([]directory.Owner, error) {
 }
 
 // OwnsAddress reports whether an address belongs to an account's unit or to one of its groups.
-func (o *Service) OwnsAddress(a *user.Account, addr netip.Addr) (bool, error) {
-	ownership, err := o.Ownership()
+func (svc *Service) OwnsAddress(a *user.Account, addr netip.Addr) (bool, error) {
+	ownership, err := svc.Ownership()
 	if err != nil {
 		return false, err
 	}
-	owners, err := o.OwnersFor(a)
+	owners, err := svc.OwnersFor(a)
 	if err != nil {
 		return false, err
 	}

@@ -8,17 +8,17 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// planned returns the chapter on notification of the plan in force.
-func (o *Service) planned() plan.Notify {
-	p, err := o.cfg.Plan()
+// notifyPlan returns the chapter on notification of the plan in force.
+func (svc *Service) notifyPlan() plan.Notify {
+	p, err := svc.cfg.Plan()
 	if err != nil { // people are told all the same
 		return plan.Notify{}
 	}
 	return p.Notify
 }
 
-// follow gives a message the receivers and ways of the plan's rules for it.
-func (o *Service) follow(m *notify.Message, rules []plan.NotifyRule) {
+// applyPlanRules gives a message the receivers and ways of the plan's rules for it.
+func (svc *Service) applyPlanRules(m *notify.Message, rules []plan.NotifyRule) {
 	add := func(a notify.Address) {
 		if !slices.Contains(m.To, a) {
 			m.To = append(m.To, a)
@@ -29,7 +29,7 @@ func (o *Service) follow(m *notify.Message, rules []plan.NotifyRule) {
 			add(notify.Address{Post: post})
 		}
 		for _, role := range r.Roles {
-			if o.HasHolder(role) {
+			if svc.HasHolder(role) {
 				add(notify.Address{Role: role})
 			}
 		}
@@ -37,20 +37,20 @@ func (o *Service) follow(m *notify.Message, rules []plan.NotifyRule) {
 	}
 }
 
-func (l lane) severity() int {
-	n, _ := strconv.Atoi(l.level) // see lanes
+func (c alertClass) severity() int {
+	n, _ := strconv.Atoi(c.level) // see lanes
 	return n
 }
 
-// calledBy tells whether people are called for a lane: for the severities that the plan's rules name, or without any for high and critical.
-func (l lane) calledBy(p plan.Notify) bool {
+// shouldNotify tells whether people are called for a lane: for the severities that the plan's rules name, or without any for high and critical.
+func (c alertClass) shouldNotify(p plan.Notify) bool {
 	var named []int
 	for _, r := range p.Rules {
 		if len(r.Posts)+len(r.Roles)+len(r.Via) > 0 {
 			named = append(named, r.Severities...)
 		}
 	}
-	return l.below || slices.Contains(named, l.severity()) || named == nil && l.urgent()
+	return c.below || slices.Contains(named, c.severity()) || named == nil && c.isUrgent()
 }
 
-func (l lane) urgent() bool { return l.severity() <= 2 }
+func (c alertClass) isUrgent() bool { return c.severity() <= 2 }

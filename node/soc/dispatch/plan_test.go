@@ -36,7 +36,7 @@ func underPlan(t *testing.T, chapter string) *Service {
 		},
 	}}
 	o.Duty = duty.New(docs, o.Directory.View)
-	o.Notifier = notify.New(notify.Config{Docs: docs, People: o.Directory.View, Duty: o.Duty, Members: o.members, Plan: o.planned, Logger: slog.New(slog.DiscardHandler)})
+	o.Notifier = notify.New(notify.Config{Docs: docs, People: o.Directory.View, Duty: o.Duty, Members: o.members, Plan: o.notifyPlan, Logger: slog.New(slog.DiscardHandler)})
 	for _, g := range []gateway.Gateway{
 		{Kind: gateway.SMS, Address: "https://sms.example/?to={phone}&text={text}", Expect: "OK"}, {Kind: gateway.Webhook, Address: "https://hook.example/"},
 	} {
@@ -58,7 +58,7 @@ func TestThePlanSaysWhoIsNotifiedAndHow(t *testing.T) {
 	sent := func(key string, n cases.Notice) string {
 		n.Key, n.People = key, []cases.Addressee{{ID: "chen"}}
 		check(t, o.Notify(t.Context(), []cases.Notice{n}))
-		notices, err := o.Notifier.Of(caseKey + key)
+		notices, err := o.Notifier.Of(caseKeyPrefix + key)
 		check(t, err)
 		var ways []string
 		for _, d := range notices[0].Rounds[0].Deliveries {
@@ -68,8 +68,8 @@ func TestThePlanSaysWhoIsNotifiedAndHow(t *testing.T) {
 		return fmt.Sprint(ways, notices[0].Urgent, byRole)
 	}
 	var called []string
-	for _, l := range lanes() {
-		if l.calledBy(o.planned()) {
+	for _, l := range alertClasses() {
+		if l.shouldNotify(o.notifyPlan()) {
 			called = append(called, l.name)
 		}
 	}
@@ -101,7 +101,7 @@ func TestAMessageToAWholeUnitReachesEachOfItsPeople(t *testing.T) {
 	if len(staff) == 0 || len(people) != len(staff)+1 || !slices.ContainsFunc(people, func(p cases.Addressee) bool { return p.Account == "wang" }) {
 		t.Errorf("notified: %v, of %d persons and one account", people, len(staff))
 	}
-	if notices, _ := o.Notifier.Of(caseKey + "k"); notices[0].Body.ZH != "请勿打开附件" || notices[0].Link != "" {
+	if notices, _ := o.Notifier.Of(caseKeyPrefix + "k"); notices[0].Body.ZH != "请勿打开附件" || notices[0].Link != "" {
 		t.Errorf("the message: %+v", notices[0].Message)
 	}
 }

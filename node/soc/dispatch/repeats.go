@@ -13,16 +13,16 @@ import (
 const maxTestsPerPerson = 3
 
 // checkTestRepeats refuses a test for somebody who has had enough of them, whoever sent those and however they were addressed.
-func (o *Service) checkTestRepeats(m notify.Message, channels []notify.Standing) error {
-	since := time.Now().Add(-window)
+func (svc *Service) checkTestRepeats(m notify.Message, channels []notify.Standing) error {
+	since := time.Now().Add(-rateWindow)
 	// Somebody who corrects a channel's settings must be able to try them.
 	for _, s := range channels {
 		if s.Channel.ID == m.Only && s.Channel.Changed.After(since) {
 			since = s.Channel.Changed
 		}
 	}
-	earlier, err := o.Notifier.Notices(func(n *notify.Notice) bool {
-		return strings.HasPrefix(n.Key, testKey) && n.Only == m.Only && n.At.After(since)
+	earlier, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
+		return strings.HasPrefix(n.Key, testKeyPrefix) && n.Only == m.Only && n.At.After(since)
 	})
 	if err != nil {
 		return err
@@ -34,7 +34,7 @@ func (o *Service) checkTestRepeats(m notify.Message, channels []notify.Standing)
 			received[identity{r.Person, r.Account}]++
 		}
 	}
-	recipients, err := o.Notifier.Recipients(m)
+	recipients, err := svc.Notifier.Recipients(m)
 	if err != nil {
 		return err
 	}

@@ -26,21 +26,21 @@ type Config struct {
 	Name     string // as people call it
 	Tree     *topology.Lineage
 	Docs     *docstore.Store
-	Leads    func() bool
+	IsLeader func() bool
 	Plan     func() (*plan.Plan, error)
 	Accounts func() ([]user.Account, error)
 	Logger   *slog.Logger
 
 	GroupNetworks func() (map[string][]netip.Prefix, error) // by the name of a group of accounts
 
-	Alerts    func() *triage.Service
-	Alarms    func() uint64 // grows with every high or critical alert
-	Addresses func(map[netip.Prefix]asset.Asset)
+	Alerts       func() *triage.Service
+	AlarmCount   func() uint64 // grows with every high or critical alert
+	SetAddresses func(map[netip.Prefix]asset.Asset)
 
-	Parent func() string // "": none
-	Mask   func(name string) string
-	File   func(context.Context, [][]byte) error
-	Filed  directory.Journal
+	Parent      func() string // "": none
+	Mask        func(name string) string
+	File        func(context.Context, [][]byte) error
+	ReadFilings directory.Journal
 }
 
 // Service is who there is at a site, who is on duty, and how they are told.
@@ -49,8 +49,8 @@ type Service struct {
 	Duty      *duty.Service
 	Notifier  *notify.Notifier
 
-	cfg     Config
-	testing sync.Mutex // from counting the recent tests to sending one
+	cfg    Config
+	testMu sync.Mutex // from counting the recent tests to sending one
 
 	ownership ownershipCache
 }
@@ -60,22 +60,22 @@ func New(cfg Config) *Service {
 	o := &Service{cfg: cfg}
 	o.Directory = directory.New(directory.Config{Site: cfg.Site, Tree: cfg.Tree, Docs: cfg.Docs, Plan: cfg.Plan, Accounts: o.accountNames, Logger: cfg.Logger})
 	o.Duty = duty.New(cfg.Docs, o.Directory.View)
-	o.Notifier = notify.New(notify.Config{Site: cfg.Name, Docs: cfg.Docs, People: o.Directory.View, Duty: o.Duty, Members: o.members, Plan: o.planned, Logger: cfg.Logger})
+	o.Notifier = notify.New(notify.Config{Site: cfg.Name, Docs: cfg.Docs, People: o.Directory.View, Duty: o.Duty, Members: o.members, Plan: o.notifyPlan, Logger: cfg.Logger})
 	return o
 }
 
-func (o *Service) accountNames() (names []string, err error) {
-	accounts, err := o.cfg.Accounts()
+func (svc *Service) accountNames() (names []string, err error) {
+	accounts, err := svc.cfg.Accounts()
 	for _, a := range accounts {
 		names = append(names, a.Name)
 	}
 	return names, err
 }
 
-func (o *Service) members() map[string][]string {
-	accounts, err := o.cfg.Accounts()
+func (svc *Service) members() map[string][]string {
+	accounts, err := svc.cfg.Accounts()
 	if err != nil {
-		o.cfg.Logger.Error("accounts cannot be read: of a unit, only those in the directory are told", "error", err)
+		svc.cfg.Logger.Error("accounts cannot be read: of a unit, only those in the directory are told", "error", err)
 	}
 	members := map[string][]string{}
 	for _, a := range accounts {
@@ -88,59 +88,59 @@ func (o *Service) members() map[string][]string {
 	return members
 }
 
-const beat = time.Second
+const tickInterval = time.Second
 
 // Run keeps this node's addresses current, and does the site's chores while it leads, until ctx ends.
-func (o *Service) Run(ctx context.Context) error {
+func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	both := task.Group{Stop: cancel}
-	var shown *directory.View
-	both.Go(func() {
-		o.repeat(ctx, "read whose addresses are", beat, func(context.Context) error {
-			v, err := o.Directory.View()
-			if err == nil && v != shown {
-				shown = v
-				o.cfg.Addresses(v.Addresses())
+	group := task.Group{Stop: cancel}
+	var published *directory.View
+	group.Go(func() {
+		svc.repeat(ctx, "read whose addresses are", tickInterval, func(context.Context) error {
+			v, err := svc.Directory.View()
+			if err == nil && v != published {
+				published = v
+				svc.cfg.SetAddresses(v.Addresses())
 			}
 			return err
 		})
 	})
-	both.Go(func() {
-		for task.Sleep(ctx, beat) {
-			if o.cfg.Leads() {
-				o.lead(ctx)
+	group.Go(func() {
+		for task.Sleep(ctx, tickInterval) {
+			if svc.cfg.IsLeader() {
+				svc.runLeaderTasks(ctx)
 			}
 		}
 	})
-	both.Wait()
+	group.Wait()
 	return nil
 }
 
-func (o *Service) lead(ctx context.Context) {
+func (svc *Service) runLeaderTasks(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
-	chores := task.Group{Stop: cancel}
-	defer chores.Wait()
+	tasks := task.Group{Stop: cancel}
+	defer tasks.Wait()
 	defer cancel()
-	o.cfg.Docs.Settle(ctx) // what the last leader has delivered is not sent again
-	chores.Go(func() { o.repeat(ctx, "deliver notices", beat, o.Notifier.Run) })
-	chores.Go(func() { o.repeat(ctx, "call for alerts", beat, (&lookout{Service: o}).look) })
-	chores.Go(func() { o.repeat(ctx, "tell of gaps in the roster", time.Minute, o.tellGaps) })
-	chores.Go(func() { o.repeat(ctx, "tell of channels that fail", time.Minute, o.tellBroken) })
-	chores.Go(func() { o.repeat(ctx, "file the directory", beat, o.file) })
-	for o.cfg.Leads() {
-		if !task.Sleep(ctx, beat) {
+	svc.cfg.Docs.Settle(ctx) // what the last leader has delivered is not sent again
+	tasks.Go(func() { svc.repeat(ctx, "deliver notices", tickInterval, svc.Notifier.Run) })
+	tasks.Go(func() { svc.repeat(ctx, "call for alerts", tickInterval, (&alertWatcher{Service: svc}).poll) })
+	tasks.Go(func() { svc.repeat(ctx, "tell of gaps in the roster", time.Minute, svc.notifyRosterGaps) })
+	tasks.Go(func() { svc.repeat(ctx, "tell of channels that fail", time.Minute, svc.notifyFailingChannels) })
+	tasks.Go(func() { svc.repeat(ctx, "file the directory", tickInterval, svc.syncFilings) })
+	for svc.cfg.IsLeader() {
+		if !task.Sleep(ctx, tickInterval) {
 			return
 		}
 	}
 }
 
 // repeat does a chore until ctx ends, and says when it begins to fail.
-func (o *Service) repeat(ctx context.Context, what string, pause time.Duration, chore func(context.Context) error) {
+func (svc *Service) repeat(ctx context.Context, action string, pause time.Duration, fn func(context.Context) error) {
 	for failing := false; ; {
-		err := chore(ctx)
+		err := fn(ctx)
 		if err != nil && !failing && ctx.Err() == nil {
-			o.cfg.Logger.Warn("cannot "+what+" now, and will go on trying", "error", err)
+			svc.cfg.Logger.Warn("cannot "+action+" now, and will go on trying", "error", err)
 		}
 		if failing = err != nil; !task.Sleep(ctx, pause) {
 			return
@@ -148,12 +148,12 @@ func (o *Service) repeat(ctx context.Context, what string, pause time.Duration, 
 	}
 }
 
-func (o *Service) file(ctx context.Context) error {
-	if err := o.Directory.Collect(ctx, o.cfg.Filed); err != nil {
+func (svc *Service) syncFilings(ctx context.Context) error {
+	if err := svc.Directory.Collect(ctx, svc.cfg.ReadFilings); err != nil {
 		return err
 	}
-	if parent := o.cfg.Parent(); parent != "" {
-		return o.Directory.File(ctx, parent, o.cfg.Mask, o.cfg.File)
+	if parent := svc.cfg.Parent(); parent != "" {
+		return svc.Directory.File(ctx, parent, svc.cfg.Mask, svc.cfg.File)
 	}
 	return nil
 }

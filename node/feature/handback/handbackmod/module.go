@@ -56,7 +56,7 @@ func (m *Module) open(h *module.Host) error {
 		Site: m.Site, Parent: func() string { return m.Parent().GetSite() }, Docs: m.Documents(), Restores: restores.Open(m.Documents()),
 		Ledger:       handback.Ledger{Reader: m.records.Reader, Codec: m.Codec, Sealer: m.Cred.Sealer},
 		Observations: m.Observations, Users: m.People, Logger: m.Log.With("part", "hand-back"),
-		OnObservations: m.assets.Service.TakeBack, Directory: m.dispatch.Service.TakeBack,
+		OnObservations: m.assets.Service.TakeBack, Directory: m.dispatch.Service.RecoverFilings,
 		RevokeSite: m.revokeSite, RevokePlatform: m.revokePlatform, RevokeHost: m.revokeHost,
 	}
 	m.backups.Uplink = m.svc.Uplink

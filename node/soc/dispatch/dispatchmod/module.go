@@ -55,17 +55,17 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.Service = dispatch.New(dispatch.Config{
-		Site: m.Site, Name: m.SiteName(), Tree: &m.Lineage, Leads: m.Cluster.IsLeader, Logger: m.Log.With("part", "office"),
+		Site: m.Site, Name: m.SiteName(), Tree: &m.Lineage, IsLeader: m.Cluster.IsLeader, Logger: m.Log.With("part", "office"),
 		Docs:          m.Documents(),
 		Plan:          func() (*plan.Plan, error) { return m.Plan(), nil },
 		Accounts:      func() ([]user.Account, error) { return m.People.Accounts() },
 		GroupNetworks: func() (map[string][]netip.Prefix, error) { return m.People.GroupNetworks() },
-		Alerts:        m.Alerts, Alarms: m.records.Reader.AlarmSequence, Addresses: m.enrich.Assets.Set,
+		Alerts:        m.Alerts, AlarmCount: m.records.Reader.AlarmSequence, SetAddresses: m.enrich.Assets.Set,
 		Parent: func() string { return m.Parent().GetSite() },
 		Mask: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},
-		File: m.fileDirectory, Filed: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
+		File: m.fileDirectory, ReadFilings: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
 	})
 	tell := m.Service.Notifier
 	m.Counter("fengsui_deliveries_accepted_total", "Messages to people that a gateway has taken.", tell.Accepted.Load)

@@ -66,7 +66,7 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 	}
 	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteDuty, ID: "duty", Need: user.RightLook, Summary: "Who is on duty now and in a week, and the log"},
 		func(ctx context.Context, o *dispatch.Service, in *week) (dispatch.Overview, error) {
-			b, err := o.Board(in.Within)
+			b, err := o.DutyOverview(in.Within)
 			if !api.CallerOf(ctx).May(user.RightAlerts) {
 				b.Notes = []*duty.Note{}
 			}
@@ -123,7 +123,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		})
 	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteNotices, ID: "notices", Need: user.RightLook, Summary: "What became of messages; all of them for who may read alerts"},
 		func(ctx context.Context, o *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
-			return o.Receipts(*in, api.CallerOf(ctx).May(user.RightAlerts))
+			return o.ListReceipts(*in, api.CallerOf(ctx).May(user.RightAlerts))
 		})
 	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteNoticeConfirm, ID: "end-call", Need: user.RightTriage, Summary: "End a call, and say who was reached how"},
 		func(ctx context.Context, o *dispatch.Service, in *remarkOn) error {
