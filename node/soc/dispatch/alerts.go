@@ -19,18 +19,19 @@ import (
 )
 
 const (
-	rateWindow           = 10 * time.Minute // of the cap
-	staleGroupAge        = time.Hour        // after which a group that has fallen silent wakes nobody
-	pollInterval         = 10 * time.Second // without a new alert
+	rateWindow           = 10 * time.Minute // period to which the message cap applies
+	staleGroupAge        = time.Hour        // a group that has been silent this long causes no call
+	pollInterval         = 10 * time.Second // when no new alert arrives
 	groupsMax            = 10_000
-	maxAttemptsPerWindow = 100 // messages of a lane in a window, with those that failed: all of them may go out when a gateway is back
-	maxSummaryTitles     = 10  // titles in a summary
+	maxAttemptsPerWindow = 100 // per class, including failed messages, which may all go out when a gateway recovers
+	maxSummaryTitles     = 10
 
 	critical                = "1"
-	criticalSummaryInterval = time.Minute // between two summaries, while the site has new critical groups
+	criticalSummaryInterval = time.Minute // minimum gap between summaries while the site has new critical groups
 )
 
-// alertClass is alerts that share a cap, so that a flood in one silences no other. Keys of messages are lane/group, and lane/more/time for the rest of a flood.
+// alertClass is a class of alerts that share a message cap, so that a flood in one class does not silence the others.
+// Message keys are class/group, or class/more/time for the summary of a flood.
 type alertClass struct {
 	name, level string
 	below       bool
@@ -47,7 +48,7 @@ func alertClasses() []alertClass {
 	}
 }
 
-// groupOf returns the group that a notice calls for, "" when it is about something else.
+// groupOf returns the alert group that a notice is about, or "" for any other notice.
 func groupOf(n *notify.Notice) triage.ID {
 	if _, id, _ := strings.Cut(n.Key, "/"); n.Kind == notify.KindAlert && !strings.Contains(id, "/") {
 		return triage.ID(id)
@@ -55,8 +56,9 @@ func groupOf(n *notify.Notice) triage.ID {
 	return ""
 }
 
-// alertWatcher calls the duty room for groups of alerts that nobody has taken: for the site's own at once, for those of a site below when that has had its time. So a
-// call climbs to the next tier without a word from below, where nobody may be left to say it.
+// alertWatcher calls the duty room about unassigned alert groups: immediately for the site's own, and after an
+// escalation delay for those of a site below. A call thus escalates to the next tier without any message from the site
+// below, which may be unable to send one.
 type alertWatcher struct {
 	*Service
 	alarms   uint64
@@ -101,7 +103,7 @@ func (w *alertWatcher) notifyClass(ctx context.Context, class alertClass, rules 
 	return w.Notifier.Send(ctx, messages...)
 }
 
-// messages returns what is to be sent for the open groups, which like the notices come newest first.
+// messages returns the messages to send for the open groups. Both open and sent are ordered newest first.
 func (c alertClass) messages(site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time) (messages []notify.Message) {
 	remaining, tries, notified, lastSummary := rules.Cap, maxAttemptsPerWindow, map[triage.ID]bool{}, time.Time{}
 	for _, n := range sent {
@@ -118,15 +120,15 @@ func (c alertClass) messages(site identity.Site, open []triage.Group, rules *not
 			}
 		}
 	}
-	var fresh, known []*triage.Group // the rest of a flood: since its last summary, and from before
+	var fresh, known []*triage.Group // groups over the cap: due since the last summary, and due before it
 	for i := range slices.Backward(open) {
 		g := &open[i]
-		received := cmp.Or(g.Received, g.Last) // the event store does not know
+		received := cmp.Or(g.Received, g.Last) // the event store does not provide Received
 		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2
-		due := slices.MinFunc([]time.Time{g.First, received}, time.Time.Compare).Add(time.Duration(tiers*rules.Climb) * time.Minute) // its clock may be ahead
+		due := slices.MinFunc([]time.Time{g.First, received}, time.Time.Compare).Add(time.Duration(tiers*rules.Climb) * time.Minute) // the origin's clock may be ahead
 		switch {
 		case notified[g.ID] || c.below && (g.Origin == site || due.After(now)):
-		case !due.After(lastSummary) && !received.After(lastSummary): // it was among the rest of a flood, and has been silent since
+		case !due.After(lastSummary) && !received.After(lastSummary): // covered by a summary, and silent since
 		case len(messages) < min(remaining, tries):
 			messages = append(messages, c.groupMessage(g))
 		case due.After(lastSummary):
@@ -175,7 +177,7 @@ var outcomes = map[alert.Outcome]notify.Text{
 	alert.OutcomeAttempt: {ZH: "攻击尝试", EN: "attempt"}, alert.OutcomeFailed: {ZH: "攻击失败", EN: "failed"}, alert.OutcomeSucceeded: {ZH: "疑似成功", EN: "likely succeeded"},
 }
 
-// summaryMessage is the summary of a flood. It names the alerts, each title once with the number of its groups.
+// summaryMessage returns the summary of a flood. It lists each alert title once, with the number of its groups.
 func (c alertClass) summaryMessage(groups []*triage.Group, now time.Time) notify.Message {
 	var titles []notify.Text
 	count := map[notify.Text]int{}
@@ -200,7 +202,7 @@ func (c alertClass) summaryMessage(groups []*triage.Group, now time.Time) notify
 		notify.Text{ZH: fmt.Sprintf("另有 %d 组（%s）", len(groups), titles[0].ZH), EN: fmt.Sprintf("%d more groups (%s)", len(groups), titles[0].EN)}, body)
 }
 
-// confirmHandledCalls ends the calls for groups that somebody, at whatever tier, has taken or ended.
+// confirmHandledCalls ends the calls for groups that a user at any tier has taken or closed.
 func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.Notice) error {
 	for _, n := range sent {
 		if groupOf(n) == "" || !n.Awaited() || time.Since(n.At) > 24*time.Hour {
@@ -218,7 +220,8 @@ func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.N
 	return nil
 }
 
-// Confirm is somebody's answer to a notice of their own. Who may take alerts takes the group by it, and so spares the tier above its call.
+// Confirm records that a user has acknowledged a notice addressed to them. If the user may triage alerts, this also
+// assigns the group to them, so the tier above is not called.
 func (svc *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
 	n, err := svc.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.Full, a.Name)})
 	if err == nil && n.Awaited() && groupOf(n) != "" && a.May(user.RightTriage) {

@@ -15,7 +15,8 @@ import (
 	"fengsui/node/soc/notify"
 )
 
-// viewOf is empty while the directory cannot be read, which Run says: a case must open all the same.
+// viewOf returns a site's directory, or an empty one if it cannot be read, because a case must open anyway. Run logs
+// the error.
 func (svc *Service) viewOf(site identity.Site) *directory.View {
 	v, _ := svc.Directory.Below(site)
 	return cmp.Or(v, &directory.View{})
@@ -31,10 +32,11 @@ func (svc *Service) Units(site identity.Site, roles ...string) (list []cases.Uni
 	return list
 }
 
-// Asset implements cases.Directory. Of an address that is no asset it may still know the unit, by its network.
+// Asset implements cases.Directory. For an address that is not a registered asset, it may still find the unit by its
+// network.
 func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
 	v := svc.viewOf(site)
-	at, _ := netip.ParseAddr(address) // what is none is not found
+	at, _ := netip.ParseAddr(address) // an invalid address matches nothing
 	a := cmp.Or(v.AssetAt(at), &directory.Asset{})
 	known := cases.Asset{Name: a.Name, System: a.System, Place: a.Place, Unit: v.UnitAt(at), CII: a.CII, Vital: a.Importance == directory.EspeciallyImportant}
 	known.Important = known.Vital || a.Importance == directory.Important
@@ -46,13 +48,14 @@ func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
 	return known
 }
 
-// HasHolder implements cases.Directory. In doubt a role is held, for anybody may act in one that is not.
+// HasHolder implements cases.Directory. On error it reports true, because any user may act in a role that is not held.
 func (svc *Service) HasHolder(role string) bool {
 	v, err := svc.Directory.View()
 	return err != nil || v.Held(role)
 }
 
-// Place returns the units and the roles of an account. At a site without units, groups of accounts stand for them.
+// Place returns an account's place in the organisation: its units and roles. At a site without units, the account's
+// groups serve as units.
 func (svc *Service) Place(a *user.Account) (units, roles []string, err error) {
 	v, err := svc.Directory.View()
 	if err != nil {
@@ -67,7 +70,7 @@ func (svc *Service) Place(a *user.Account) (units, roles []string, err error) {
 	return units, m.Roles, nil
 }
 
-// Notify tells people what their cases have to say.
+// Notify sends the notices of cases to their recipients.
 func (svc *Service) Notify(ctx context.Context, notices []cases.Notice) error {
 	messages := make([]notify.Message, len(notices))
 	for i := range notices {
@@ -97,14 +100,14 @@ func outcomeOf(r *notify.Result, err error) (*cases.Outcome, error) {
 	return out, err
 }
 
-// caseKeyPrefix keeps the keys of cases apart from those of other messages.
+// caseKeyPrefix separates the message keys of cases from those of other messages.
 const caseKeyPrefix = "case/"
 
 func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	m := notify.Message{
 		Key: caseKeyPrefix + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
 		Title: notify.Text{ZH: n.Title.ZH, EN: n.Title.EN}, Body: notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
-		// All else is chased by the case itself, with its clocks and receipts.
+		// For all other notices, the case itself follows up with its deadlines and receipts.
 		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.Clock && len(n.Roles) == 0,
 	}
 	if n.Case.Kind == cases.KindPeriod {
@@ -123,7 +126,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		m.To = append(m.To, notify.Address{Post: duty.Leader})
 	}
 	for _, role := range n.Roles {
-		if !n.Duty || svc.HasHolder(role) { // otherwise the officer stands in
+		if !n.Duty || svc.HasHolder(role) { // otherwise the duty officer covers the role
 			m.To = append(m.To, notify.Address{Role: role})
 		}
 	}
@@ -148,10 +151,10 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	return m
 }
 
-// maxUnitRecipients bounds the persons, and the accounts, that one message to a whole unit names.
+// maxUnitRecipients limits the persons, and separately the accounts, in one message to a whole unit.
 const maxUnitRecipients = 500
 
-// unitAddresses addresses each person and each account of a unit.
+// unitAddresses returns an address for each person and each account of a unit.
 func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 	v, group := svc.viewOf(svc.cfg.Site), unit
 	if u := v.Unit(unit); u != nil {

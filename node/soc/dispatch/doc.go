@@ -1,8 +1,10 @@
-// Package dispatch joins a site's directory, duty roster and notification, and does their chores: it calls the duty room for grave alerts, tells of gaps in the
-// roster, files the directory above, and keeps what the sensor knows of addresses up to date. It answers what cases ask of
-// them, and puts together what their pages show.
+// Package dispatch combines a site's directory, duty roster and notifier, and runs their background tasks: it calls the
+// duty room about serious alerts, reports gaps in the roster, files the directory with the sites above, and keeps the
+// sensor's address ownership data up to date. It also provides directory lookups and messaging for cases, and assembles
+// the data for the console pages of the three services.
 //
-// Chores keep nothing in memory that matters: each looks at the ledger and does what is missing, so any node that comes to lead goes on with them.
+// The tasks keep no essential state in memory. Each reads the ledger and does the outstanding work, so any node that
+// becomes leader can continue them.
 //
-// Concurrency: an Service may be used by any number of goroutines.
+// Concurrency: a Service is safe for concurrent use.
 package dispatch

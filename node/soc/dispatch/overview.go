@@ -30,7 +30,7 @@ type Contacts struct {
 	Unfiled []string            `json:"unfiled" doc:"units, not offices, that lack a filed leader or a filed responder"`
 }
 
-// Contacts returns those of this site, or what a site below has filed.
+// Contacts returns the contacts of this site, or those that a site below has filed.
 func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	site = cmp.Or(site, svc.cfg.Site)
 	all, errAll := svc.Directory.Views()
@@ -40,7 +40,7 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 		return Contacts{}, err
 	}
 	tier := ""
-	if site == svc.cfg.Site { // of others we know only who is filed
+	if site == svc.cfg.Site { // for other sites, only the filed persons are known
 		tier = tierOf(site, p)
 	}
 	c := Contacts{Site: site, Sites: slices.Sorted(maps.Keys(all)), Units: v.Units, Persons: v.Persons, Roles: v.Holdings(p, tier), Unfiled: []string{}}
@@ -57,7 +57,7 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	return c, nil
 }
 
-// OwnAssets lists those of an account's unit.
+// OwnAssets lists the assets of an account's unit.
 func (svc *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
 	units, _, err := svc.Place(a)
 	if err != nil {
@@ -66,7 +66,7 @@ func (svc *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
 	return svc.Directory.Search(directory.OfUnits(svc.cfg.Site, units), time.Now())
 }
 
-// tierOf says which roles of a plan a site has to fill. A plan that knows tiers above its own is a county's.
+// tierOf returns the tier whose plan roles a site must fill. A plan that has tiers above its own is a county's plan.
 func tierOf(site identity.Site, p *plan.Plan) string {
 	above := fmt.Sprint("up", (len("440106")-len(site.Prefix()))/2)
 	if slices.ContainsFunc(p.Roles, func(r plan.Role) bool { return r.Tier == above }) {
@@ -75,7 +75,7 @@ func tierOf(site identity.Site, p *plan.Plan) string {
 	return "here"
 }
 
-// Overview is the wall of the duty room.
+// Overview is the duty room's overview of watches, roster and notes.
 type Overview struct {
 	Now     *duty.Watch  `json:"now,omitempty" doc:"none: no roster holds"`
 	Next    *duty.Watch  `json:"next,omitempty"`
@@ -85,7 +85,7 @@ type Overview struct {
 	Notes   []*duty.Note `json:"notes" doc:"of the week and the day before it, and all that is still handed on; for who may read alerts"`
 }
 
-// DutyOverview returns the present watch, and the week in which a moment lies.
+// DutyOverview returns the current watch, and the week that contains the given time.
 func (svc *Service) DutyOverview(within time.Time) (b Overview, err error) {
 	t := cmp.Or(within, time.Now()).In(duty.Zone)
 	b.Monday = time.Date(t.Year(), t.Month(), t.Day()-(int(t.Weekday())+6)%7, 0, 0, 0, 0, duty.Zone)
@@ -100,7 +100,7 @@ func (svc *Service) DutyOverview(within time.Time) (b Overview, err error) {
 	return b, errors.Join(errs[:]...)
 }
 
-// notifyRosterGaps tells who leads the duty room, once, of each watch of the next two days that lacks somebody.
+// notifyRosterGaps notifies the duty leader, once, of each understaffed watch in the next two days.
 func (svc *Service) notifyRosterGaps(ctx context.Context) error {
 	watches, err := svc.Duty.Watches(time.Now(), time.Now().Add(48*time.Hour))
 	var messages []notify.Message
@@ -120,7 +120,8 @@ func (svc *Service) notifyRosterGaps(ctx context.Context) error {
 	return svc.Notifier.Send(ctx, messages...)
 }
 
-// notifyFailingChannels tells the officer, once a day and by whatever still works, of a channel that fails.
+// notifyFailingChannels notifies the duty officer of each failing channel once a day, over the channels that still
+// work.
 func (svc *Service) notifyFailingChannels(ctx context.Context) error {
 	channels, err := svc.Notifier.Channels()
 	for _, s := range channels {
@@ -134,7 +135,7 @@ func (svc *Service) notifyFailingChannels(ctx context.Context) error {
 	return err
 }
 
-// Test asks whether people can be reached, or whether a channel works.
+// Test is a request to test whether people can be reached, or whether a channel works.
 type Test struct {
 	To      []notify.Address `json:"to,omitempty" maxItems:"100" doc:"none: all who are on duty"`
 	Channel string           `json:"channel,omitempty" maxLength:"64" doc:"only through this one, and without asking for a confirmation"`
@@ -145,7 +146,7 @@ const (
 	testsMax      = 20 // in ten minutes
 )
 
-// Test sends a message that says it is one, and returns its notices.
+// Test sends a message that is marked as a test, and returns its notices.
 func (svc *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Notice, error) {
 	svc.testMu.Lock()
 	defer svc.testMu.Unlock()
@@ -171,7 +172,7 @@ func (svc *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Noti
 	}
 	if len(m.To) == 0 {
 		m.To = []notify.Address{{Post: duty.Officer}}
-		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm { // Send meets the same error
+		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm { // Send returns the same error
 			for _, s := range w.Seats {
 				m.To = append(m.To, notify.Address{Post: s.Post})
 			}
@@ -186,7 +187,7 @@ func (svc *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Noti
 	return svc.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
 }
 
-// Filter chooses notices.
+// Filter selects notices.
 type Filter struct {
 	Only   string `query:"only" enum:"calling,troubled,test" doc:"troubled: a gateway failed, or nobody answered"`
 	Key    string `query:"key" maxLength:"256" doc:"those of one message"`
@@ -200,7 +201,8 @@ type Receipts struct {
 	Total   int              `json:"total"`
 }
 
-// ListReceipts says what became of messages. Who is not privy to alerts and cases sees only tests, and what concerns the roster.
+// ListReceipts returns the delivery status of messages. Unless maySeeAll grants access to alerts and cases, it lists
+// only tests and notices about the roster.
 func (svc *Service) ListReceipts(f Filter, maySeeAll bool) (Receipts, error) {
 	list, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
 		switch {

@@ -19,7 +19,8 @@ type ownershipCache struct {
 	ownership     *directory.Ownership
 }
 
-// Ownership says whose this site's addresses are now. It returns the same value until the directory or the networks of a group change.
+// Ownership returns the current owners of this site's addresses. It returns the same value until the directory or the
+// networks of a group change.
 func (svc *Service) Ownership() (*directory.Ownership, error) {
 	cache := &svc.ownership
 	cache.mu.Lock()

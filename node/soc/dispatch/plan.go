@@ -8,16 +8,16 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// notifyPlan returns the chapter on notification of the plan in force.
+// notifyPlan returns the notification section of the plan in force.
 func (svc *Service) notifyPlan() plan.Notify {
 	p, err := svc.cfg.Plan()
-	if err != nil { // people are told all the same
+	if err != nil { // notifications must go out even without a plan
 		return plan.Notify{}
 	}
 	return p.Notify
 }
 
-// applyPlanRules gives a message the receivers and ways of the plan's rules for it.
+// applyPlanRules adds the recipients and delivery methods of the plan's rules to a message.
 func (svc *Service) applyPlanRules(m *notify.Message, rules []plan.NotifyRule) {
 	add := func(a notify.Address) {
 		if !slices.Contains(m.To, a) {
@@ -38,11 +38,12 @@ func (svc *Service) applyPlanRules(m *notify.Message, rules []plan.NotifyRule) {
 }
 
 func (c alertClass) severity() int {
-	n, _ := strconv.Atoi(c.level) // see lanes
+	n, _ := strconv.Atoi(c.level) // alertClasses has only numeric levels
 	return n
 }
 
-// shouldNotify tells whether people are called for a lane: for the severities that the plan's rules name, or without any for high and critical.
+// shouldNotify reports whether people are called for this class. They are called for alerts escalated from below, and
+// for the severities that the plan's rules name, or for high and critical if the rules name none.
 func (c alertClass) shouldNotify(p plan.Notify) bool {
 	var named []int
 	for _, r := range p.Rules {

@@ -12,10 +12,11 @@ import (
 // maxTestsPerPerson is how many test calls one person gets in ten minutes, and how many tests of each channel.
 const maxTestsPerPerson = 3
 
-// checkTestRepeats refuses a test for somebody who has had enough of them, whoever sent those and however they were addressed.
+// checkTestRepeats rejects a test if a recipient has reached maxTestsPerPerson, regardless of who sent the earlier
+// tests and how they were addressed.
 func (svc *Service) checkTestRepeats(m notify.Message, channels []notify.Standing) error {
 	since := time.Now().Add(-rateWindow)
-	// Somebody who corrects a channel's settings must be able to try them.
+	// The count restarts when a channel's settings change, so that the corrected settings can be tested.
 	for _, s := range channels {
 		if s.Channel.ID == m.Only && s.Channel.Changed.After(since) {
 			since = s.Channel.Changed

@@ -20,10 +20,10 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Config is what an Service needs; all of it is required.
+// Config holds the dependencies of a Service. All fields are required.
 type Config struct {
 	Site     identity.Site
-	Name     string // as people call it
+	Name     string // the site's display name
 	Tree     *topology.Lineage
 	Docs     *docstore.Store
 	IsLeader func() bool
@@ -37,25 +37,25 @@ type Config struct {
 	AlarmCount   func() uint64 // grows with every high or critical alert
 	SetAddresses func(map[netip.Prefix]asset.Asset)
 
-	Parent      func() string // "": none
+	Parent      func() string // returns "" if there is none
 	Mask        func(name string) string
 	File        func(context.Context, [][]byte) error
 	ReadFilings directory.Journal
 }
 
-// Service is who there is at a site, who is on duty, and how they are told.
+// Service combines a site's directory, duty roster and notifier.
 type Service struct {
 	Directory *directory.Service
 	Duty      *duty.Service
 	Notifier  *notify.Notifier
 
 	cfg    Config
-	testMu sync.Mutex // from counting the recent tests to sending one
+	testMu sync.Mutex // held from counting the recent tests until one is sent
 
 	ownership ownershipCache
 }
 
-// New returns an Service. It reads nothing before it is asked.
+// New returns a Service. Data is loaded on first use.
 func New(cfg Config) *Service {
 	o := &Service{cfg: cfg}
 	o.Directory = directory.New(directory.Config{Site: cfg.Site, Tree: cfg.Tree, Docs: cfg.Docs, Plan: cfg.Plan, Accounts: o.accountNames, Logger: cfg.Logger})
@@ -90,7 +90,8 @@ func (svc *Service) members() map[string][]string {
 
 const tickInterval = time.Second
 
-// Run keeps this node's addresses current, and does the site's chores while it leads, until ctx ends.
+// Run keeps this node's address ownership data current, and runs the site's background tasks while the node is leader,
+// until ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -122,7 +123,7 @@ func (svc *Service) runLeaderTasks(ctx context.Context) {
 	tasks := task.Group{Stop: cancel}
 	defer tasks.Wait()
 	defer cancel()
-	svc.cfg.Docs.Settle(ctx) // what the last leader has delivered is not sent again
+	svc.cfg.Docs.Settle(ctx) // avoids resending notices that the previous leader delivered
 	tasks.Go(func() { svc.repeat(ctx, "deliver notices", tickInterval, svc.Notifier.Run) })
 	tasks.Go(func() { svc.repeat(ctx, "call for alerts", tickInterval, (&alertWatcher{Service: svc}).poll) })
 	tasks.Go(func() { svc.repeat(ctx, "tell of gaps in the roster", time.Minute, svc.notifyRosterGaps) })
@@ -135,7 +136,7 @@ func (svc *Service) runLeaderTasks(ctx context.Context) {
 	}
 }
 
-// repeat does a chore until ctx ends, and says when it begins to fail.
+// repeat calls fn periodically until ctx ends, and logs a warning when it begins to fail.
 func (svc *Service) repeat(ctx context.Context, action string, pause time.Duration, fn func(context.Context) error) {
 	for failing := false; ; {
 		err := fn(ctx)
