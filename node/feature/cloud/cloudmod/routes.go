@@ -32,11 +32,11 @@ func cloudRoutes(s *api.Router, clouds *cloud.Service, disp *dispatch.Service) {
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteTenants, ID: "cloud-tenants", Need: user.RightLook, Summary: "Tenants, and how their clouds were last read"},
 		func(context.Context, *api.NoInput) ([]cloud.Connection, error) { return clouds.Connections() })
-	dispatchmod.HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteTenants, ID: "save-cloud-tenant", Need: user.RightSystem, Summary: "Enter a tenant, or with its version change it"},
+	dispatchmod.HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteTenants, ID: "save-cloud-tenant", Need: user.RightSystem, Summary: "Enter a tenant, or with its version change it"},
 		func(ctx context.Context, _ *dispatch.Service, in *api.Body[cloud.Tenant]) error {
 			return clouds.Save(ctx, in.Body)
 		})
-	dispatchmod.HandleOrder(s, disp, tag, api.Operation{Method: "DELETE", Path: RouteTenants + "/{id}", ID: "remove-cloud-tenant", Need: user.RightSystem, Summary: "Forget a tenant and its key"},
+	dispatchmod.HandleNoContent(s, disp, tag, api.Operation{Method: "DELETE", Path: RouteTenants + "/{id}", ID: "remove-cloud-tenant", Need: user.RightSystem, Summary: "Forget a tenant and its key"},
 		func(ctx context.Context, _ *dispatch.Service, in *api.PathID) error {
 			return clouds.Remove(ctx, in.ID)
 		})

@@ -41,7 +41,7 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = decoy.New(decoy.Config{
 		Site: m.Site, Name: m.SiteName(), Node: m.Config.Node, Docs: m.Documents(), Observations: m.Observations, Memory: childMemoryBytes, IsLeader: m.Cluster.IsLeader,
-		LookupAsset: m.dispatch.Whose, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "decoys"),
+		LookupAsset: m.dispatch.LookupAddress, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "decoys"),
 		Nodes: func() map[string]bool {
 			alive := map[string]bool{}
 			for _, s := range m.Cluster.Servers() {

@@ -100,8 +100,8 @@ func SetNotifyRules(ctx context.Context, c *api.Client, r notify.Rules) error {
 	return c.Do(ctx, http.MethodPut, RouteNotifyRules, r)
 }
 
-// TestCall sends a test, and returns its notices.
-func TestCall(ctx context.Context, c *api.Client, t dispatch.Test) ([]*notify.Notice, error) {
+// SendTestNotice sends a test, and returns its notices.
+func SendTestNotice(ctx context.Context, c *api.Client, t dispatch.Test) ([]*notify.Notice, error) {
 	return api.Post[[]*notify.Notice](ctx, c, RouteNotifyTests, t)
 }
 
@@ -110,7 +110,7 @@ func Notices(ctx context.Context, c *api.Client, f dispatch.Filter) (dispatch.Re
 	return api.Get[dispatch.Receipts](ctx, c, RouteNotices, api.Values("only", f.Only, "key", f.Key, "offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
 }
 
-// EndCall confirms a notice for somebody who was reached another way.
-func EndCall(ctx context.Context, c *api.Client, id, how string) error {
+// ConfirmNotice confirms a notice for somebody who was reached another way.
+func ConfirmNotice(ctx context.Context, c *api.Client, id, how string) error {
 	return c.Do(ctx, http.MethodPost, api.Fill(RouteNoticeConfirm, id), DutyRemark{how})
 }

@@ -66,10 +66,10 @@ func directoryRolesCommand() command.Command {
 
 func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t TableImport) error {
 	done, err := ImportEntries(ctx, c, f.Args[0], t)
-	account := func(done directory.Imported) string {
+	summarize := func(done directory.Imported) string {
 		return dispatchtext.For(f.Env.Stdout).Imported(f.Args[0], done, t.Typed)
 	}
-	if err = command.Present(f, done, err, account); err == nil && done.Bad > 0 {
+	if err = command.Present(f, done, err, summarize); err == nil && done.Bad > 0 {
 		return command.Exit(command.ExitFailed)
 	}
 	return err
@@ -207,8 +207,8 @@ func directoryExportCommand() command.Command {
 		})
 }
 
-// dutyTime reads a day, or a day and a time, as rosters count them.
-func dutyTime(text string) (time.Time, error) {
+// parseDutyTime reads a day, or a day and a time, as rosters count them.
+func parseDutyTime(text string) (time.Time, error) {
 	if text == "now" {
 		return time.Now(), nil
 	}
@@ -226,12 +226,12 @@ func dutyShowCommand() command.Command {
     fengsui duty show --week 2027-01-04`, func(f *command.Flags) command.Action {
 		week := f.String("week", "now", "a day of the week to show")
 		return func(ctx context.Context, c *api.Client) error {
-			within, err := dutyTime(*week)
+			within, err := parseDutyTime(*week)
 			if err != nil {
 				return err
 			}
-			board, err := Duty(ctx, c, within)
-			return command.Present(f, board, err, dispatchtext.For(f.Env.Stdout).Board)
+			overview, err := Duty(ctx, c, within)
+			return command.Present(f, overview, err, dispatchtext.For(f.Env.Stdout).Board)
 		}
 	})
 }
@@ -241,7 +241,7 @@ func dutySwapCommand() command.Command {
 
     fengsui duty swap '2027-01-03 20:00' officer 江晨`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
-			at, err := dutyTime(f.Args[0])
+			at, err := parseDutyTime(f.Args[0])
 			if err != nil {
 				return err
 			}
@@ -368,7 +368,7 @@ func notifyTestCommand() command.Command {
 					test.To = []notify.Address{to}
 				}
 				var r dispatch.Receipts
-				for r.Notices, err = TestCall(ctx, c, test); err == nil && slices.ContainsFunc(r.Notices, (*notify.Notice).Untried); {
+				for r.Notices, err = SendTestNotice(ctx, c, test); err == nil && slices.ContainsFunc(r.Notices, (*notify.Notice).Untried); {
 					time.Sleep(100 * time.Millisecond)
 					r, err = Notices(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
 				}
@@ -400,13 +400,13 @@ func notifyConfirmCommand() command.Command {
 	return command.ForNode("notify confirm", "ID HOW", 2, 2, "acknowledge a notification", `Use it for a person who was reached another way. HOW is recorded in the receipt.
 
     fengsui notify confirm 9f2c41d07be3a6558c10-0 '电话找到了郑凯'`, func(f *command.Flags) command.Action {
-		return func(ctx context.Context, c *api.Client) error { return EndCall(ctx, c, f.Args[0], f.Args[1]) }
+		return func(ctx context.Context, c *api.Client) error { return ConfirmNotice(ctx, c, f.Args[0], f.Args[1]) }
 	})
 }
 
 // kindCommand is a command whose first argument says which list of the directory is meant.
-func kindCommand(name, args string, least, most int, summary, help string, declare func(*command.Flags) command.Action) command.Command {
-	return command.ForNode(name, args, least, most, summary, help, func(f *command.Flags) command.Action {
+func kindCommand(name, args string, minArgs, maxArgs int, summary, help string, declare func(*command.Flags) command.Action) command.Command {
+	return command.ForNode(name, args, minArgs, maxArgs, summary, help, func(f *command.Flags) command.Action {
 		do := declare(f)
 		return func(ctx context.Context, c *api.Client) error {
 			if !slices.Contains([]string{"units", "persons", "assets"}, f.Args[0]) {

@@ -65,13 +65,13 @@ func (m *Module) open(h *module.Host) error {
 		Mask: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},
-		File: m.fileDirectory, ReadFilings: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
+		File: m.commitDirectory, ReadFilings: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
 	})
-	tell := m.Service.Notifier
-	m.Counter("fengsui_deliveries_accepted_total", "Messages to people that a gateway has taken.", tell.Accepted.Load)
-	m.Counter("fengsui_deliveries_failed_total", "Messages to people that were given up on one channel.", tell.Failed.Load)
-	m.Counter("fengsui_notices_unreached_total", "Notices that nobody confirmed, or for which the directory knows nobody.", tell.Unreached.Load)
-	m.Gauge("fengsui_notices", "Notices that this site keeps.", tell.Len)
+	notifier := m.Service.Notifier
+	m.Counter("fengsui_deliveries_accepted_total", "Messages to people that a gateway has taken.", notifier.Accepted.Load)
+	m.Counter("fengsui_deliveries_failed_total", "Messages to people that were given up on one channel.", notifier.Failed.Load)
+	m.Counter("fengsui_notices_unreached_total", "Notices that nobody confirmed, or for which the directory knows nobody.", notifier.Unreached.Load)
+	m.Gauge("fengsui_notices", "Notices that this site keeps.", notifier.Len)
 	m.Gauge("fengsui_registered_assets", "Assets in this site's directory.", m.Service.Directory.AssetCount)
 	m.Counter("fengsui_filings_refused_total", "Entries of directories below that were left out.", m.Service.Directory.Refused)
 	m.Lifecycle.Add(lifecycle.Service{Name: "office", Order: 230, Budget: 3 * time.Second, Run: m.Service.Run, Restart: true, Why: "it proposes, and files through the intake"})
@@ -94,14 +94,14 @@ func commands() []command.Command {
 	)
 }
 
-// Whose tells what stands at an address, and whether it is the site's own.
-func (m *Module) Whose(a netip.Addr) (asset string, inside bool) {
+// LookupAddress tells what stands at an address, and whether it is the site's own.
+func (m *Module) LookupAddress(a netip.Addr) (asset string, inside bool) {
 	known := m.Service.Asset(m.Site, a.String())
 	return known.Name, known.Name != "" || known.Unit != "" || a.IsPrivate() || a.IsLoopback() || m.enrich.Home(a)
 }
 
-// fileDirectory returns when the records are in the ledger, from where they climb like any other.
-func (m *Module) fileDirectory(ctx context.Context, filings [][]byte) error {
+// commitDirectory returns when the records are in the ledger, from where they climb like any other.
+func (m *Module) commitDirectory(ctx context.Context, filings [][]byte) error {
 	var job ingest.Job
 	for _, body := range filings {
 		r := journal.Record{ID: m.Intake.NewID(), At: time.Now().UnixNano(), Type: directory.RecordType, Parts: []journal.Part{{Tag: journal.What, Data: body}}}

@@ -110,8 +110,8 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 					return command.Usagef("read %s: %v", f.Args[0], err)
 				}
 				if f.WillPrompt() && !request.Trial && f.Args[0] != "-" { // standard input has ended, and holds no answer
-					board, err := Duty(ctx, c, time.Now())
-					if err == nil && board.Roster != nil {
+					overview, err := Duty(ctx, c, time.Now())
+					if err == nil && overview.Roster != nil {
 						err = f.Confirm("%s will replace the present duty roster for the days that it covers.", f.Args[0])
 					}
 					if err != nil {

@@ -55,8 +55,8 @@ func HandleWithService[I, O any](s *api.Router, disp *dispatch.Service, tag stri
 	})
 }
 
-// HandleOrder is HandleWithService for a route that answers nothing.
-func HandleOrder[I any](s *api.Router, disp *dispatch.Service, tag string, o api.Operation, f func(context.Context, *dispatch.Service, *I) error) {
+// HandleNoContent is HandleWithService for a route that answers nothing.
+func HandleNoContent[I any](s *api.Router, disp *dispatch.Service, tag string, o api.Operation, f func(context.Context, *dispatch.Service, *I) error) {
 	HandleWithService(s, disp, tag, o, func(ctx context.Context, o *dispatch.Service, in *I) (struct{}, error) {
 		return struct{}{}, f(ctx, o, in)
 	})
@@ -85,23 +85,23 @@ func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 	entryRoutes(s, disp, tag, "asset", user.RightTriage, func(o *dispatch.Service) *directory.Assets { return o.Directory.Assets })
 }
 
-func entryRoutes[E any, P directory.Pointer[E]](s *api.Router, disp *dispatch.Service, tag, word string, need user.Right, list func(*dispatch.Service) *directory.List[E, P]) {
-	words := word + "s"
-	path := RouteDirectory + "/" + words
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path, ID: "save-" + word, Need: need, Summary: "Enter one of the " + words + ", or with its id and version change it"},
+func entryRoutes[E any, P directory.Pointer[E]](s *api.Router, disp *dispatch.Service, tag, noun string, need user.Right, list func(*dispatch.Service) *directory.List[E, P]) {
+	plural := noun + "s"
+	path := RouteDirectory + "/" + plural
+	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path, ID: "save-" + noun, Need: need, Summary: "Enter one of the " + plural + ", or with its id and version change it"},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[E]) (P, error) {
 			return list(o).Save(ctx, in.Body)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "DELETE", Path: path + "/{id}", ID: "remove-" + word, Need: need, Summary: "Remove one of the " + words},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "DELETE", Path: path + "/{id}", ID: "remove-" + noun, Need: need, Summary: "Remove one of the " + plural},
 		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
 			return list(o).Remove(ctx, in.ID)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import", ID: "import-" + words, Need: need, BodyMax: TableBytesMax*4/3 + 1<<16, Summary: "Enter a table of " + words},
+	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import", ID: "import-" + plural, Need: need, BodyMax: TableBytesMax*4/3 + 1<<16, Summary: "Enter a table of " + plural},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[TableImport]) (directory.Imported, error) {
 			t := in.Body
 			return list(o).Import(ctx, directory.Upload{Content: t.Content, Columns: t.Columns, Overwrite: t.Overwrite, ClearEmpty: t.ClearEmpty, Typed: t.Typed}, t.Trial)
 		})
-	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import/undo", ID: "undo-import-" + words, Need: need, Summary: "Undo an import of " + words},
+	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: path + "/import/undo", ID: "undo-import-" + plural, Need: need, Summary: "Undo an import of " + plural},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[ImportUndo]) (directory.Undone, error) {
 			return list(o).Undo(ctx, in.Body.ID)
 		})
@@ -109,17 +109,17 @@ func entryRoutes[E any, P directory.Pointer[E]](s *api.Router, disp *dispatch.Se
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
-	template := api.Operation{Method: "GET", Path: path + "/template", ID: "template-" + words, Need: user.RightLook, Summary: "A table of " + words + " to fill in"}
+	template := api.Operation{Method: "GET", Path: path + "/template", ID: "template-" + plural, Need: user.RightLook, Summary: "A table of " + plural + " to fill in"}
 	huma.Register(s.Huma, template.Describe(tag), func(_ context.Context, in *form) (*huma.StreamResponse, error) {
-		return tableResponse(words, in.Format, list(disp).Template(in.Language != "en")), nil
+		return tableResponse(plural, in.Format, list(disp).Template(in.Language != "en")), nil
 	})
-	export := api.Operation{Method: "POST", Path: path + "/export", ID: "export-" + words, Need: need, Audited: true, Reads: true, Summary: "All " + words + " as a table"}
+	export := api.Operation{Method: "POST", Path: path + "/export", ID: "export-" + plural, Need: need, Audited: true, Reads: true, Summary: "All " + plural + " as a table"}
 	huma.Register(s.Huma, export.Describe(tag), func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {
 		rows, err := list(disp).Export(identity.Site(in.Body.Site), in.Body.Language != "en")
 		if err != nil {
 			return nil, s.Problem(ctx, export.ID, err)
 		}
-		return tableResponse(words, in.Body.Format, rows), nil
+		return tableResponse(plural, in.Body.Format, rows), nil
 	})
 }
 

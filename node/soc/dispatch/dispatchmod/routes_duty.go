@@ -51,8 +51,8 @@ type remarkOn struct {
 	Body DutyRemark
 }
 
-// writerOf is the caller, as a line of a log names them.
-func writerOf(ctx context.Context) string {
+// callerName is the caller, as a line of a log names them.
+func callerName(ctx context.Context) string {
 	if s := api.CallerOf(ctx).Session; s != nil {
 		return cmp.Or(s.Account.Full, s.Account.Name)
 	}
@@ -72,21 +72,21 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 			}
 			return b, err
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "PUT", Path: RouteRoster, ID: "set-roster", Need: user.RightTriage, Summary: "Put a roster in force from a day on"},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "PUT", Path: RouteRoster, ID: "set-roster", Need: user.RightTriage, Summary: "Put a roster in force from a day on"},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[duty.Roster]) error {
 			return o.Duty.SetRoster(ctx, in.Body)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteSwaps, ID: "swap-duty", Need: user.RightTriage, Summary: "Give one post of one watch to somebody else"},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteSwaps, ID: "swap-duty", Need: user.RightTriage, Summary: "Give one post of one watch to somebody else"},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[duty.Swap]) error {
 			return o.Duty.Swap(ctx, in.Body)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteDutyNotes, ID: "write-duty-note", Need: user.RightTriage, Summary: "Write into the log, hand over, take over"},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteDutyNotes, ID: "write-duty-note", Need: user.RightTriage, Summary: "Write into the log, hand over, take over"},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[DutyLine]) error {
-			return o.Duty.Write(ctx, writerOf(ctx), in.Body.Kind, in.Body.Text)
+			return o.Duty.Write(ctx, callerName(ctx), in.Body.Kind, in.Body.Text)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteDutyNoteDone, ID: "finish-duty-note", Need: user.RightTriage, Summary: "Say that what was handed over is done"},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteDutyNoteDone, ID: "finish-duty-note", Need: user.RightTriage, Summary: "Say that what was handed over is done"},
 		func(ctx context.Context, o *dispatch.Service, in *remarkOn) error {
-			return o.Duty.Finish(ctx, writerOf(ctx), in.ID, in.Body.Text)
+			return o.Duty.Finish(ctx, callerName(ctx), in.ID, in.Body.Text)
 		})
 }
 
@@ -96,7 +96,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(_ context.Context, o *dispatch.Service, _ *api.NoInput) ([]notify.Standing, error) {
 			return o.Notifier.Channels()
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteChannels, ID: "save-channel", Need: user.RightSystem, Summary: "Enter a channel, or with its version change it"},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteChannels, ID: "save-channel", Need: user.RightSystem, Summary: "Enter a channel, or with its version change it"},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[notify.Channel]) error {
 			if in.Body.Kind == gateway.File {
 				if err := s.CheckPath(ctx, in.Body.Address); err != nil {
@@ -105,7 +105,7 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 			}
 			return o.Notifier.SetChannel(ctx, in.Body, api.CallerOf(ctx).Local())
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "DELETE", Path: RouteChannel, ID: "remove-channel", Need: user.RightSystem, Summary: "Remove a channel"},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "DELETE", Path: RouteChannel, ID: "remove-channel", Need: user.RightSystem, Summary: "Remove a channel"},
 		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
 			return o.Notifier.RemoveChannel(ctx, in.ID)
 		})
@@ -113,21 +113,21 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(_ context.Context, o *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
 			return o.Notifier.Rules()
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "PUT", Path: RouteNotifyRules, ID: "set-notify-rules", Need: user.RightSystem, Summary: "Change what goes which way, and when"},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "PUT", Path: RouteNotifyRules, ID: "set-notify-rules", Need: user.RightSystem, Summary: "Change what goes which way, and when"},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[notify.Rules]) error {
 			return o.Notifier.SetRules(ctx, in.Body)
 		})
 	HandleWithService(s, disp, tag, api.Operation{Method: "POST", Path: RouteNotifyTests, ID: "test-call", Need: user.RightTriage, OrNeed: user.RightSystem, Summary: "Try whether people can be reached, or a channel"},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[dispatch.Test]) ([]*notify.Notice, error) {
-			return o.Test(ctx, writerOf(ctx), in.Body)
+			return o.Test(ctx, callerName(ctx), in.Body)
 		})
 	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteNotices, ID: "notices", Need: user.RightLook, Summary: "What became of messages; all of them for who may read alerts"},
 		func(ctx context.Context, o *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
 			return o.ListReceipts(*in, api.CallerOf(ctx).May(user.RightAlerts))
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteNoticeConfirm, ID: "end-call", Need: user.RightTriage, Summary: "End a call, and say who was reached how"},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteNoticeConfirm, ID: "end-call", Need: user.RightTriage, Summary: "End a call, and say who was reached how"},
 		func(ctx context.Context, o *dispatch.Service, in *remarkOn) error {
-			_, err := o.Notifier.Confirm(ctx, in.ID, "", notify.Answer{By: writerOf(ctx), Note: in.Body.Text})
+			_, err := o.Notifier.Confirm(ctx, in.ID, "", notify.Answer{By: callerName(ctx), Note: in.Body.Text})
 			return err
 		})
 
@@ -136,11 +136,11 @@ func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, o *dispatch.Service, _ *api.NoInput) (notify.Inbox, error) {
 			return o.Notifier.Inbox(me(ctx).Name)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteInbox + "/read", ID: "read-inbox", Person: true, Whole: true, Summary: "Mark notices as seen"},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteInbox + "/read", ID: "read-inbox", Person: true, Whole: true, Summary: "Mark notices as seen"},
 		func(ctx context.Context, o *dispatch.Service, in *api.Body[InboxSeen]) error {
 			return o.Notifier.MarkRead(ctx, me(ctx).Name, in.Body.IDs)
 		})
-	HandleOrder(s, disp, tag, api.Operation{Method: "POST", Path: RouteInbox + "/{id}/confirm", ID: "confirm-notice", Person: true, Whole: true, Summary: "Confirm a notice, which ends its call"},
+	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteInbox + "/{id}/confirm", ID: "confirm-notice", Person: true, Whole: true, Summary: "Confirm a notice, which ends its call"},
 		func(ctx context.Context, o *dispatch.Service, in *api.PathID) error {
 			return o.Confirm(ctx, in.ID, me(ctx))
 		})
