@@ -25,12 +25,12 @@ func Assets(ctx context.Context, c *api.Client, f directory.Filter) (directory.I
 		"tag", f.Tag, "offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
 }
 
-// ImportEntries enters a table of "units", "persons" or "assets".
+// ImportEntries imports a table of "units", "persons" or "assets".
 func ImportEntries(ctx context.Context, c *api.Client, kind string, t TableImport) (directory.Imported, error) {
 	return api.Post[directory.Imported](ctx, c, api.Fill(RouteDirectory+"/{kind}/import", kind), t)
 }
 
-// UndoImport undoes such an import; without an ID, the latest.
+// UndoImport undoes an import, or the latest one if id is empty.
 func UndoImport(ctx context.Context, c *api.Client, kind, id string) (directory.Undone, error) {
 	return api.Post[directory.Undone](ctx, c, api.Fill(RouteDirectory+"/{kind}/import/undo", kind), ImportUndo{ID: id})
 }
@@ -50,7 +50,7 @@ func RemoveEntry(ctx context.Context, c *api.Client, kind, id string) error {
 	return c.Do(ctx, http.MethodDelete, api.Fill(RouteDirectory+"/{kind}/{id}", kind, id), nil)
 }
 
-// Duty returns who is on duty now, and in the week of a moment.
+// Duty returns the current shift, and the shifts of the week that contains the given time.
 func Duty(ctx context.Context, c *api.Client, week time.Time) (dispatch.Overview, error) {
 	return api.Get[dispatch.Overview](ctx, c, RouteDuty, api.Values("week", week.Format(time.RFC3339)))
 }
@@ -60,57 +60,57 @@ func SetRoster(ctx context.Context, c *api.Client, r duty.Roster) error {
 	return c.Do(ctx, http.MethodPut, RouteRoster, r)
 }
 
-// SwapDuty gives one post of one watch to somebody else.
+// SwapDuty assigns one post of one shift to another person.
 func SwapDuty(ctx context.Context, c *api.Client, s duty.Swap) error {
 	return c.Do(ctx, http.MethodPost, RouteSwaps, s)
 }
 
-// WriteDutyNote writes into the duty log.
+// WriteDutyNote adds a note to the duty log.
 func WriteDutyNote(ctx context.Context, c *api.Client, l DutyLine) error {
 	return c.Do(ctx, http.MethodPost, RouteDutyNotes, l)
 }
 
-// FinishDutyNote says that what was handed over is done.
+// FinishDutyNote marks a handover note as done.
 func FinishDutyNote(ctx context.Context, c *api.Client, id, outcome string) error {
 	return c.Do(ctx, http.MethodPost, api.Fill(RouteDutyNoteDone, id), DutyRemark{outcome})
 }
 
-// Channels lists the channels of notification.
+// Channels lists the notification channels.
 func Channels(ctx context.Context, c *api.Client) ([]notify.Standing, error) {
 	return api.Get[[]notify.Standing](ctx, c, RouteChannels, nil)
 }
 
-// SaveChannel enters a channel, or changes it.
+// SaveChannel adds or changes a channel.
 func SaveChannel(ctx context.Context, c *api.Client, channel notify.Channel) error {
 	return c.Do(ctx, http.MethodPost, RouteChannels, channel)
 }
 
-// RemoveChannel removes one.
+// RemoveChannel removes a channel.
 func RemoveChannel(ctx context.Context, c *api.Client, name string) error {
 	return c.Do(ctx, http.MethodDelete, api.Fill(RouteChannel, name), nil)
 }
 
-// NotifyRules returns what goes which way, and when.
+// NotifyRules returns the rules that route notifications to channels.
 func NotifyRules(ctx context.Context, c *api.Client) (notify.Rules, error) {
 	return api.Get[notify.Rules](ctx, c, RouteNotifyRules, nil)
 }
 
-// SetNotifyRules changes that.
+// SetNotifyRules replaces the notification rules.
 func SetNotifyRules(ctx context.Context, c *api.Client, r notify.Rules) error {
 	return c.Do(ctx, http.MethodPut, RouteNotifyRules, r)
 }
 
-// SendTestNotice sends a test, and returns its notices.
+// SendTestNotice sends a test notification, and returns its notices.
 func SendTestNotice(ctx context.Context, c *api.Client, t dispatch.Test) ([]*notify.Notice, error) {
 	return api.Post[[]*notify.Notice](ctx, c, RouteNotifyTests, t)
 }
 
-// Notices says what became of messages.
+// Notices returns notices with their delivery status.
 func Notices(ctx context.Context, c *api.Client, f dispatch.Filter) (dispatch.Receipts, error) {
 	return api.Get[dispatch.Receipts](ctx, c, RouteNotices, api.Values("only", f.Only, "key", f.Key, "offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit)))
 }
 
-// ConfirmNotice confirms a notice for somebody who was reached another way.
+// ConfirmNotice confirms a notice on behalf of a person who was reached in another way.
 func ConfirmNotice(ctx context.Context, c *api.Client, id, how string) error {
 	return c.Do(ctx, http.MethodPost, api.Fill(RouteNoticeConfirm, id), DutyRemark{how})
 }

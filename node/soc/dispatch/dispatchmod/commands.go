@@ -175,7 +175,7 @@ func directoryTemplateCommand() command.Command {
 					_, err = f.Env.Stdout.Write(content)
 					return err
 				}
-				file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // it may be the table that somebody has filled in
+				file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // do not overwrite a table that may have been filled in
 				if err != nil {
 					return err
 				}
@@ -207,7 +207,7 @@ func directoryExportCommand() command.Command {
 		})
 }
 
-// parseDutyTime reads a day, or a day and a time, as rosters count them.
+// parseDutyTime parses a date, or a date and a time, in the rosters' time zone.
 func parseDutyTime(text string) (time.Time, error) {
 	if text == "now" {
 		return time.Now(), nil
@@ -404,7 +404,7 @@ func notifyConfirmCommand() command.Command {
 	})
 }
 
-// kindCommand is a command whose first argument says which list of the directory is meant.
+// kindCommand returns a command whose first argument selects a list of the directory.
 func kindCommand(name, args string, minArgs, maxArgs int, summary, help string, declare func(*command.Flags) command.Action) command.Command {
 	return command.ForNode(name, args, minArgs, maxArgs, summary, help, func(f *command.Flags) command.Action {
 		do := declare(f)

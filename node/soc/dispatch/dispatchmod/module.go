@@ -94,13 +94,14 @@ func commands() []command.Command {
 	)
 }
 
-// LookupAddress tells what stands at an address, and whether it is the site's own.
+// LookupAddress returns the name of the asset at an address, and reports whether the address belongs to the site.
 func (m *Module) LookupAddress(a netip.Addr) (asset string, inside bool) {
 	known := m.Service.Asset(m.Site, a.String())
 	return known.Name, known.Name != "" || known.Unit != "" || a.IsPrivate() || a.IsLoopback() || m.enrich.Home(a)
 }
 
-// commitDirectory returns when the records are in the ledger, from where they climb like any other.
+// commitDirectory writes directory records to the ledger and waits for the commit. From there they are replicated
+// upward like any other record.
 func (m *Module) commitDirectory(ctx context.Context, filings [][]byte) error {
 	var job ingest.Job
 	for _, body := range filings {
@@ -116,7 +117,7 @@ func (m *Module) commitDirectory(ctx context.Context, filings [][]byte) error {
 	return err
 }
 
-// CanNotify tells whether the site has a duty roster and a channel that is on.
+// CanNotify reports whether the site has a duty roster and an enabled channel.
 func (m *Module) CanNotify() (bool, error) {
 	channels, err := m.Service.Notifier.Channels()
 	if err != nil {

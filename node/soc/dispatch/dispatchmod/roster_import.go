@@ -34,7 +34,7 @@ type RosterImport struct {
 	Trial   bool          `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
-// rosterJSON decodes a file that is JSON and no table; it returns nil for any other.
+// rosterJSON decodes a roster file in JSON. It returns nil for any other file, such as a table.
 func rosterJSON(content []byte) (*duty.Roster, error) {
 	if start := document.Fold(fmt.Sprintf("%.64s", document.PlainText(content))); !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
 		return nil, nil
@@ -109,7 +109,7 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 				if err != nil {
 					return command.Usagef("read %s: %v", f.Args[0], err)
 				}
-				if f.WillPrompt() && !request.Trial && f.Args[0] != "-" { // standard input has ended, and holds no answer
+				if f.WillPrompt() && !request.Trial && f.Args[0] != "-" { // standard input has been consumed, so it cannot hold a confirmation
 					overview, err := Duty(ctx, c, time.Now())
 					if err == nil && overview.Roster != nil {
 						err = f.Confirm("%s will replace the present duty roster for the days that it covers.", f.Args[0])
@@ -118,7 +118,7 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 						return err
 					}
 				}
-				if r != nil && !request.Trial { // nodes of earlier releases take this too
+				if r != nil && !request.Trial { // nodes of earlier releases support this route too
 					return SetRoster(ctx, c, *r)
 				}
 				done, err := ImportRoster(ctx, c, request)

@@ -16,13 +16,14 @@ import (
 	"fengsui/node/soc/dispatch"
 )
 
-// Routes of the directory. Below RouteDirectory lie /units, /persons and /assets, each with /{id}, /import, /import/undo, /export and /template.
+// These are the routes of the directory. RouteDirectory has /units, /persons and /assets below it, each with /{id},
+// /import, /import/undo, /export and /template.
 const (
 	RouteDirectory = api.Prefix + "/directory"
 	RouteAssets    = api.Prefix + "/assets"
 )
 
-// TableBytesMax is the largest file that an import takes.
+// TableBytesMax is the size limit of an imported file.
 const TableBytesMax = 12 << 20
 
 // TableImport is a file with entries of the directory.
@@ -35,19 +36,19 @@ type TableImport struct {
 	Trial      bool          `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
-// ImportUndo names an import.
+// ImportUndo identifies the import to undo.
 type ImportUndo struct {
 	ID string `json:"id,omitempty" maxLength:"64" doc:"the undo of its answer; none: the latest of this kind"`
 }
 
-// TableExport asks for a file with the entries.
+// TableExport is a request to export entries as a file.
 type TableExport struct {
 	Format   string `json:"format" enum:"csv,xlsx"`
 	Language string `json:"language,omitempty" enum:"zh,en"`
 	Site     string `json:"site,omitempty" maxLength:"12" doc:"one below, instead of this one"`
 }
 
-// HandleWithService is answers, with the office at hand and its errors in the API's words.
+// HandleWithService is like api.Handle, but passes the dispatch service to f and converts store errors to API problems.
 func HandleWithService[I, O any](s *api.Router, disp *dispatch.Service, tag string, o api.Operation, f func(context.Context, *dispatch.Service, *I) (O, error)) {
 	api.Handle(s, tag, o, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, disp, in)
@@ -55,7 +56,7 @@ func HandleWithService[I, O any](s *api.Router, disp *dispatch.Service, tag stri
 	})
 }
 
-// HandleNoContent is HandleWithService for a route that answers nothing.
+// HandleNoContent is like HandleWithService, for a route without a response body.
 func HandleNoContent[I any](s *api.Router, disp *dispatch.Service, tag string, o api.Operation, f func(context.Context, *dispatch.Service, *I) error) {
 	HandleWithService(s, disp, tag, o, func(ctx context.Context, o *dispatch.Service, in *I) (struct{}, error) {
 		return struct{}{}, f(ctx, o, in)
@@ -79,7 +80,8 @@ func directoryRoutes(s *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, o *dispatch.Service, _ *api.NoInput) (directory.Inventory, error) {
 			return o.OwnAssets(&api.CallerOf(ctx).Session.Account)
 		})
-	// Units and persons say who may sign and who sees whose tickets, so they are kept by who keeps the accounts.
+	// Units and persons determine who may sign and who sees which tickets, so changing them needs the right to manage
+	// accounts.
 	entryRoutes(s, disp, tag, "unit", user.RightUsers, func(o *dispatch.Service) *directory.Units { return o.Directory.Units })
 	entryRoutes(s, disp, tag, "person", user.RightUsers, func(o *dispatch.Service) *directory.Persons { return o.Directory.Persons })
 	entryRoutes(s, disp, tag, "asset", user.RightTriage, func(o *dispatch.Service) *directory.Assets { return o.Directory.Assets })

@@ -13,7 +13,7 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Routes of the duty room, and of how people are told.
+// These are the routes for duty and notification.
 const (
 	RouteDuty         = api.Prefix + "/duty"
 	RouteRoster       = RouteDuty + "/roster"
@@ -30,18 +30,18 @@ const (
 	RouteInbox         = api.Prefix + "/me/inbox"
 )
 
-// DutyLine is what somebody writes into the duty log.
+// DutyLine is a new entry of the duty log.
 type DutyLine struct {
 	Kind string `json:"kind" enum:"log,handover,takeover"`
 	Text string `json:"text,omitempty" maxLength:"1000"`
 }
 
-// DutyRemark says how a matter or a call has ended.
+// DutyRemark describes how a handover item or a call has ended.
 type DutyRemark struct {
 	Text string `json:"text" minLength:"1" maxLength:"500"`
 }
 
-// InboxSeen names notices that somebody has seen.
+// InboxSeen lists the notices that a user has read.
 type InboxSeen struct {
 	IDs []string `json:"ids" maxItems:"200"`
 }
@@ -51,7 +51,7 @@ type remarkOn struct {
 	Body DutyRemark
 }
 
-// callerName is the caller, as a line of a log names them.
+// callerName returns the caller's name as it appears in the duty log.
 func callerName(ctx context.Context) string {
 	if s := api.CallerOf(ctx).Session; s != nil {
 		return cmp.Or(s.Account.Full, s.Account.Name)
