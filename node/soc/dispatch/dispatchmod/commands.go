@@ -231,7 +231,7 @@ func dutyShowCommand() command.Command {
 				return err
 			}
 			overview, err := Duty(ctx, c, within)
-			return command.Present(f, overview, err, dispatchtext.For(f.Env.Stdout).Board)
+			return command.Present(f, overview, err, dispatchtext.For(f.Env.Stdout).Overview)
 		}
 	})
 }

@@ -32,7 +32,7 @@ func For(w io.Writer) Printer {
 	return Printer{terminal.PrinterOf(w), w}
 }
 
-func (p Printer) written(t *terminal.Table) string {
+func (p Printer) render(t *terminal.Table) string {
 	if t.Len() == 0 {
 		_ = t.Print(p.out) // it writes nothing, and notes that the list is empty
 		return ""
@@ -42,10 +42,10 @@ func (p Printer) written(t *terminal.Table) string {
 	return b.String()
 }
 
-func minute(t time.Time) string { return beijing.Format(t, "01-02 15:04") }
+func formatMinute(t time.Time) string { return beijing.Format(t, "01-02 15:04") }
 
-// namer returns what puts names in the place of IDs and stored roles.
-func namer(c dispatch.Contacts) func(kind string, ids ...string) string {
+// nameResolver returns what puts names in the place of IDs and stored roles.
+func nameResolver(c dispatch.Contacts) func(kind string, ids ...string) string {
 	names := map[[2]string]string{}
 	for _, u := range c.Units {
 		names[[2]string{"unit", u.ID}] = u.Name
@@ -67,7 +67,7 @@ func namer(c dispatch.Contacts) func(kind string, ids ...string) string {
 
 // Units lists them.
 func (p Printer) Units(c dispatch.Contacts) string {
-	t, name := terminal.NewTable("id", "version", "unit", "within", "filing", "networks", "roles"), namer(c)
+	t, name := terminal.NewTable("id", "version", "unit", "within", "filing", "networks", "roles"), nameResolver(c)
 	for _, u := range c.Units {
 		filing := "whole"
 		if slices.Contains(c.Unfiled, u.ID) {
@@ -75,32 +75,32 @@ func (p Printer) Units(c dispatch.Contacts) string {
 		}
 		t.Row(u.ID, u.Version, u.Name, name("unit", u.Parent), terminal.Word(filing), strings.Join(u.Networks, ", "), name("role", u.Roles...))
 	}
-	return p.written(t)
+	return p.render(t)
 }
 
 // Persons lists them.
 func (p Printer) Persons(c dispatch.Contacts) string {
-	t, name := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles"), namer(c)
+	t, name := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles"), nameResolver(c)
 	for _, x := range c.Persons {
-		t.Row(x.ID, x.Version, x.Name, name("unit", x.Unit), x.Phone, x.Mail, x.Account, p.filed(x.Filed), name("person", x.Deputy), name("role", x.Roles...))
+		t.Row(x.ID, x.Version, x.Name, name("unit", x.Unit), x.Phone, x.Mail, x.Account, p.filingRole(x.Filed), name("person", x.Deputy), name("role", x.Roles...))
 	}
-	return p.written(t)
+	return p.render(t)
 }
 
-// filed words what a person is filed as. A unit's leader is not the leader of a shift.
-func (p Printer) filed(as string) string {
+// filingRole words what a person is filed as. A unit's leader is not the leader of a shift.
+func (p Printer) filingRole(as string) string {
 	return i18n.Printer{Language: p.Language, Context: "directory"}.T(as)
 }
 
 // Roles lists those that the site has to fill, or that somebody holds.
 func (p Printer) Roles(c dispatch.Contacts) string {
-	t, name := terminal.NewTable("role", "stored as", "lacks", "held by"), namer(c)
+	t, name := terminal.NewTable("role", "stored as", "lacks", "held by"), nameResolver(c)
 	for _, r := range c.Roles {
 		if r.Ours || len(r.Persons) > 0 {
 			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Lack], terminal.Cut(name("person", r.Persons...), 60))
 		}
 	}
-	return p.written(t)
+	return p.render(t)
 }
 
 // Assets lists a page of them.
@@ -117,11 +117,11 @@ func (p Printer) Assets(found directory.Inventory) string {
 		}
 		t.Row(f.Site.String(), a.ID, a.IP, a.Name, a.Type, a.System, a.Place, f.Unit, a.Owner, strings.Join(marks, ", "))
 	}
-	return p.written(t) + p.Sprintf("%d of %d\n", len(found.Assets), found.Total)
+	return p.render(t) + p.Sprintf("%d of %d\n", len(found.Assets), found.Total)
 }
 
-// Board writes the week's watches and the log.
-func (p Printer) Board(b dispatch.Overview) string {
+// Overview writes the week's watches and the log.
+func (p Printer) Overview(b dispatch.Overview) string {
 	watches := b.Watches
 	if b.Now != nil && b.Now.Start.Before(b.Monday) {
 		watches = append([]duty.Watch{*b.Now}, watches...)
@@ -132,10 +132,10 @@ func (p Printer) Board(b dispatch.Overview) string {
 	}
 	log := terminal.NewTable("id", "at", "kind", "by", "text", "done")
 	for _, n := range b.Notes {
-		log.Row(n.ID, minute(n.At), terminal.Word(n.Kind), n.By, n.Text, n.Outcome)
+		log.Row(n.ID, formatMinute(n.At), terminal.Word(n.Kind), n.By, n.Text, n.Outcome)
 	}
 	if log.Len() > 0 {
-		out += "\n" + p.written(log)
+		out += "\n" + p.render(log)
 	}
 	return out
 }
@@ -150,7 +150,7 @@ func (p Printer) weekday(t time.Time) string {
 func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
 	week := terminal.NewTable(append([]string{"", "from", "shift"}, duty.Posts()...)...)
 	for _, w := range watches {
-		row := []any{" ", p.weekday(w.Start) + " " + minute(w.Start), w.Shift, "", "", "", ""}
+		row := []any{" ", p.weekday(w.Start) + " " + formatMinute(w.Start), w.Shift, "", "", "", ""}
 		if now != nil && w.Start.Equal(now.Start) {
 			row[0] = p.T("now")
 		}
@@ -159,7 +159,7 @@ func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
 		}
 		week.Row(row...)
 	}
-	return p.written(week)
+	return p.render(week)
 }
 
 // Channels lists them.
@@ -171,7 +171,7 @@ func (p Printer) Channels(list []notify.Standing) string {
 		}
 		t.Row(s.Channel.ID, terminal.Word(s.Channel.Kind), s.Channel.Address, terminal.Word(fmt.Sprint(!s.Channel.Off)), s.Accepted, s.Waiting, s.Failed, s.Error)
 	}
-	return p.written(t)
+	return p.render(t)
 }
 
 // Receipts writes each notice, and below it whom it reached how.
@@ -180,8 +180,8 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 	line := func(format string, args ...any) {
 		b.WriteString(strings.TrimRight(terminal.Clean(p.Sprintf(format, args...)), " ") + "\n")
 	}
-	way := func(at time.Time, who, channel, state, why string) {
-		line("  %s  %s %s %s  %s", minute(at), terminal.Pad(who, 10), terminal.Pad(channel, 10), terminal.Pad(p.T(state), 8), p.Message(why))
+	deliveryLine := func(at time.Time, who, channel, state, why string) {
+		line("  %s  %s %s %s  %s", formatMinute(at), terminal.Pad(who, 10), terminal.Pad(channel, 10), terminal.Pad(p.T(state), 8), p.Message(why))
 	}
 	inbox := p.T("inbox")
 	for _, n := range r.Notices {
@@ -194,9 +194,9 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 			names := map[string]string{}
 			for _, p := range round.People {
 				if names[p.Person] = p.Name; !p.Read.IsZero() {
-					way(p.Read, p.Name, inbox, "read", "")
+					deliveryLine(p.Read, p.Name, inbox, "read", "")
 				} else if p.Account != "" && !round.At.IsZero() {
-					way(round.At, p.Name, inbox, "unread", "")
+					deliveryLine(round.At, p.Name, inbox, "unread", "")
 				}
 			}
 			names[""] = p.T("all")
@@ -206,11 +206,11 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 				} else if d.Summary {
 					d.Error = "in a summary"
 				}
-				way(d.At, names[d.Person], d.Channel, d.State, d.Error)
+				deliveryLine(d.At, names[d.Person], d.Channel, d.State, d.Error)
 			}
 		}
 		if a := n.Answer; a != nil {
-			line("  %s  confirmed by %s  %s", minute(a.At), a.By, a.Note)
+			line("  %s  confirmed by %s  %s", formatMinute(a.At), a.By, a.Note)
 		}
 	}
 	if len(r.Notices) < r.Total || r.Total == 0 {
