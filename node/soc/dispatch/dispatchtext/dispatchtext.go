@@ -1,4 +1,5 @@
-// Package dispatchtext writes a site's directory, duty roster and receipts for a terminal. It asks no node.
+// Package dispatchtext formats a site's directory, duty roster and delivery receipts for a terminal. It does not
+// contact a node.
 package dispatchtext
 
 import (
@@ -20,7 +21,8 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Printer writes for one reader. The commands of directory, duty and notification share their translations.
+// Printer formats text in one reader's language. The directory, duty and notification commands share their
+// translations.
 type Printer struct {
 	i18n.Printer
 	out io.Writer
@@ -34,17 +36,17 @@ func For(w io.Writer) Printer {
 
 func (p Printer) render(t *terminal.Table) string {
 	if t.Len() == 0 {
-		_ = t.Print(p.out) // it writes nothing, and notes that the list is empty
+		_ = t.Print(p.out) // prints nothing, but records that the list is empty
 		return ""
 	}
 	var b strings.Builder
-	_ = t.Print(localize.WithLanguageOf(p.out, &b)) // a Builder takes everything
+	_ = t.Print(localize.WithLanguageOf(p.out, &b)) // writing to a Builder cannot fail
 	return b.String()
 }
 
 func formatMinute(t time.Time) string { return beijing.Format(t, "01-02 15:04") }
 
-// nameResolver returns what puts names in the place of IDs and stored roles.
+// nameResolver returns a function that replaces IDs and stored role names with display names.
 func nameResolver(c dispatch.Contacts) func(kind string, ids ...string) string {
 	names := map[[2]string]string{}
 	for _, u := range c.Units {
@@ -65,7 +67,7 @@ func nameResolver(c dispatch.Contacts) func(kind string, ids ...string) string {
 	}
 }
 
-// Units lists them.
+// Units formats the list of units.
 func (p Printer) Units(c dispatch.Contacts) string {
 	t, name := terminal.NewTable("id", "version", "unit", "within", "filing", "networks", "roles"), nameResolver(c)
 	for _, u := range c.Units {
@@ -78,7 +80,7 @@ func (p Printer) Units(c dispatch.Contacts) string {
 	return p.render(t)
 }
 
-// Persons lists them.
+// Persons formats the list of persons.
 func (p Printer) Persons(c dispatch.Contacts) string {
 	t, name := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles"), nameResolver(c)
 	for _, x := range c.Persons {
@@ -87,12 +89,13 @@ func (p Printer) Persons(c dispatch.Contacts) string {
 	return p.render(t)
 }
 
-// filingRole words what a person is filed as. A unit's leader is not the leader of a shift.
+// filingRole translates the role under which a person is filed. It uses its own context, because a unit's leader is not
+// the leader of a shift.
 func (p Printer) filingRole(as string) string {
 	return i18n.Printer{Language: p.Language, Context: "directory"}.T(as)
 }
 
-// Roles lists those that the site has to fill, or that somebody holds.
+// Roles formats the roles that the site must fill or that have a holder.
 func (p Printer) Roles(c dispatch.Contacts) string {
 	t, name := terminal.NewTable("role", "stored as", "lacks", "held by"), nameResolver(c)
 	for _, r := range c.Roles {
@@ -103,7 +106,7 @@ func (p Printer) Roles(c dispatch.Contacts) string {
 	return p.render(t)
 }
 
-// Assets lists a page of them.
+// Assets formats a page of assets.
 func (p Printer) Assets(found directory.Inventory) string {
 	t := terminal.NewTable("site", "id", "ip", "name", "type", "system", "place", "unit", "owner", "marks")
 	for _, f := range found.Assets {
@@ -120,7 +123,7 @@ func (p Printer) Assets(found directory.Inventory) string {
 	return p.render(t) + p.Sprintf("%d of %d\n", len(found.Assets), found.Total)
 }
 
-// Overview writes the week's watches and the log.
+// Overview formats the week's shifts and the duty log.
 func (p Printer) Overview(b dispatch.Overview) string {
 	watches := b.Watches
 	if b.Now != nil && b.Now.Start.Before(b.Monday) {
@@ -162,7 +165,7 @@ func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
 	return p.render(week)
 }
 
-// Channels lists them.
+// Channels formats the list of channels.
 func (p Printer) Channels(list []notify.Standing) string {
 	t := terminal.NewTable("name", "way", "address", "on", "accepted", "waiting", "failed", "last error")
 	for _, s := range list {
@@ -174,7 +177,7 @@ func (p Printer) Channels(list []notify.Standing) string {
 	return p.render(t)
 }
 
-// Receipts writes each notice, and below it whom it reached how.
+// Receipts formats each notice, followed by its deliveries.
 func (p Printer) Receipts(r dispatch.Receipts) string {
 	var b strings.Builder
 	line := func(format string, args ...any) {

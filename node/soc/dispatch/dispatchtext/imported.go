@@ -9,7 +9,8 @@ import (
 
 const changesShown = 20
 
-// Imported is the account of an import: how the file was read, the bad rows, what is replaced, and the counts. A typed entry has no row, and its author knows what it replaces.
+// Imported formats the result of an import: how the file was read, the bad rows, the replaced values, and the counts.
+// For a typed entry it omits the row number and the replaced values, which its author knows.
 func (p Printer) Imported(kind string, done directory.Imported, typed bool) string {
 	var b strings.Builder
 	if done.Table != nil {
@@ -51,7 +52,7 @@ func (p Printer) Imported(kind string, done directory.Imported, typed bool) stri
 	return b.String() + p.Sprintf("%d new, %d changed, %d as they were, %d bad\n", done.Added, done.Changed, done.Unchanged, done.Bad)
 }
 
-// Undone lists the entries that stay, and counts all.
+// Undone formats the result of undoing an import: the entries that remain, and the counts.
 func (p Printer) Undone(done directory.Undone) string {
 	var b strings.Builder
 	for _, r := range done.Refusals {

@@ -10,7 +10,7 @@ import (
 	"fengsui/node/soc/duty"
 )
 
-// RosterImported writes the account of a roster file.
+// RosterImported formats the result of importing a roster file.
 func (p Printer) RosterImported(done duty.Imported) string {
 	var out strings.Builder
 	if !done.Applied && len(done.Watches) > 0 {
