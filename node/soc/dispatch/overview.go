@@ -105,7 +105,7 @@ func (svc *Service) notifyRosterGaps(ctx context.Context) error {
 	watches, err := svc.Duty.Watches(time.Now(), time.Now().Add(48*time.Hour))
 	var messages []notify.Message
 	for _, w := range watches {
-		open := slices.DeleteFunc(w.Seats, func(s duty.Seat) bool { return s.Person != "" })
+		open := slices.DeleteFunc(w.Holders, func(s duty.Seat) bool { return s.Person != "" })
 		if when := w.Start.Format("01-02 15:04 ") + w.Shift; len(open) > 0 {
 			messages = append(messages, notify.Message{
 				Key: fmt.Sprint("gap/", w.Start.Unix(), open), Kind: notify.KindDuty, To: []notify.Address{{Post: duty.Leader}}, Link: "/duty",
@@ -173,7 +173,7 @@ func (svc *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Noti
 	if len(m.To) == 0 {
 		m.To = []notify.Address{{Post: duty.Officer}}
 		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm { // Send returns the same error
-			for _, s := range w.Seats {
+			for _, s := range w.Holders {
 				m.To = append(m.To, notify.Address{Post: s.Post})
 			}
 		}

@@ -61,8 +61,8 @@ func parseWeekdays(cell string) (set weekdays) {
 	return set
 }
 
-// namedWeekdays is parseWeekdays where a date may stand as well, so that digits alone are no weekdays.
-func namedWeekdays(cell string) weekdays {
+// parseNamedWeekdays is parseWeekdays where a date may stand as well, so that digits alone are no weekdays.
+func parseNamedWeekdays(cell string) weekdays {
 	if !strings.ContainsFunc(cell, unicode.IsLetter) || strings.ContainsAny(cell, "日号") && strings.ContainsFunc(cell, unicode.IsDigit) {
 		return 0
 	}
@@ -95,12 +95,12 @@ func parseDays(cell string, near time.Time) (days []time.Time, err error) {
 			return nil, err
 		case last.Before(first):
 			return nil, errors.New("the range ends before it begins")
-		case time.Since(first).Abs() > kept || time.Until(last) > kept:
-			return nil, fmt.Errorf("%s is more than 400 days from today", date(last))
+		case time.Since(first).Abs() > retention || time.Until(last) > retention:
+			return nil, fmt.Errorf("%s is more than 400 days from today", formatDate(last))
 		case len(days)+int(last.Sub(first)/day) >= daysMax:
 			return nil, fmt.Errorf("more than %d days", daysMax)
 		case named != nil && !parseWeekdays(named[0]).has(first):
-			return nil, wrongWeekday(first)
+			return nil, weekdayMismatch(first)
 		}
 		for near = first; !near.After(last); near = near.Add(day) {
 			days = append(days, near)
@@ -110,8 +110,8 @@ func parseDays(cell string, near time.Time) (days []time.Time, err error) {
 	return days, nil
 }
 
-func wrongWeekday(t time.Time) error {
-	return fmt.Errorf("%s is a %s: the date or the weekday is wrong", date(t), t.Weekday())
+func weekdayMismatch(t time.Time) error {
+	return fmt.Errorf("%s is a %s: the date or the weekday is wrong", formatDate(t), t.Weekday())
 }
 
 // parseDay reads one date. After another date in the same cell, its month may be left out too.
@@ -129,11 +129,11 @@ func parseDay(text string, near time.Time, follows bool) (time.Time, error) {
 		if err == nil && d.In(Zone).Format("15:04") != "00:00" {
 			err = errors.New("put the time of day in the column of hours (时间)")
 		}
-		return moment(date(d.Time), "00:00"), err
+		return timeAt(formatDate(d.Time), "00:00"), err
 	}
-	month, dayOfMonth := int(near.Month()), number(m[2])
+	month, dayOfMonth := int(near.Month()), atoiOrZero(m[2])
 	if m[1] != "" {
-		month = number(m[1])
+		month = atoiOrZero(m[1])
 	}
 	var best time.Time
 	for year := near.Year() - 1; year <= near.Year()+1; year++ {
@@ -147,25 +147,25 @@ func parseDay(text string, near time.Time, follows bool) (time.Time, error) {
 	return best, nil
 }
 
-func number(digits string) int {
+func atoiOrZero(digits string) int {
 	n, _ := strconv.Atoi(digits) // a pattern has matched them; none is 0
 	return n
 }
 
 const (
-	minutesADay = 24 * 60
-	unstated    = -1
+	minutesPerDay = 24 * 60
+	unstated      = -1
 )
 
-// hours is a shift as a table gives it. start and end are minutes of the day.
-type hours struct {
+// shiftHours is a shift as a table gives it. start and end are minutes of the day.
+type shiftHours struct {
 	name       string
 	start, end int
 }
 
-var noHours = hours{start: unstated, end: unstated}
+var noHours = shiftHours{start: unstated, end: unstated}
 
-func clock(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60) }
+func formatClock(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60) }
 
 const clockPattern = `(?:当[日天]|[次翌]日|第二天|next day)?\s*(凌晨|早[上晨]?|上午|中午|下午|晚上?)?\s*(\d{1,2})(?::(\d\d)(?::00)?|[点时](半|\d\d?)?分?|())\s*([ap]m)?`
 
@@ -175,9 +175,9 @@ var (
 	wholeDay   = regexp.MustCompile(`24\s*(小时|h)`)
 )
 
-// minutes reads the six groups of clockPattern.
-func minutes(m []string) (int, error) {
-	hour, minute := number(m[1]), number(m[2]+strings.ReplaceAll(m[3], "半", "30"))
+// parseClock reads the six groups of clockPattern.
+func parseClock(m []string) (int, error) {
+	hour, minute := atoiOrZero(m[1]), atoiOrZero(m[2]+strings.ReplaceAll(m[3], "半", "30"))
 	evening := strings.HasPrefix(m[0], "晚")
 	switch {
 	case hour == 12 && (evening || m[0] == "凌晨" || m[5] == "am"):
@@ -185,23 +185,23 @@ func minutes(m []string) (int, error) {
 	case hour < 12 && (evening || m[0] == "下午" || m[5] == "pm" || m[0] == "中午" && hour < 3):
 		hour += 12
 	}
-	if minute > 59 || hour*60+minute > minutesADay {
+	if minute > 59 || hour*60+minute > minutesPerDay {
 		return 0, errors.New("there is no such time of day")
 	}
-	return (hour*60 + minute) % minutesADay, nil
+	return (hour*60 + minute) % minutesPerDay, nil
 }
 
 // parseHours reads 白班, 08:00-20:00, 夜班（20:00—次日8:00） or 8点.
-func parseHours(cell string) (h hours, err error) {
+func parseHours(cell string) (h shiftHours, err error) {
 	h = noHours
 	text := wholeDay.ReplaceAllString(foldRange(cell), "全天")
 	if m := clockRange.FindStringSubmatch(text); m != nil {
 		var errEnd error
-		h.start, err = minutes(m[1:7])
-		h.end, errEnd = minutes(m[7:])
+		h.start, err = parseClock(m[1:7])
+		h.end, errEnd = parseClock(m[7:])
 		text, err = strings.Replace(text, m[0], "", 1), errors.Join(err, errEnd)
 	} else if m := clockAlone.FindStringSubmatch(text); m != nil && strings.ContainsAny(m[0], ":点时") {
-		h.start, err = minutes(m[1:])
+		h.start, err = parseClock(m[1:])
 		text = strings.TrimSuffix(text, m[0])
 	}
 	if strings.ContainsAny(strings.Trim(text, ": "), ":~") {
@@ -211,8 +211,8 @@ func parseHours(cell string) (h hours, err error) {
 	return h, err
 }
 
-// people finds the persons that a cell names.
-type people struct {
+// personFinder finds the persons that a cell names.
+type personFinder struct {
 	view   *directory.View
 	byName map[string][]*directory.Person
 }
@@ -221,8 +221,8 @@ func nameKey(name string) string {
 	return strings.ToLower(strings.Join(strings.Fields(document.Fold(name)), ""))
 }
 
-func peopleOf(v *directory.View) people {
-	p := people{v, map[string][]*directory.Person{}}
+func newPersonFinder(v *directory.View) personFinder {
+	p := personFinder{v, map[string][]*directory.Person{}}
 	for _, person := range v.Persons {
 		p.byName[nameKey(person.Name)] = append(p.byName[nameKey(person.Name)], person)
 	}
@@ -230,17 +230,17 @@ func peopleOf(v *directory.View) people {
 }
 
 var (
-	telephone = regexp.MustCompile(`(?:(?:电话|手机):?\s*)?\+?\d[\d -]{5,}\d`)
-	nobody    = []string{"", "-", "--", "—", "——", "/", "无", "休", "休息", "空", "空缺", "待定"}
+	telephone       = regexp.MustCompile(`(?:(?:电话|手机):?\s*)?\+?\d[\d -]{5,}\d`)
+	emptyCellValues = []string{"", "-", "--", "—", "——", "/", "无", "休", "休息", "空", "空缺", "待定"}
 )
 
 // wordsMax is how many words of a cell one name may have: a padded name has one for each character.
 const wordsMax = 4
 
 // find returns the IDs of those in a cell. Names may be padded, and followed by a telephone number, or by the person's unit or title.
-func (p people) find(cell string) (ids []string, err error) {
+func (p personFinder) find(cell string) (ids []string, err error) {
 	cell = document.Fold(strings.ReplaceAll(cell, "\n", "、"))
-	if slices.Contains(nobody, cell) {
+	if slices.Contains(emptyCellValues, cell) {
 		return nil, nil
 	}
 	if person := p.view.Person(cell); person != nil {
@@ -250,7 +250,7 @@ func (p people) find(cell string) (ids []string, err error) {
 		words := strings.FieldsFunc(part, func(r rune) bool { return strings.ContainsRune(" ():", r) })
 		for len(words) > 0 {
 			var id string
-			if id, words, err = p.next(words); err != nil {
+			if id, words, err = p.takeName(words); err != nil {
 				return nil, err
 			}
 			ids = append(ids, id)
@@ -262,8 +262,8 @@ func (p people) find(cell string) (ids []string, err error) {
 	return ids, nil
 }
 
-// next takes the longest name off the front of words.
-func (p people) next(words []string) (id string, rest []string, err error) {
+// takeName takes the longest name off the front of words.
+func (p personFinder) takeName(words []string) (id string, rest []string, err error) {
 	for n := min(len(words), wordsMax); n > 0; n-- {
 		name := strings.Join(words[:n], "")
 		found, rest := p.byName[nameKey(name)], words[n:]

@@ -29,7 +29,7 @@ const dayShift, nightShift = "day_shift", "night_shift"
 func Fields() []table.Field {
 	words := strings.Fields
 	return []table.Field{
-		{Name: "date", ZH: "日期", Aliases: words("值班日期 值守日期 起止日期 开始日期 起始日期 dates day from"), Example: date(time.Now().Add(day))},
+		{Name: "date", ZH: "日期", Aliases: words("值班日期 值守日期 起止日期 开始日期 起始日期 dates day from"), Example: formatDate(time.Now().Add(day))},
 		{Name: "until", ZH: "结束日期", Aliases: words("截止日期 终止日期 to")},
 		{Name: "weekday", ZH: "星期", Aliases: words("星期几 周几 weekdays")},
 		{Name: "shift", ZH: "班次", Aliases: words("班别 值班班次 班次名称"), Example: "全天"},
@@ -54,7 +54,7 @@ func Template(zh bool) [][]string {
 // personColumn is a column of names, with what its heading says about them.
 type personColumn struct {
 	post     string // "": the row's, or else officer
-	hours    hours
+	hours    shiftHours
 	weekdays weekdays
 	dates    string
 }
@@ -90,17 +90,17 @@ func cutPost(text string) (post, rest string) {
 	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyPair.ReplaceAllString(strings.Replace(text, m[0], "", 1), ""))
 }
 
-// headed is the beginning of the name of a field that is made from a heading.
-const headed = "persons:"
+// headingFieldPrefix is the beginning of the name of a field that is made from a heading.
+const headingFieldPrefix = "persons:"
 
-// columnOf understands headings such as 值班员2, 夜班带班领导, 白班（8:30-17:30）, 周一 and 1月4日.
-func columnOf(heading string) (c personColumn, ok bool) {
+// parseColumnHeading understands headings such as 值班员2, 夜班带班领导, 白班（8:30-17:30）, 周一 and 1月4日.
+func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	post, rest := cutPost(heading)
 	c = personColumn{post: post, hours: noHours}
 	if rest == "" {
 		return c, post != ""
 	}
-	if c.weekdays = namedWeekdays(rest); c.weekdays != 0 {
+	if c.weekdays = parseNamedWeekdays(rest); c.weekdays != 0 {
 		return c, true
 	}
 	if _, err := parseDays(rest, time.Now()); err == nil {
@@ -112,15 +112,15 @@ func columnOf(heading string) (c personColumn, ok bool) {
 	return c, err == nil && (shiftWord.MatchString(c.hours.name) || c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话"))
 }
 
-// withGroups adds headings of two rows, such as 白班 above 值班员. The reader joins only those that it knows.
-func withGroups(fields []table.Field) []table.Field {
+// withTwoRowHeadings adds headings of two rows, such as 白班 above 值班员. The reader joins only those that it knows.
+func withTwoRowHeadings(fields []table.Field) []table.Field {
 	for _, f := range fields {
 		if !slices.Contains(Posts(), f.Name) {
 			continue
 		}
 		words := append([]string{f.ZH}, f.Aliases...)
 		for _, shift := range []string{"白班", "夜班", "早班", "中班", "晚班"} {
-			group := table.Field{Name: headed + shift + f.ZH}
+			group := table.Field{Name: headingFieldPrefix + shift + f.ZH}
 			for _, word := range words {
 				group.Aliases = append(group.Aliases, shift+word)
 			}
@@ -130,8 +130,8 @@ func withGroups(fields []table.Field) []table.Field {
 	return fields
 }
 
-// survey returns the columns of a file. Errors are left to the reading proper: two headings for one field are none once each has its own.
-func survey(source *table.Source, o table.Options) []table.Column {
+// scanColumns returns the columns of a file. Errors are left to the reading proper: two headings for one field are none once each has its own.
+func scanColumns(source *table.Source, o table.Options) []table.Column {
 	summary, _ := source.Scan(table.Scanner{Options: o}, func(table.Row) error { return nil })
 	return summary.Columns
 }
@@ -142,24 +142,24 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	if err != nil {
 		return nil, nil, err
 	}
-	o := table.Options{Fields: withGroups(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
+	o := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
 	chosen := map[string]string{}
 	for heading, field := range mapping {
-		if !strings.HasPrefix(field, headed) { // a preview sends these back
+		if !strings.HasPrefix(field, headingFieldPrefix) { // a preview sends these back
 			o.Mapping[heading], chosen[document.Heading(heading)] = field, field
 		}
 	}
-	found := survey(source, o)
+	found := scanColumns(source, o)
 	if slices.ContainsFunc(found, func(c table.Column) bool { return c.Field == "shift" }) {
 		// 白班 is a cell here, and must not make its row look like headings.
 		o.Fields = slices.DeleteFunc(o.Fields, func(f table.Field) bool { return f.Name == dayShift || f.Name == nightShift })
-		found = survey(source, o)
+		found = scanColumns(source, o)
 	}
 	columns, shown := map[string]personColumn{}, map[string]string{}
 	for _, in := range found {
 		key := document.Heading(in.Heading)
 		field, isChosen := chosen[key]
-		c, ok := meaningOf(in.Heading, cmp.Or(in.Field, field), isChosen)
+		c, ok := classifyColumn(in.Heading, cmp.Or(in.Field, field), isChosen)
 		if !ok {
 			continue
 		}
@@ -168,15 +168,15 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 			o.Mapping[in.Heading] = "" // the reader takes one column for a field; rows are read by position
 			continue
 		}
-		columns[key], shown[key], o.Mapping[in.Heading] = c, cmp.Or(field, headed+in.Heading), headed+in.Heading
+		columns[key], shown[key], o.Mapping[in.Heading] = c, cmp.Or(field, headingFieldPrefix+in.Heading), headingFieldPrefix+in.Heading
 		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !isChosen {
 			shown[key] = c.post
 		}
-		o.Fields = append(o.Fields, table.Field{Name: headed + in.Heading})
+		o.Fields = append(o.Fields, table.Field{Name: headingFieldPrefix + in.Heading})
 	}
 	t, err := table.Read(content, o)
 	if err != nil && !errors.Is(err, table.ErrNoHeader) {
-		message, _, _ := strings.Cut(err.Error(), ", "+headed)
+		message, _, _ := strings.Cut(err.Error(), ", "+headingFieldPrefix)
 		return nil, nil, errors.New(message)
 	}
 	if _, named := columns[nameHeading]; named && len(t.Rows) > 0 && slices.ContainsFunc(t.Summary.Skipped, func(k table.Skip) bool {
@@ -187,16 +187,16 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	t.Summary.Fields = Fields()
 	for i, c := range t.Summary.Columns {
 		field := cmp.Or(shown[document.Heading(c.Heading)], c.Field)
-		if t.Summary.Columns[i].Field = field; strings.HasPrefix(field, headed) {
+		if t.Summary.Columns[i].Field = field; strings.HasPrefix(field, headingFieldPrefix) {
 			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: field, ZH: c.Heading})
 		}
 	}
 	return t, columns, err
 }
 
-// meaningOf says what a column of names is for. A heading that says more than its field counts, unless the user has chosen the field.
-func meaningOf(heading, field string, chosen bool) (personColumn, bool) {
-	c, understood := columnOf(heading)
+// classifyColumn says what a column of names is for. A heading that says more than its field counts, unless the user has chosen the field.
+func classifyColumn(heading, field string, chosen bool) (personColumn, bool) {
+	c, understood := parseColumnHeading(heading)
 	if !understood {
 		c = personColumn{hours: noHours}
 	}
@@ -210,7 +210,7 @@ func meaningOf(heading, field string, chosen bool) (personColumn, bool) {
 			c.hours.name = map[string]string{dayShift: "白班", nightShift: "夜班"}[field]
 		}
 	default:
-		return c, understood && !chosen && (field == "" || strings.HasPrefix(field, headed))
+		return c, understood && !chosen && (field == "" || strings.HasPrefix(field, headingFieldPrefix))
 	}
 	return c, true
 }

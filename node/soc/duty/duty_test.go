@@ -31,7 +31,7 @@ func TestWhoIsOnDuty(t *testing.T) {
 		expect := func(want string) {
 			t.Helper()
 			got := ""
-			for _, w := range sure(b.Watches(moment("2000-01-01", "03:00"), moment("2000-01-02", "21:00"))) {
+			for _, w := range sure(b.Watches(timeAt("2000-01-01", "03:00"), timeAt("2000-01-02", "21:00"))) {
 				got += fmt.Sprintf("%s-%s %s|", w.Start.Format("02.15"), w.End.Format("15"), w.Holder(Officer))
 			}
 			if got != want {
@@ -42,10 +42,10 @@ func TestWhoIsOnDuty(t *testing.T) {
 		sure(0, b.SetRoster(ctx, Roster{From: "1999-12-31", Shifts: []Shift{officers("20:00", "罗文斌", ""), officers("08:00", "lin", "陈志远")}}))
 		expect("31.20-08 luo|01.08-20 chen|01.20-08 |02.08-20 lin|02.20-08 luo|")
 
-		sure(0, b.Swap(ctx, Swap{moment("2000-01-02", "01:00"), Officer, "周建民"}))
+		sure(0, b.Swap(ctx, Swap{timeAt("2000-01-02", "01:00"), Officer, "周建民"}))
 		for _, id := range []string{"luo", "lin"} { // one has a deputy, one has none
 			p := *sure(people.View()).Person(id)
-			p.Back = moment("2000-01-05", "00:00")
+			p.Back = timeAt("2000-01-05", "00:00")
 			sure(people.Persons.Save(ctx, p))
 		}
 		expect("31.20-08 luo|01.08-20 chen|01.20-08 zhou|02.08-20 |02.20-08 zheng|")
@@ -54,7 +54,7 @@ func TestWhoIsOnDuty(t *testing.T) {
 		expect("31.20-08 luo|01.08-20 chen|01.20-09 zhou|02.09-09 chen|")
 
 		for what, err := range map[string]error{
-			"a swap of the past":   b.Swap(ctx, Swap{moment("2000-01-01", "01:00"), Officer, "chen"}),
+			"a swap of the past":   b.Swap(ctx, Swap{timeAt("2000-01-01", "01:00"), Officer, "chen"}),
 			"a post there is not":  b.Swap(ctx, Swap{time.Now(), Leader, "chen"}),
 			"a roster of the past": b.SetRoster(ctx, Roster{From: "1999-12-31", Shifts: []Shift{officers("08:00")}}),
 			"a stranger":           b.SetRoster(ctx, Roster{From: "2000-02-01", Shifts: []Shift{officers("08:00", "nobody")}}),

@@ -29,14 +29,14 @@ type Imported struct {
 
 // Import puts a table in force, or nothing of it when a row is bad. A table of weekdays repeats from today on, like a roster of SetRoster.
 // A table of dates sets those days, and leaves all others as they were planned.
-func (b *Service) Import(ctx context.Context, content []byte, mapping table.Mapping, trial bool) (Imported, error) {
+func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Mapping, dryRun bool) (Imported, error) {
 	out := Imported{Watches: []Watch{}, Faults: []Fault{}, Notes: []string{}}
 	if len(content) > TableBytesMax {
 		return out, docstore.Invalidf("a roster table has at most %d MiB", TableBytesMax>>20)
 	}
-	v, errPeople := b.people()
-	swaps, errSwaps := b.swaps.All()
-	all, err := b.rosters.All()
+	v, errPeople := svc.people()
+	swaps, errSwaps := svc.swaps.All()
+	all, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
 		return out, err
 	}
@@ -51,50 +51,50 @@ func (b *Service) Import(ctx context.Context, content []byte, mapping table.Mapp
 	if ignored := t.Summary.Ignored(); ignored != nil {
 		out.Notes = append(out.Notes, "columns that are not used: "+strings.Join(ignored, ", "))
 	}
-	s, rosters, faults := plan(t, columns, v, all)
+	s, rosters, faults := planRosters(t, columns, v, all)
 	if out.Faults = append(out.Faults, faults...); len(faults) > 0 {
 		return out, nil
 	}
 	next := s.merge(all, rosters)
 	out.Roster, out.Weekly = rosters[0], s.weekly
 	out.Watches = s.watches(v, next, swaps)
-	if out.Notes = append(out.Notes, s.notes...); trial {
+	if out.Notes = append(out.Notes, s.notes...); dryRun {
 		return out, nil
 	}
-	err = b.replace(ctx, all, next, fmt.Sprintf("roster %s to %s", date(s.days[0]), date(s.days[len(s.days)-1])))
+	err = svc.replace(ctx, all, next, fmt.Sprintf("roster %s to %s", formatDate(s.days[0]), formatDate(s.days[len(s.days)-1])))
 	out.Applied = err == nil
 	return out, err
 }
 
 // ImportRoster is SetRoster with the account of an import, which shows the first week.
-func (b *Service) ImportRoster(ctx context.Context, r Roster, trial bool) (Imported, error) {
-	if len(r.Shifts) > shiftsMax || slices.ContainsFunc(r.Shifts, Shift.outOfBounds) { // inside a file, the API's schema has not seen it
+func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Imported, error) {
+	if len(r.Shifts) > shiftsMax || slices.ContainsFunc(r.Shifts, Shift.exceedsLimits) { // inside a file, the API's schema has not seen it
 		return Imported{}, docstore.Invalidf("a roster has at most %d shifts, each with a name of 1 to 32 characters and at most %d persons for a post", shiftsMax, turnMax)
 	}
-	v, errPeople := b.people()
-	swaps, errSwaps := b.swaps.All()
-	all, err := b.rosters.All()
+	v, errPeople := svc.people()
+	swaps, errSwaps := svc.swaps.All()
+	all, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
 		return Imported{}, err
 	}
-	if err = r.check(v, len(all) == 0); err == nil && !trial {
-		err = b.SetRoster(ctx, r)
+	if err = r.check(v, len(all) == 0); err == nil && !dryRun {
+		err = svc.SetRoster(ctx, r)
 	}
 	if err != nil {
 		return Imported{}, err
 	}
-	from := moment(r.From, r.Shifts[0].Start)
+	from := timeAt(r.From, r.Shifts[0].Start)
 	week := watchesOf(v, map[string]*Roster{r.From: &r}, swaps, from, from.Add(7*day))
-	return Imported{Roster: &r, Watches: week, Applied: !trial, Faults: []Fault{}, Notes: []string{}}, nil
+	return Imported{Roster: &r, Watches: week, Applied: !dryRun, Faults: []Fault{}, Notes: []string{}}, nil
 }
 
-func (s Shift) outOfBounds() bool {
+func (s Shift) exceedsLimits() bool {
 	return s.Name == "" || utf8.RuneCountInString(s.Name) > 32 || slices.ContainsFunc(s.Turns, func(t Assignment) bool { return len(t.Persons) > turnMax })
 }
 
-// plan returns at least one roster, or at least one fault.
-func plan(t *table.Table, columns map[string]personColumn, v *directory.View, all map[string]*Roster) (*schedule, []*Roster, []Fault) {
-	r := rowReader{people: peopleOf(v), columns: columns, skipped: t.Summary.Skipped, near: time.Now()}
+// planRosters returns at least one roster, or at least one fault.
+func planRosters(t *table.Table, columns map[string]personColumn, v *directory.View, all map[string]*Roster) (*schedule, []*Roster, []Fault) {
+	r := rowReader{people: newPersonFinder(v), columns: columns, skipped: t.Summary.Skipped, near: time.Now()}
 	for _, row := range t.Rows {
 		if r.read(row); len(r.faults) == faultsMax {
 			return nil, nil, r.faults
@@ -109,14 +109,14 @@ func plan(t *table.Table, columns map[string]personColumn, v *directory.View, al
 	if len(posts) == 0 && len(r.faults) == 0 {
 		return nil, nil, []Fault{{Text: "the table names nobody: it needs a column such as 值班员 or 带班领导, with persons in it"}}
 	}
-	today := date(time.Now())
+	today := formatDate(time.Now())
 	s, present := &schedule{fail: r.fail}, cmp.Or(inForce(all, today), &Roster{})
 	s.fillHours(r.entries, present)
 	if s.fill(r.entries, present); len(r.faults) > 0 {
 		return nil, nil, r.faults
 	}
-	if past := slices.IndexFunc(s.days, func(d time.Time) bool { return date(d) >= today }); past < 0 {
-		return nil, nil, []Fault{{Text: "the table ended on " + date(s.days[len(s.days)-1]) + ": who was on duty before today is not changed"}}
+	if past := slices.IndexFunc(s.days, func(d time.Time) bool { return formatDate(d) >= today }); past < 0 {
+		return nil, nil, []Fault{{Text: "the table ended on " + formatDate(s.days[len(s.days)-1]) + ": who was on duty before today is not changed"}}
 	} else if past > 0 && len(all) > 0 {
 		s.days = s.days[past:]
 		s.note("days before today are left as they were: %d", past)
@@ -132,22 +132,22 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 		next = map[string]*Roster{}
 	}
 	for _, d := range s.days {
-		set[date(d)] = true
+		set[formatDate(d)] = true
 	}
-	oldest := cmp.Or(inForce(all, date(time.Now().Add(-kept))), &Roster{}).From
+	oldest := cmp.Or(inForce(all, formatDate(time.Now().Add(-retention))), &Roster{}).From
 	maps.DeleteFunc(next, func(from string, _ *Roster) bool {
 		return set[from] || from < oldest || s.weekly && from > rosters[0].From
 	})
 	for _, r := range rosters {
 		next[r.From] = r
-		after := date(moment(r.From, "00:00").AddDate(0, 0, r.length()))
+		after := formatDate(timeAt(r.From, "00:00").AddDate(0, 0, r.length()))
 		if s.weekly || set[after] || all[after] != nil {
 			continue
 		}
 		if old := inForce(all, after); old != nil {
-			next[after] = old.resumed(after)
+			next[after] = old.resumedFrom(after)
 		} else {
-			next[after] = r.vacated(after)
+			next[after] = r.vacatedFrom(after)
 		}
 	}
 	if s.weekly {
@@ -155,9 +155,9 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 	}
 	first, last := s.days[0], s.days[len(s.days)-1]
 	if between := int(last.Sub(first)/day) + 1 - len(s.days); between > 0 {
-		s.note("days between %s and %s that the table does not name stay as they were planned: %d", date(first), date(last), between)
+		s.note("days between %s and %s that the table does not name stay as they were planned: %d", formatDate(first), formatDate(last), between)
 	}
-	if after := date(last.Add(day)); next[after].staffed() {
+	if after := formatDate(last.Add(day)); next[after].isStaffed() {
 		s.note("from %s on, the earlier roster holds again", after)
 	} else {
 		s.note("from %s on, nobody is on duty: import the next table before then", after)
@@ -165,21 +165,21 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 	return next
 }
 
-// resumed returns a roster that goes on from a later day as r would have.
-func (r *Roster) resumed(from string) *Roster {
-	passed := int(moment(from, "00:00").Sub(moment(r.From, "00:00")) / day)
-	return r.with(from, func(persons []string) []string {
+// resumedFrom returns a roster that goes on from a later day as r would have.
+func (r *Roster) resumedFrom(from string) *Roster {
+	passed := int(timeAt(from, "00:00").Sub(timeAt(r.From, "00:00")) / day)
+	return r.withPersons(from, func(persons []string) []string {
 		i := passed % max(len(persons), 1)
 		return append(append([]string{}, persons[i:]...), persons[:i]...)
 	})
 }
 
-// vacated returns a roster with the posts of r, all open: they are reported as gaps, where a repeated table would call the wrong persons.
-func (r *Roster) vacated(from string) *Roster {
-	return r.with(from, func([]string) []string { return []string{""} })
+// vacatedFrom returns a roster with the posts of r, all open: they are reported as gaps, where a repeated table would call the wrong persons.
+func (r *Roster) vacatedFrom(from string) *Roster {
+	return r.withPersons(from, func([]string) []string { return []string{""} })
 }
 
-func (r *Roster) with(from string, persons func([]string) []string) *Roster {
+func (r *Roster) withPersons(from string, persons func([]string) []string) *Roster {
 	other := &Roster{From: from, Shifts: slices.Clone(r.Shifts)}
 	for i, s := range r.Shifts {
 		other.Shifts[i].Turns = slices.Clone(s.Turns)
@@ -190,7 +190,7 @@ func (r *Roster) with(from string, persons func([]string) []string) *Roster {
 	return other
 }
 
-func (r *Roster) staffed() bool {
+func (r *Roster) isStaffed() bool {
 	for _, s := range r.Shifts {
 		for _, t := range s.Turns {
 			if slices.ContainsFunc(t.Persons, func(id string) bool { return id != "" }) {
@@ -202,17 +202,17 @@ func (r *Roster) staffed() bool {
 }
 
 // watches returns those of the table's days, as they will be.
-func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps map[string]*swapped) []Watch {
+func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap) []Watch {
 	list := slices.DeleteFunc(watchesOf(v, rosters, swaps, s.days[0], s.days[len(s.days)-1].Add(day)), func(w Watch) bool {
-		_, named := slices.BinarySearchFunc(s.days, moment(date(w.Start), "00:00"), time.Time.Compare)
+		_, named := slices.BinarySearchFunc(s.days, timeAt(formatDate(w.Start), "00:00"), time.Time.Compare)
 		return !named
 	})
 	open, instead := 0, 0
 	for _, w := range list {
-		for _, seat := range w.Seats {
-			if seat.Person == "" {
+		for _, holder := range w.Holders {
+			if holder.Person == "" {
 				open++
-			} else if seat.Instead {
+			} else if holder.Instead {
 				instead++
 			}
 		}
@@ -227,18 +227,18 @@ func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps 
 }
 
 // replace stores the difference between two sets of rosters in one command.
-func (b *Service) replace(ctx context.Context, all, next map[string]*Roster, object string) error {
+func (svc *Service) replace(ctx context.Context, all, next map[string]*Roster, object string) error {
 	var changes []docstore.Change
 	for from, old := range all {
 		if next[from] == nil {
-			changes = append(changes, b.rosters.Remove(old))
+			changes = append(changes, svc.rosters.Remove(old))
 		}
 	}
 	for from, r := range next {
 		if r != all[from] {
 			r.Head = docstore.Head{ID: from, Version: cmp.Or(all[from], &Roster{}).Version}
-			changes = append(changes, b.rosters.Put(r))
+			changes = append(changes, svc.rosters.Put(r))
 		}
 	}
-	return b.cabinet.Commit(ctx, object, "imported", changes...)
+	return svc.store.Commit(ctx, object, "imported", changes...)
 }

@@ -34,7 +34,7 @@ func brief(watches []Watch) string {
 	var list []string
 	for _, w := range watches {
 		text := strings.TrimSuffix(w.Start.Format("2.15:04"), ":00")
-		for _, s := range w.Seats {
+		for _, s := range w.Holders {
 			text += " " + cmp.Or(s.Person, "-")
 		}
 		list = append(list, text)
@@ -43,7 +43,7 @@ func brief(watches []Watch) string {
 }
 
 func stored(b *Service, from, to string) string {
-	return brief(sure(b.Watches(moment(from, "08:00"), moment(to, "23:59"))))
+	return brief(sure(b.Watches(timeAt(from, "08:00"), timeAt(to, "23:59"))))
 }
 
 func TestTablesAsOfficesWriteThem(t *testing.T) {
@@ -166,7 +166,7 @@ func TestATableOfDatesSetsOnlyItsDays(t *testing.T) {
 func yearTable(days int) []byte {
 	file := []byte("日期,带班领导,白班,夜班\n")
 	for i := range days {
-		file = fmt.Appendf(file, "%s,罗文斌,%s,郑凯\n", date(time.Now().AddDate(0, 0, i)), []string{"陈志远", "林楚珊", "周建民"}[i%3])
+		file = fmt.Appendf(file, "%s,罗文斌,%s,郑凯\n", formatDate(time.Now().AddDate(0, 0, i)), []string{"陈志远", "林楚珊", "周建民"}[i%3])
 	}
 	return file
 }

@@ -34,53 +34,53 @@ type Note struct {
 	Outcome string    `json:"outcome,omitempty"`
 }
 
-func (n *Note) open() bool { return n.Kind == KindHandover && n.Done.IsZero() }
+func (n *Note) isOpen() bool { return n.Kind == KindHandover && n.Done.IsZero() }
 
-func (b *Service) log() ([]*Note, error) {
-	all, err := b.notes.All()
+func (svc *Service) sortedNotes() ([]*Note, error) {
+	all, err := svc.notes.All()
 	return slices.SortedFunc(maps.Values(all), func(a, b *Note) int { return b.At.Compare(a.At) }), err
 }
 
 // Write adds a note in somebody's name.
-func (b *Service) Write(ctx context.Context, by, kind, text string) error {
+func (svc *Service) Write(ctx context.Context, by, kind, text string) error {
 	n := &Note{Head: docstore.Head{ID: docstore.NewID()}, Kind: kind, Text: strings.TrimSpace(text), By: by, At: time.Now().UTC()}
 	if n.Text == "" && kind != KindTakeover {
 		return docstore.Invalidf("a note needs a text")
 	}
 	return docstore.Retry(func() error {
-		all, err := b.log()
+		all, err := svc.sortedNotes()
 		if err != nil {
 			return err
 		}
 		var changes []docstore.Change
-		closed := slices.DeleteFunc(slices.Clone(all), (*Note).open)
-		if n.open() && len(all)-len(closed) >= openMax {
+		closed := slices.DeleteFunc(slices.Clone(all), (*Note).isOpen)
+		if n.isOpen() && len(all)-len(closed) >= openMax {
 			return docstore.Invalidf("%d matters are handed on already: mark some as done", openMax)
 		}
 		if len(all) >= notesMax {
-			changes = append(changes, b.notes.Remove(closed[len(closed)-1]))
+			changes = append(changes, svc.notes.Remove(closed[len(closed)-1]))
 		}
-		return b.cabinet.Commit(ctx, "duty note "+n.ID, "written: "+kind, append(changes, b.notes.Put(n))...)
+		return svc.store.Commit(ctx, "duty note "+n.ID, "written: "+kind, append(changes, svc.notes.Put(n))...)
 	})
 }
 
 // Finish marks a matter that was handed over as done.
-func (b *Service) Finish(ctx context.Context, by, id, outcome string) error {
-	old, err := b.notes.Get(id)
+func (svc *Service) Finish(ctx context.Context, by, id, outcome string) error {
+	old, err := svc.notes.Get(id)
 	if err != nil {
 		return err
 	}
-	if !old.open() {
+	if !old.isOpen() {
 		return docstore.Invalidf("the note %s is done already, or was not handed over", id)
 	}
 	n := *old
 	n.Done, n.DoneBy, n.Outcome = time.Now().UTC(), by, strings.TrimSpace(outcome)
-	return b.cabinet.Commit(ctx, "duty note "+id, "done", b.notes.Put(&n))
+	return svc.store.Commit(ctx, "duty note "+id, "done", svc.notes.Put(&n))
 }
 
 // Notes lists, the newest first, what was written or done between two moments, and all that is still handed on.
-func (b *Service) Notes(from, to time.Time) ([]*Note, error) {
-	all, err := b.log()
+func (svc *Service) Notes(from, to time.Time) ([]*Note, error) {
+	all, err := svc.sortedNotes()
 	within := func(t time.Time) bool { return !t.Before(from) && t.Before(to) }
-	return append([]*Note{}, slices.DeleteFunc(all, func(n *Note) bool { return !n.open() && !within(n.At) && !within(n.Done) })...), err
+	return append([]*Note{}, slices.DeleteFunc(all, func(n *Note) bool { return !n.isOpen() && !within(n.At) && !within(n.Done) })...), err
 }

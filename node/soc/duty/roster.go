@@ -33,7 +33,7 @@ const (
 	day        = 24 * time.Hour
 	rostersMax = 1000
 	swapsMax   = 10_000
-	kept       = 400 * day // a year's inspection finds who was on
+	retention  = 400 * day // a year's inspection finds who was on
 )
 
 // Roster holds from a day on, until a later one does.
@@ -63,7 +63,7 @@ type Swap struct {
 	Person string    `json:"person,omitempty" maxLength:"64" doc:"none: the post is open"`
 }
 
-type swapped struct {
+type storedSwap struct {
 	docstore.Head
 	Swap
 }
@@ -74,10 +74,10 @@ func swapID(start time.Time, post string) string {
 
 // Watch is a shift on one day.
 type Watch struct {
-	Shift string    `json:"shift"`
-	Start time.Time `json:"start"`
-	End   time.Time `json:"end"`
-	Seats []Seat    `json:"seats"`
+	Shift   string    `json:"shift"`
+	Start   time.Time `json:"start"`
+	End     time.Time `json:"end"`
+	Holders []Seat    `json:"seats"`
 }
 
 // Seat is a post of a watch. Without a person it is a gap.
@@ -91,7 +91,7 @@ type Seat struct {
 // Holder returns the ID of who has a post; "" for nobody, and without a watch.
 func (w *Watch) Holder(post string) string {
 	if w != nil {
-		for _, s := range w.Seats {
+		for _, s := range w.Holders {
 			if s.Post == post {
 				return s.Person
 			}
@@ -102,29 +102,29 @@ func (w *Watch) Holder(post string) string {
 
 // Service keeps the rosters and the log of a site.
 type Service struct {
-	cabinet *docstore.Store
+	store   *docstore.Store
 	people  func() (*directory.View, error)
 	rosters *docstore.Collection[*Roster]
-	swaps   *docstore.Collection[*swapped]
+	swaps   *docstore.Collection[*storedSwap]
 	notes   *docstore.Collection[*Note]
 }
 
 // New returns a Service.
 func New(s *docstore.Store, people func() (*directory.View, error)) *Service {
-	return &Service{s, people, docstore.Open[*Roster](s, "rosters", rostersMax), docstore.Open[*swapped](s, "swaps", swapsMax), docstore.Open[*Note](s, "duty notes", notesMax)}
+	return &Service{s, people, docstore.Open[*Roster](s, "rosters", rostersMax), docstore.Open[*storedSwap](s, "swaps", swapsMax), docstore.Open[*Note](s, "duty notes", notesMax)}
 }
 
-func date(t time.Time) string { return t.In(Zone).Format(time.DateOnly) }
+func formatDate(t time.Time) string { return t.In(Zone).Format(time.DateOnly) }
 
-// moment is a time of day on a date; zero when either is none.
-func moment(date, clock string) time.Time {
+// timeAt is a time of day on a date; zero when either is none.
+func timeAt(date, clock string) time.Time {
 	t, _ := time.ParseInLocation("2006-01-02 15:04", date+" "+clock, Zone)
 	return t
 }
 
 // Latest returns the roster that begins last; nil when there is none.
-func (b *Service) Latest() (*Roster, error) {
-	all, err := b.rosters.All()
+func (svc *Service) Latest() (*Roster, error) {
+	all, err := svc.rosters.All()
 	return inForce(all, "9999-12-31"), err
 }
 
@@ -139,9 +139,9 @@ func inForce(all map[string]*Roster, date string) (r *Roster) {
 
 // SetRoster puts a roster in force from its day on, in the place of all that begin then or later. Persons may be given by name. Only a site's first roster may
 // begin before today.
-func (b *Service) SetRoster(ctx context.Context, r Roster) error {
-	v, errPeople := b.people()
-	all, err := b.rosters.All()
+func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
+	v, errPeople := svc.people()
+	all, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople); err != nil {
 		return err
 	}
@@ -152,25 +152,25 @@ func (b *Service) SetRoster(ctx context.Context, r Roster) error {
 		r.Head = docstore.Head{ID: r.From, Version: cmp.Or(all[r.From], &Roster{}).Version}
 	}
 	var changes []docstore.Change
-	oldest := inForce(all, date(b.cabinet.Clock.Now().Add(-kept)))
+	oldest := inForce(all, formatDate(svc.store.Clock.Now().Add(-retention)))
 	for from, other := range all {
 		if from > r.From || oldest != nil && from < oldest.From {
-			changes = append(changes, b.rosters.Remove(other))
+			changes = append(changes, svc.rosters.Remove(other))
 		}
 	}
-	return b.cabinet.Commit(ctx, "roster "+r.From, "saved", append(changes, b.rosters.Put(&r))...)
+	return svc.store.Commit(ctx, "roster "+r.From, "saved", append(changes, svc.rosters.Put(&r))...)
 }
 
 func (r *Roster) check(v *directory.View, firstOfSite bool) error {
-	if first := moment(r.From, "00:00"); time.Since(first).Abs() > kept || len(r.Shifts) == 0 {
+	if first := timeAt(r.From, "00:00"); time.Since(first).Abs() > retention || len(r.Shifts) == 0 {
 		return docstore.Invalidf("a roster has shifts, and begins on a day like 2026-12-01 within a year from now")
 	}
-	if !firstOfSite && r.From < date(time.Now()) {
+	if !firstOfSite && r.From < formatDate(time.Now()) {
 		return docstore.Invalidf("who was on duty before today is not changed: let the roster begin today or later")
 	}
 	slices.SortFunc(r.Shifts, func(a, b Shift) int { return strings.Compare(a.Start, b.Start) })
 	for i, s := range r.Shifts {
-		if moment(r.From, s.Start).Format("15:04") != s.Start || i > 0 && r.Shifts[i-1].Start == s.Start {
+		if timeAt(r.From, s.Start).Format("15:04") != s.Start || i > 0 && r.Shifts[i-1].Start == s.Start {
 			return docstore.Invalidf("the shift %q needs a start of its own, like 08:00", s.Name)
 		}
 		slices.SortFunc(s.Turns, func(a, b Assignment) int { return slices.Index(Posts(), a.Post) - slices.Index(Posts(), b.Post) })
@@ -179,7 +179,7 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 				return docstore.Invalidf("the shift %q may have each of %s once", s.Name, strings.Join(Posts(), ", "))
 			}
 			for k := range t.Persons {
-				if err := identify(v, &t.Persons[k]); err != nil {
+				if err := resolvePersonID(v, &t.Persons[k]); err != nil {
 					return err
 				}
 			}
@@ -188,8 +188,8 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 	return nil
 }
 
-// identify turns a name into an ID.
-func identify(v *directory.View, person *string) error {
+// resolvePersonID turns a name into an ID.
+func resolvePersonID(v *directory.View, person *string) error {
 	if p := cmp.Or(v.Person(*person), v.Person(document.FoldName(*person))); p != nil {
 		*person = p.ID
 	} else if *person != "" {
@@ -199,61 +199,61 @@ func identify(v *directory.View, person *string) error {
 }
 
 // Swap changes one post of a watch that has not ended.
-func (b *Service) Swap(ctx context.Context, s Swap) error {
-	v, errPeople := b.people()
-	w, errWatch := b.At(s.Start)
-	all, err := b.swaps.All()
+func (svc *Service) Swap(ctx context.Context, s Swap) error {
+	v, errPeople := svc.people()
+	w, errWatch := svc.At(s.Start)
+	all, err := svc.swaps.All()
 	if err = errors.Join(err, errPeople, errWatch); err != nil {
 		return err
 	}
-	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > kept || !slices.ContainsFunc(w.Seats, func(seat Seat) bool { return seat.Post == s.Post }) {
+	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > retention || !slices.ContainsFunc(w.Holders, func(holder Seat) bool { return holder.Post == s.Post }) {
 		return docstore.Invalidf("no watch of the coming year has the post %q at that time", s.Post)
 	}
-	if err := identify(v, &s.Person); err != nil {
+	if err := resolvePersonID(v, &s.Person); err != nil {
 		return err
 	}
 	var changes []docstore.Change
 	for _, old := range all {
-		if b.cabinet.Clock.Age(old.Start) > kept {
-			changes = append(changes, b.swaps.Remove(old))
+		if svc.store.Clock.Age(old.Start) > retention {
+			changes = append(changes, svc.swaps.Remove(old))
 		}
 	}
 	id := swapID(w.Start, s.Post)
-	card := &swapped{docstore.Head{ID: id, Version: cmp.Or(all[id], &swapped{}).Version}, s}
-	return b.cabinet.Commit(ctx, "watch "+id, fmt.Sprintf("given to person %q", s.Person), append(changes, b.swaps.Put(card))...)
+	doc := &storedSwap{docstore.Head{ID: id, Version: cmp.Or(all[id], &storedSwap{}).Version}, s}
+	return svc.store.Commit(ctx, "watch "+id, fmt.Sprintf("given to person %q", s.Person), append(changes, svc.swaps.Put(doc))...)
 }
 
 // Watches lists the watches that last into the time between two moments.
-func (b *Service) Watches(from, to time.Time) ([]Watch, error) {
-	v, errPeople := b.people()
-	swaps, errSwaps := b.swaps.All()
-	rosters, err := b.rosters.All()
+func (svc *Service) Watches(from, to time.Time) ([]Watch, error) {
+	v, errPeople := svc.people()
+	swaps, errSwaps := svc.swaps.All()
+	rosters, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
 		return nil, err
 	}
 	return watchesOf(v, rosters, swaps, from, to), nil
 }
 
-func watchesOf(v *directory.View, rosters map[string]*Roster, swaps map[string]*swapped, from, to time.Time) []Watch {
+func watchesOf(v *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap, from, to time.Time) []Watch {
 	list, now := []Watch{}, time.Now()
 	for at := from.Add(-day); at.Before(to.Add(2 * day)); at = at.Add(day) {
-		r := inForce(rosters, date(at))
+		r := inForce(rosters, formatDate(at))
 		if r == nil {
 			continue
 		}
-		days := int(at.Sub(moment(r.From, "00:00")) / day)
+		days := int(at.Sub(timeAt(r.From, "00:00")) / day)
 		for i, s := range r.Shifts {
-			w := Watch{Shift: s.Name, Start: moment(date(at), s.Start), Seats: []Seat{}}
-			if next := date(at.Add(day)); i+1 == len(r.Shifts) {
-				w.End = moment(next, cmp.Or(inForce(rosters, next), r).Shifts[0].Start)
+			w := Watch{Shift: s.Name, Start: timeAt(formatDate(at), s.Start), Holders: []Seat{}}
+			if next := formatDate(at.Add(day)); i+1 == len(r.Shifts) {
+				w.End = timeAt(next, cmp.Or(inForce(rosters, next), r).Shifts[0].Start)
 			} else {
-				w.End = moment(date(at), r.Shifts[i+1].Start)
+				w.End = timeAt(formatDate(at), r.Shifts[i+1].Start)
 			}
 			if !w.End.After(from) || !w.Start.Before(to) {
 				continue
 			}
 			for _, t := range s.Turns {
-				w.Seats = append(w.Seats, w.seat(v, t, days, swaps[swapID(w.Start, t.Post)], now))
+				w.Holders = append(w.Holders, w.holderOf(v, t, days, swaps[swapID(w.Start, t.Post)], now))
 			}
 			list = append(list, w)
 		}
@@ -261,7 +261,7 @@ func watchesOf(v *directory.View, rosters map[string]*Roster, swaps map[string]*
 	return list
 }
 
-func (w *Watch) seat(v *directory.View, t Assignment, days int, swap *swapped, now time.Time) Seat {
+func (w *Watch) holderOf(v *directory.View, t Assignment, days int, swap *storedSwap, now time.Time) Seat {
 	planned := ""
 	if len(t.Persons) > 0 {
 		planned = t.Persons[days%len(t.Persons)]
@@ -281,8 +281,8 @@ func (w *Watch) seat(v *directory.View, t Assignment, days int, swap *swapped, n
 }
 
 // At returns the watch of a moment; nil when no roster holds then.
-func (b *Service) At(t time.Time) (*Watch, error) {
-	list, err := b.Watches(t, t.Add(time.Nanosecond))
+func (svc *Service) At(t time.Time) (*Watch, error) {
+	list, err := svc.Watches(t, t.Add(time.Nanosecond))
 	if len(list) == 0 {
 		return nil, err
 	}

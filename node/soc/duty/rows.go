@@ -28,20 +28,20 @@ type entry struct {
 	place    Fault
 	days     []time.Time // none: every week, on weekdays
 	weekdays weekdays
-	hours    hours
+	hours    shiftHours
 	post     string
 	persons  []string
 }
 
-// namesAt is a column of names in a row. Its cell is kept under field.
-type namesAt struct {
+// rowNamesColumn is a column of names in a row. Its cell is kept under field.
+type rowNamesColumn struct {
 	personColumn
 	field string
 }
 
 // rowReader turns the rows of a table into entries.
 type rowReader struct {
-	people  people
+	people  personFinder
 	columns map[string]personColumn // by document.Heading
 	skipped []table.Skip
 
@@ -49,15 +49,15 @@ type rowReader struct {
 	faults   []Fault
 	cellDays int // the days of all entries
 
-	others   map[string]bool   // columns of this sheet that a second row of headings shows to hold no names
-	near     time.Time         // the last date read, for those without a year
-	month    titleMonth        // of this sheet
-	sheet    string            // of the row above
-	above    map[string]string // its cells, by field
-	cells    map[string]string // those of this row
-	headings map[string]string // by field
-	names    []namesAt         // its columns of names
-	row      table.Row
+	nonNameColumns map[string]bool   // columns of this sheet that a second row of headings shows to hold no names
+	near           time.Time         // the last date read, for those without a year
+	month          titleMonth        // of this sheet
+	sheet          string            // of the row above
+	above          map[string]string // its cells, by field
+	cells          map[string]string // those of this row
+	headings       map[string]string // by field
+	names          []rowNamesColumn  // its columns of names
+	row            table.Row
 }
 
 func (r *rowReader) fail(place Fault, err error) {
@@ -67,14 +67,14 @@ func (r *rowReader) fail(place Fault, err error) {
 	}
 }
 
-func (r *rowReader) place(field string) Fault {
+func (r *rowReader) faultAt(field string) Fault {
 	return Fault{Sheet: r.row.Sheet, Row: r.row.Number, Column: r.headings[field], Value: fmt.Sprintf("%.100s", r.cells[field])}
 }
 
 // load takes a row's cells. 同上 repeats the cell above, and so does an empty date: offices write it once for all rows of a day.
 func (r *rowReader) load(row table.Row) {
 	if r.above = r.cells; row.Sheet != r.sheet || r.row.Number == 0 {
-		r.above, r.others, r.month = nil, nil, monthOf(row.Sheet, r.skipped)
+		r.above, r.nonNameColumns, r.month = nil, nil, monthOf(row.Sheet, r.skipped)
 		r.near = r.month.near(r.near)
 	}
 	r.row, r.sheet, r.cells = row, row.Sheet, map[string]string{}
@@ -95,7 +95,7 @@ func (r *rowReader) load(row table.Row) {
 				cell = row.Cells[i]
 			}
 			take(field, heading, cell)
-			r.names = append(r.names, namesAt{c, field})
+			r.names = append(r.names, rowNamesColumn{c, field})
 		}
 	}
 	// 时间 heads the days as often as the hours.
@@ -113,33 +113,33 @@ func (r *rowReader) load(row table.Row) {
 func (r *rowReader) read(row table.Row) {
 	r.load(row)
 	if row.Fault != "" {
-		r.fail(r.place(""), errors.New(row.Fault))
+		r.fail(r.faultAt(""), errors.New(row.Fault))
 		return
 	}
-	if slices.ContainsFunc(r.names, func(c namesAt) bool { return document.Heading(r.cells[c.field]) == nameHeading }) { // 带班领导 above 姓名, 职务 and 电话
-		r.others = map[string]bool{}
+	if slices.ContainsFunc(r.names, func(c rowNamesColumn) bool { return document.Heading(r.cells[c.field]) == nameHeading }) { // 带班领导 above 姓名, 职务 and 电话
+		r.nonNameColumns = map[string]bool{}
 		for _, c := range r.names {
 			below := document.Heading(r.cells[c.field])
-			r.others[c.field] = below != nameHeading && below != "" && below != document.Heading(r.headings[c.field])
+			r.nonNameColumns[c.field] = below != nameHeading && below != "" && below != document.Heading(r.headings[c.field])
 		}
 		r.cells = nil
 		return
 	}
 	var common entry
-	field, err := r.when(&common)
+	field, err := r.readDays(&common)
 	if err == nil {
-		field, err = r.shift(&common)
+		field, err = r.readShift(&common)
 	}
 	if err != nil {
-		r.fail(r.place(field), err)
+		r.fail(r.faultAt(field), err)
 		return
 	}
 	for _, c := range r.names {
-		if r.others[c.field] {
+		if r.nonNameColumns[c.field] {
 			continue
 		}
 		e := common
-		if err := r.cell(&e, c); err != nil {
+		if err := r.readCell(&e, c); err != nil {
 			r.fail(e.place, err)
 		} else {
 			r.entries, r.cellDays = append(r.entries, e), r.cellDays+max(len(e.days), 1)
@@ -147,8 +147,8 @@ func (r *rowReader) read(row table.Row) {
 	}
 }
 
-// when reads the days of a row. An error comes with the field that it is about.
-func (r *rowReader) when(e *entry) (field string, err error) {
+// readDays reads the days of a row. An error comes with the field that it is about.
+func (r *rowReader) readDays(e *entry) (field string, err error) {
 	dates, named := r.cells["date"], r.cells["weekday"]
 	if e.weekdays = parseWeekdays(named); e.weekdays == 0 && named != "" {
 		d, err := document.ParseDate(named, Zone) // a spreadsheet repeats the date there, and formats it as a weekday
@@ -157,7 +157,7 @@ func (r *rowReader) when(e *entry) (field string, err error) {
 		}
 		e.weekdays = 1 << ((d.In(Zone).Weekday() + 6) % 7)
 	}
-	if set := namedWeekdays(dates); set != 0 && named == "" {
+	if set := parseNamedWeekdays(dates); set != 0 && named == "" {
 		e.weekdays, dates = set, ""
 	}
 	if dates == "" {
@@ -175,14 +175,14 @@ func (r *rowReader) when(e *entry) (field string, err error) {
 	first := e.days[0]
 	if r.near = e.days[len(e.days)-1]; e.weekdays != 0 {
 		if e.days = slices.DeleteFunc(e.days, func(d time.Time) bool { return !e.weekdays.has(d) }); len(e.days) == 0 {
-			return "weekday", wrongWeekday(first)
+			return "weekday", weekdayMismatch(first)
 		}
 	}
 	return "", nil
 }
 
-// shift reads the shift and the post of a row.
-func (r *rowReader) shift(e *entry) (field string, err error) {
+// readShift reads the shift and the post of a row.
+func (r *rowReader) readShift(e *entry) (field string, err error) {
 	e.hours = noHours
 	for _, field := range []string{"post", "shift", "hours", "start", "end"} {
 		post, rest := cutPost(r.cells[field])
@@ -203,7 +203,7 @@ func (r *rowReader) shift(e *entry) (field string, err error) {
 }
 
 // or fills what h leaves unstated.
-func (h hours) or(other hours) hours {
+func (h shiftHours) or(other shiftHours) shiftHours {
 	if h.name = cmp.Or(h.name, other.name); h.start == unstated {
 		h.start = other.start
 	}
@@ -213,9 +213,9 @@ func (h hours) or(other hours) hours {
 	return h
 }
 
-// cell completes the entry of a row with one of its columns.
-func (r *rowReader) cell(e *entry, c namesAt) (err error) {
-	e.place = r.place(c.field)
+// readCell completes the entry of a row with one of its columns.
+func (r *rowReader) readCell(e *entry, c rowNamesColumn) (err error) {
+	e.place = r.faultAt(c.field)
 	if c.hours != noHours {
 		e.hours = c.hours
 	}

@@ -12,7 +12,7 @@ import (
 
 // slot is one shift of one day of a table.
 type slot struct {
-	hours
+	shiftHours
 	posts map[string][]string // who is named; a post with a column and nobody in it is open
 	place Fault
 }
@@ -45,18 +45,18 @@ func (s *schedule) note(format string, args ...any) {
 }
 
 const (
-	allDay     = "全天"
-	usualStart = 8 * 60
+	allDay       = "全天"
+	defaultStart = 8 * 60
 )
 
-var usualStarts = map[string]int{
-	"白班": usualStart, "日班": usualStart, "白天": usualStart, "day": usualStart, "day shift": usualStart,
+var defaultStarts = map[string]int{
+	"白班": defaultStart, "日班": defaultStart, "白天": defaultStart, "day": defaultStart, "day shift": defaultStart,
 	"夜班": 20 * 60, "晚班": 20 * 60, "夜间": 20 * 60, "晚上": 20 * 60, "night": 20 * 60, "night shift": 20 * 60,
 }
 
 // fillHours gives a start to shifts that have only a name: that of another row, of the present roster, or the usual one.
 func (s *schedule) fillHours(entries []entry, present *Roster) {
-	known := map[string]hours{}
+	known := map[string]shiftHours{}
 	for _, e := range entries {
 		if _, seen := known[e.hours.name]; !seen && e.hours.start != unstated {
 			known[e.hours.name] = e.hours
@@ -75,19 +75,19 @@ func (s *schedule) fillHours(entries []entry, present *Roster) {
 			*h = noHours
 			continue
 		}
-		start, ok := usualStarts[h.name]
+		start, ok := defaultStarts[h.name]
 		if j := slices.IndexFunc(present.Shifts, func(old Shift) bool { return old.Name == h.name }); j >= 0 {
 			start, ok = minuteOf(present.Shifts[j].Start), true
 		}
 		if h.start = start; ok {
-			s.note("the table gives no hours for %s: it begins at %s", h.name, clock(start))
+			s.note("the table gives no hours for %s: it begins at %s", h.name, formatClock(start))
 		} else {
 			s.fail(entries[i].place, fmt.Errorf("give the hours of the shift %.32q, like 08:00-20:00", h.name))
 		}
 	}
 }
 
-func minuteOf(start string) int { return number(start[:2])*60 + number(start[3:]) }
+func minuteOf(start string) int { return atoiOrZero(start[:2])*60 + atoiOrZero(start[3:]) }
 
 // fill sorts entries into days and shifts.
 func (s *schedule) fill(entries []entry, present *Roster) {
@@ -95,7 +95,7 @@ func (s *schedule) fill(entries []entry, present *Roster) {
 	s.weekly = !slices.ContainsFunc(entries, func(e entry) bool { return e.days != nil })
 	var week []time.Time
 	for i := range 7 {
-		week = append(week, moment(date(time.Now()), "00:00").AddDate(0, 0, i))
+		week = append(week, timeAt(formatDate(time.Now()), "00:00").AddDate(0, 0, i))
 	}
 	for _, e := range entries {
 		switch {
@@ -115,12 +115,12 @@ func (s *schedule) fill(entries []entry, present *Roster) {
 		}
 	}
 	if len(s.names) == 0 {
-		start := usualStart
+		start := defaultStart
 		if len(present.Shifts) > 0 {
 			start = minuteOf(present.Shifts[0].Start)
 		}
 		s.names[start] = allDay
-		s.note("the table gives no hours: a day of duty begins at %s", clock(start))
+		s.note("the table gives no hours: a day of duty begins at %s", formatClock(start))
 	}
 	if s.starts = slices.Sorted(maps.Keys(s.names)); s.weekly {
 		s.days = week
@@ -134,11 +134,11 @@ func (s *schedule) put(d time.Time, e entry) {
 	}
 	at := s.slots[d.Unix()][e.hours.start]
 	if at == nil {
-		at = &slot{hours: e.hours, posts: map[string][]string{}, place: e.place}
+		at = &slot{shiftHours: e.hours, posts: map[string][]string{}, place: e.place}
 		s.slots[d.Unix()][e.hours.start] = at
 	}
 	if at.name != e.hours.name && at.name != "" && e.hours.name != "" && at.name != allDay && e.hours.name != allDay {
-		s.fail(e.place, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", at.name, e.hours.name, clock(at.start)))
+		s.fail(e.place, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", at.name, e.hours.name, formatClock(at.start)))
 	}
 	if at.add(e.post, e.persons); len(at.posts[e.post]) > 1 && e.persons != nil {
 		at.place = e.place
@@ -151,24 +151,24 @@ func (s *slot) covers(minute int) bool {
 	case s == nil:
 		return false
 	case s.end != unstated:
-		return minute-s.start <= (s.end-s.start+minutesADay-1)%minutesADay
+		return minute-s.start <= (s.end-s.start+minutesPerDay-1)%minutesPerDay
 	}
-	return strings.HasPrefix(s.name, allDay) && minute-s.start < minutesADay
+	return strings.HasPrefix(s.name, allDay) && minute-s.start < minutesPerDay
 }
 
 // shifts returns those of a day, each post with one person or an empty one.
 func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 	slots := maps.Clone(s.slots[d.Unix()])
-	whole := slots[unstated]
-	if delete(slots, unstated); whole != nil && len(slots) == 0 {
-		slots[s.starts[0]] = &slot{hours{allDay, s.starts[0], unstated}, nil, whole.place}
+	allDaySlot := slots[unstated]
+	if delete(slots, unstated); allDaySlot != nil && len(slots) == 0 {
+		slots[s.starts[0]] = &slot{shiftHours{allDay, s.starts[0], unstated}, nil, allDaySlot.place}
 	}
 	yesterday := d.Add(-day)
 	if s.weekly && d.Equal(s.days[0]) {
 		yesterday = s.days[6]
 	}
 	var last *slot
-	passed := minutesADay
+	passed := minutesPerDay
 	for _, start := range s.starts {
 		last = cmp.Or(s.slots[yesterday.Unix()][start], last)
 	}
@@ -188,26 +188,26 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 		default:
 			continue
 		}
-		list = append(list, Shift{Name: fmt.Sprintf("%.32s", cmp.Or(name, clock(start))), Start: clock(start), Turns: s.turns(at, whole, posts)})
+		list = append(list, Shift{Name: fmt.Sprintf("%.32s", cmp.Or(name, formatClock(start))), Start: formatClock(start), Turns: s.assignPosts(at, allDaySlot, posts)})
 	}
 	return list
 }
 
 func (s *schedule) noteEarlyEnd(at *slot, next int) {
-	if at.end != unstated && !at.covers(at.start+(next-at.start+minutesADay-1)%minutesADay) {
-		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s", clock(at.start), clock(at.end), clock(next))
+	if at.end != unstated && !at.covers(at.start+(next-at.start+minutesPerDay-1)%minutesPerDay) {
+		s.note("the shift from %s ends at %s in the table, but lasts until the next one begins at %s", formatClock(at.start), formatClock(at.end), formatClock(next))
 	}
 }
 
-// turns seats the persons of a shift. A post has one holder, so further persons of a cell take the free posts of backup and analyst.
-func (s *schedule) turns(at, whole *slot, posts []string) (turns []Assignment) {
+// assignPosts seats the persons of a shift. A post has one holder, so further persons of a cell take the free posts of backup and analyst.
+func (s *schedule) assignPosts(at, allDaySlot *slot, posts []string) (turns []Assignment) {
 	holder := map[string]string{}
 	var further []string
 	place := at.place
 	for _, post := range posts {
 		from := at
-		if len(at.posts[post]) == 0 && whole != nil {
-			from = whole
+		if len(at.posts[post]) == 0 && allDaySlot != nil {
+			from = allDaySlot
 		}
 		if holder[post] = ""; len(from.posts[post]) > 0 {
 			holder[post] = from.posts[post][0]
@@ -247,7 +247,7 @@ func (s *schedule) rosters(posts []string) (list []*Roster) {
 	for i, d := range s.days {
 		shifts := s.shifts(d, posts)
 		if i == 0 || d.Sub(s.days[i-1]) != day || list[len(list)-1].length() == turnMax || !sameShape(list[len(list)-1].Shifts, shifts) {
-			list = append(list, &Roster{From: date(d), Shifts: shifts})
+			list = append(list, &Roster{From: formatDate(d), Shifts: shifts})
 			continue
 		}
 		for j, shift := range list[len(list)-1].Shifts {

@@ -34,7 +34,7 @@ func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 		}
 	}
 	for _, m := range monthInTitle.FindAllStringSubmatch(monthWords.Replace(document.Fold(text)), -1) {
-		year, month := number(m[1]), number(m[2])
+		year, month := atoiOrZero(m[1]), atoiOrZero(m[2])
 		switch {
 		case m[3] != "":
 		case month < 1 || month > 12, found.month != 0 && month != found.month:
@@ -60,7 +60,7 @@ func (t *titleMonth) complete(cell string) (string, error) {
 	if m == nil || t.month == 0 {
 		return cell, nil
 	}
-	dayOfMonth := number(m[1] + m[2])
+	dayOfMonth := atoiOrZero(m[1] + m[2])
 	if dayOfMonth < t.lastDay {
 		return "", errors.New("the days begin anew, so their month is not clear: write the date like 1月4日")
 	}

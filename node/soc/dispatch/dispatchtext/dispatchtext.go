@@ -157,7 +157,7 @@ func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
 		if now != nil && w.Start.Equal(now.Start) {
 			row[0] = p.T("now")
 		}
-		for _, s := range w.Seats {
+		for _, s := range w.Holders {
 			row[3+slices.Index(duty.Posts(), s.Post)] = cmp.Or(s.Name, p.T("NOBODY"))
 		}
 		week.Row(row...)
