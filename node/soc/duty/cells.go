@@ -14,7 +14,7 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// dashes unifies what offices write between the two ends of a range.
+// dashes normalizes the separators that people write between the two ends of a range.
 var dashes = strings.NewReplacer("——", "~", "--", "~", "—", "~", "–", "~", "－", "-", "～", "~", "〜", "~", "至", "~", "到", "~", " - ", "~", " to ", "~")
 
 func foldRange(cell string) string {
@@ -23,7 +23,7 @@ func foldRange(cell string) string {
 
 func isListMark(r rune) bool { return strings.ContainsRune("、,;\n", r) }
 
-// weekdays has a bit for each day, Monday's the lowest.
+// weekdays is a set with a bit for each day, Monday being the lowest.
 type weekdays uint8
 
 func (w weekdays) has(t time.Time) bool { return w>>((t.Weekday()+6)%7)&1 == 1 }
@@ -36,7 +36,7 @@ var (
 	weekdayList = regexp.MustCompile(`^(?:[1-7](?:~[1-7])?,*)+$`)
 )
 
-// parseWeekdays reads 周一, 星期一至五, 周六、日, 周末, Mon-Fri or 1. It returns none for anything else.
+// parseWeekdays parses 周一, 星期一至五, 周六、日, 周末, Mon-Fri or 1. It returns the empty set for anything else.
 func parseWeekdays(cell string) (set weekdays) {
 	text := weekdayMark.Replace(weekdayWord.ReplaceAllStringFunc(foldRange(cell), func(word string) string {
 		if word[0] <= 'z' {
@@ -61,7 +61,7 @@ func parseWeekdays(cell string) (set weekdays) {
 	return set
 }
 
-// parseNamedWeekdays is parseWeekdays where a date may stand as well, so that digits alone are no weekdays.
+// parseNamedWeekdays is like parseWeekdays, for a cell that may also hold a date, so bare digits are not weekdays.
 func parseNamedWeekdays(cell string) weekdays {
 	if !strings.ContainsFunc(cell, unicode.IsLetter) || strings.ContainsAny(cell, "日号") && strings.ContainsFunc(cell, unicode.IsDigit) {
 		return 0
@@ -76,7 +76,7 @@ var (
 	hyphenated = regexp.MustCompile(`^(\d{4}-\d\d?-\d\d?|\d{8}|[^-]*[月日号/.][^-]*)-(.+)$`)
 )
 
-// parseDays reads dates and ranges of dates. One without a year takes the year that puts it nearest to near.
+// parseDays parses dates and ranges of dates. A date without a year gets the year that puts it closest to near.
 func parseDays(cell string, near time.Time) (days []time.Time, err error) {
 	for _, part := range strings.FieldsFunc(foldRange(cell), isListMark) {
 		named := weekdayWord.FindAllString(part, -1)
@@ -114,7 +114,7 @@ func weekdayMismatch(t time.Time) error {
 	return fmt.Errorf("%s is a %s: the date or the weekday is wrong", formatDate(t), t.Weekday())
 }
 
-// parseDay reads one date. After another date in the same cell, its month may be left out too.
+// parseDay parses one date. If it follows another date in the same cell, its month may be omitted too.
 func parseDay(text string, near time.Time, follows bool) (time.Time, error) {
 	compact := strings.ReplaceAll(text, " ", "")
 	m := noYear.FindStringSubmatch(compact)
@@ -148,7 +148,7 @@ func parseDay(text string, near time.Time, follows bool) (time.Time, error) {
 }
 
 func atoiOrZero(digits string) int {
-	n, _ := strconv.Atoi(digits) // a pattern has matched them; none is 0
+	n, _ := strconv.Atoi(digits) // a pattern has matched the digits; an empty match gives 0
 	return n
 }
 
@@ -175,7 +175,7 @@ var (
 	wholeDay   = regexp.MustCompile(`24\s*(小时|h)`)
 )
 
-// parseClock reads the six groups of clockPattern.
+// parseClock converts the six groups of clockPattern to minutes of the day.
 func parseClock(m []string) (int, error) {
 	hour, minute := atoiOrZero(m[1]), atoiOrZero(m[2]+strings.ReplaceAll(m[3], "半", "30"))
 	evening := strings.HasPrefix(m[0], "晚")
@@ -234,10 +234,11 @@ var (
 	emptyCellValues = []string{"", "-", "--", "—", "——", "/", "无", "休", "休息", "空", "空缺", "待定"}
 )
 
-// wordsMax is how many words of a cell one name may have: a padded name has one for each character.
+// wordsMax is how many words of a cell one name may span. A name padded with spaces has one word per character.
 const wordsMax = 4
 
-// find returns the IDs of those in a cell. Names may be padded, and followed by a telephone number, or by the person's unit or title.
+// find returns the IDs of the persons in a cell. Names may be padded, and followed by a telephone number, or by the
+// person's unit or title.
 func (p personFinder) find(cell string) (ids []string, err error) {
 	cell = document.Fold(strings.ReplaceAll(cell, "\n", "、"))
 	if slices.Contains(emptyCellValues, cell) {
@@ -262,7 +263,7 @@ func (p personFinder) find(cell string) (ids []string, err error) {
 	return ids, nil
 }
 
-// takeName takes the longest name off the front of words.
+// takeName removes the longest matching name from the front of words.
 func (p personFinder) takeName(words []string) (id string, rest []string, err error) {
 	for n := min(len(words), wordsMax); n > 0; n-- {
 		name := strings.Join(words[:n], "")

@@ -18,14 +18,14 @@ const (
 	TableBytesMax = 2 << 20
 	RowsMax       = 10_000
 	daysMax       = 2*400 + 1
-	cellDaysMax   = 200_000 // cells of names, each counted once for every day that it is for
+	cellDaysMax   = 200_000 // cells of names, each counted once per day that it applies to
 	turnMax       = 62      // persons of an Assignment
 	shiftsMax     = 6
 )
 
 const dayShift, nightShift = "day_shift", "night_shift"
 
-// Fields are the columns of a roster table. Those with an example make the template.
+// Fields returns the columns of a roster table. Those with an example form the template.
 func Fields() []table.Field {
 	words := strings.Fields
 	return []table.Field{
@@ -51,18 +51,18 @@ func Template(zh bool) [][]string {
 	return table.Template(slices.DeleteFunc(Fields(), func(f table.Field) bool { return f.Example == "" }), zh)
 }
 
-// personColumn is a column of names, with what its heading says about them.
+// personColumn is a column of names, with the information from its heading.
 type personColumn struct {
-	post     string // "": the row's, or else officer
+	post     string // "" means the row's post, or else officer
 	hours    shiftHours
 	weekdays weekdays
 	dates    string
 }
 
-// nameHeading is no alias of a field: it also stands in a second row of headings, below a post.
+// nameHeading is not an alias of a field, because it also appears in a second row of headings, below a post.
 const nameHeading = "姓名"
 
-// postWords gives the post for each word for one; "" for those that only say "persons".
+// postWords maps each word for a post to that post. Generic words such as "persons" map to Officer.
 var postWords = func() map[string]string {
 	all := map[string]string{nameHeading: Officer}
 	for _, f := range Fields() {
@@ -80,7 +80,7 @@ var (
 	shiftWord = regexp.MustCompile(`^((白|日|早|中|晚|[大小]?夜|全天)班?|上午|下午|晚上|白天|夜间|(day|night)( shift)?)(值班)?$`)
 )
 
-// cutPost takes the word for a post out of a text.
+// cutPost removes the word for a post from text, and returns that post and the rest.
 func cutPost(text string) (post, rest string) {
 	text = document.FoldName(document.Fold(strings.ReplaceAll(text, "\n", " ")))
 	m := postWord.FindStringSubmatch(text)
@@ -90,10 +90,10 @@ func cutPost(text string) (post, rest string) {
 	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyPair.ReplaceAllString(strings.Replace(text, m[0], "", 1), ""))
 }
 
-// headingFieldPrefix is the beginning of the name of a field that is made from a heading.
+// headingFieldPrefix begins the name of a field that is derived from a heading.
 const headingFieldPrefix = "persons:"
 
-// parseColumnHeading understands headings such as 值班员2, 夜班带班领导, 白班（8:30-17:30）, 周一 and 1月4日.
+// parseColumnHeading parses headings such as 值班员2, 夜班带班领导, 白班（8:30-17:30）, 周一 and 1月4日.
 func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	post, rest := cutPost(heading)
 	c = personColumn{post: post, hours: noHours}
@@ -112,7 +112,8 @@ func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	return c, err == nil && (shiftWord.MatchString(c.hours.name) || c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话"))
 }
 
-// withTwoRowHeadings adds headings of two rows, such as 白班 above 值班员. The reader joins only those that it knows.
+// withTwoRowHeadings adds fields for headings of two rows, such as 白班 above 值班员. The table reader joins only the
+// headings that it knows.
 func withTwoRowHeadings(fields []table.Field) []table.Field {
 	for _, f := range fields {
 		if !slices.Contains(Posts(), f.Name) {
@@ -130,13 +131,14 @@ func withTwoRowHeadings(fields []table.Field) []table.Field {
 	return fields
 }
 
-// scanColumns returns the columns of a file. Errors are left to the reading proper: two headings for one field are none once each has its own.
+// scanColumns returns the columns of a file. Errors are left to the real read, because two headings for one field stop
+// being an error once each has its own field.
 func scanColumns(source *table.Source, o table.Options) []table.Column {
 	summary, _ := source.Scan(table.Scanner{Options: o}, func(table.Row) error { return nil })
 	return summary.Columns
 }
 
-// readTable reads a file, and finds its columns of names, by the comparable form of their headings.
+// readTable reads a file and finds its columns of names, keyed by normalized heading.
 func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]personColumn, error) {
 	source, err := table.Open(content, RowsMax)
 	if err != nil {
@@ -165,7 +167,7 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		}
 		maps.DeleteFunc(o.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
 		if _, twice := columns[key]; twice && slices.ContainsFunc(found, func(other table.Column) bool { return other.Heading == in.Heading && other.Field != in.Field }) {
-			o.Mapping[in.Heading] = "" // the reader takes one column for a field; rows are read by position
+			o.Mapping[in.Heading] = "" // the reader maps only one column to a field; rows are read by position
 			continue
 		}
 		columns[key], shown[key], o.Mapping[in.Heading] = c, cmp.Or(field, headingFieldPrefix+in.Heading), headingFieldPrefix+in.Heading
@@ -194,7 +196,8 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	return t, columns, err
 }
 
-// classifyColumn says what a column of names is for. A heading that says more than its field counts, unless the user has chosen the field.
+// classifyColumn determines the post, hours and days of a column of names. A heading that is more specific than its
+// field takes precedence, unless the user has chosen the field.
 func classifyColumn(heading, field string, chosen bool) (personColumn, bool) {
 	c, understood := parseColumnHeading(heading)
 	if !understood {

@@ -1,11 +1,15 @@
-// Package duty knows who is on duty at a site, and keeps what one shift tells the next.
+// Package duty tracks who is on duty at a site, and keeps the duty log with its handover notes.
 //
-// A roster names the shifts of a day, and for each post the people who take it in turn. No day is stored: who is on follows from the roster in force, the swaps,
-// who is away, and the time. So a roster never runs out, and a new one leaves the days before it as they were.
+// A roster lists the shifts of a day and, for each post, the people who take it in rotation. Individual days are not
+// stored: the holder of a post follows from the roster in force, the swaps, absences and the time. A roster therefore
+// never runs out, and a new one leaves earlier days unchanged.
 //
-// A table of dates is stored as such rosters too: one for each run of days, with a person for every day, and one after it that resumes the earlier plan.
+// A table of dates is stored as rosters too: one for each run of days, with a person for every day, followed by one
+// that resumes the earlier plan.
 //
-// It calls nobody: package notify does.
+// The package sends no notifications; package notify does.
 //
-// Concurrency: a Service may be used by any number of goroutines.
+// # Concurrency
+//
+// A Service is safe for concurrent use.
 package duty

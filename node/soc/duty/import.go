@@ -16,7 +16,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Imported is the account of a roster table.
+// Imported is the result of importing a roster table.
 type Imported struct {
 	Roster  *Roster        `json:"roster,omitempty" doc:"the first that the table gives; one with dates may give several, so show watches; none with faults"`
 	Watches []Watch        `json:"watches" doc:"every shift that the table sets, with names; a week of a table of weekdays"`
@@ -27,8 +27,8 @@ type Imported struct {
 	Table   *table.Summary `json:"table,omitempty"`
 }
 
-// Import puts a table in force, or nothing of it when a row is bad. A table of weekdays repeats from today on, like a roster of SetRoster.
-// A table of dates sets those days, and leaves all others as they were planned.
+// Import applies a roster table, or none of it if any row is invalid. A table of weekdays repeats from today on, like a
+// roster given to SetRoster. A table of dates sets those days, and leaves all others as they were planned.
 func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Mapping, dryRun bool) (Imported, error) {
 	out := Imported{Watches: []Watch{}, Faults: []Fault{}, Notes: []string{}}
 	if len(content) > TableBytesMax {
@@ -44,7 +44,7 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 	if t == nil {
 		return out, docstore.Invalidf("%v", err)
 	}
-	if out.Table = &t.Summary; err != nil { // no headings were found: the columns are shown, to be mapped
+	if out.Table = &t.Summary; err != nil { // no headings were found, so the columns are shown for the user to map
 		out.Faults = append(out.Faults, Fault{Text: err.Error()})
 		return out, nil
 	}
@@ -66,9 +66,9 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 	return out, err
 }
 
-// ImportRoster is SetRoster with the account of an import, which shows the first week.
+// ImportRoster is like SetRoster, but returns an import result that shows the first week.
 func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Imported, error) {
-	if len(r.Shifts) > shiftsMax || slices.ContainsFunc(r.Shifts, Shift.exceedsLimits) { // inside a file, the API's schema has not seen it
+	if len(r.Shifts) > shiftsMax || slices.ContainsFunc(r.Shifts, Shift.exceedsLimits) { // the API's schema has not validated a roster inside a file
 		return Imported{}, docstore.Invalidf("a roster has at most %d shifts, each with a name of 1 to 32 characters and at most %d persons for a post", shiftsMax, turnMax)
 	}
 	v, errPeople := svc.people()
@@ -92,7 +92,7 @@ func (s Shift) exceedsLimits() bool {
 	return s.Name == "" || utf8.RuneCountInString(s.Name) > 32 || slices.ContainsFunc(s.Turns, func(t Assignment) bool { return len(t.Persons) > turnMax })
 }
 
-// planRosters returns at least one roster, or at least one fault.
+// planRosters converts a table to rosters. It returns at least one roster, or at least one fault.
 func planRosters(t *table.Table, columns map[string]personColumn, v *directory.View, all map[string]*Roster) (*schedule, []*Roster, []Fault) {
 	r := rowReader{people: newPersonFinder(v), columns: columns, skipped: t.Summary.Skipped, near: time.Now()}
 	for _, row := range t.Rows {
@@ -125,7 +125,7 @@ func planRosters(t *table.Table, columns map[string]personColumn, v *directory.V
 	return s, rosters, r.faults
 }
 
-// merge returns the site's rosters with those of a table among them.
+// merge returns the site's rosters combined with those from a table.
 func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*Roster {
 	next, set := maps.Clone(all), map[string]bool{}
 	if next == nil {
@@ -165,7 +165,7 @@ func (s *schedule) merge(all map[string]*Roster, rosters []*Roster) map[string]*
 	return next
 }
 
-// resumedFrom returns a roster that goes on from a later day as r would have.
+// resumedFrom returns a roster that continues from a later day as r would have.
 func (r *Roster) resumedFrom(from string) *Roster {
 	passed := int(timeAt(from, "00:00").Sub(timeAt(r.From, "00:00")) / day)
 	return r.withPersons(from, func(persons []string) []string {
@@ -174,7 +174,8 @@ func (r *Roster) resumedFrom(from string) *Roster {
 	})
 }
 
-// vacatedFrom returns a roster with the posts of r, all open: they are reported as gaps, where a repeated table would call the wrong persons.
+// vacatedFrom returns a roster with the posts of r, all vacant. They are reported as gaps, whereas repeating the table
+// would call the wrong persons.
 func (r *Roster) vacatedFrom(from string) *Roster {
 	return r.withPersons(from, func([]string) []string { return []string{""} })
 }
@@ -201,7 +202,7 @@ func (r *Roster) isStaffed() bool {
 	return false
 }
 
-// watches returns those of the table's days, as they will be.
+// watches returns the shifts of the table's days as they will be after the import.
 func (s *schedule) watches(v *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap) []Watch {
 	list := slices.DeleteFunc(watchesOf(v, rosters, swaps, s.days[0], s.days[len(s.days)-1].Add(day)), func(w Watch) bool {
 		_, named := slices.BinarySearchFunc(s.days, timeAt(formatDate(w.Start), "00:00"), time.Time.Compare)

@@ -11,18 +11,18 @@ import (
 )
 
 const (
-	notesMax = 20_000 // beyond them the oldest give way
-	openMax  = 100    // matters that are handed on and not done
+	notesMax = 20_000 // beyond this the oldest are deleted
+	openMax  = 100    // handover notes that are not done yet
 )
 
 // Kinds of notes.
 const (
 	KindLog      = "log"
-	KindHandover = "handover" // is shown to every shift until it is done
-	KindTakeover = "takeover" // somebody has read what was handed over, and taken the watch
+	KindHandover = "handover" // shown to every shift until it is done
+	KindTakeover = "takeover" // a person has read the handover notes and taken over the shift
 )
 
-// Note is a line of the duty log. Its text is never changed.
+// Note is an entry of the duty log. Its text is never changed.
 type Note struct {
 	docstore.Head
 	Kind    string    `json:"kind" enum:"log,handover,takeover"`
@@ -41,7 +41,7 @@ func (svc *Service) sortedNotes() ([]*Note, error) {
 	return slices.SortedFunc(maps.Values(all), func(a, b *Note) int { return b.At.Compare(a.At) }), err
 }
 
-// Write adds a note in somebody's name.
+// Write adds a note by the named author.
 func (svc *Service) Write(ctx context.Context, by, kind, text string) error {
 	n := &Note{Head: docstore.Head{ID: docstore.NewID()}, Kind: kind, Text: strings.TrimSpace(text), By: by, At: time.Now().UTC()}
 	if n.Text == "" && kind != KindTakeover {
@@ -64,7 +64,7 @@ func (svc *Service) Write(ctx context.Context, by, kind, text string) error {
 	})
 }
 
-// Finish marks a matter that was handed over as done.
+// Finish marks a handover note as done.
 func (svc *Service) Finish(ctx context.Context, by, id, outcome string) error {
 	old, err := svc.notes.Get(id)
 	if err != nil {
@@ -78,7 +78,7 @@ func (svc *Service) Finish(ctx context.Context, by, id, outcome string) error {
 	return svc.store.Commit(ctx, "duty note "+id, "done", svc.notes.Put(&n))
 }
 
-// Notes lists, the newest first, what was written or done between two moments, and all that is still handed on.
+// Notes lists the notes that were written or marked done in [from, to), and all open handover notes, the newest first.
 func (svc *Service) Notes(from, to time.Time) ([]*Note, error) {
 	all, err := svc.sortedNotes()
 	within := func(t time.Time) bool { return !t.Before(from) && t.Before(to) }

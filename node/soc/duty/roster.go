@@ -23,40 +23,40 @@ const (
 	Backup  = "backup"  // 备班
 )
 
-// Posts lists them as a roster prints them.
+// Posts lists the posts in the order in which a roster prints them.
 func Posts() []string { return []string{Leader, Officer, Analyst, Backup} }
 
-// Zone is where the days of rosters are cut: Beijing time, whatever a node's own.
+// Zone is the time zone of rosters: Beijing time, regardless of the node's own zone.
 var Zone = chinatime.Zone()
 
 const (
 	day        = 24 * time.Hour
 	rostersMax = 1000
 	swapsMax   = 10_000
-	retention  = 400 * day // a year's inspection finds who was on
+	retention  = 400 * day // so that an annual inspection can see who was on duty
 )
 
-// Roster holds from a day on, until a later one does.
+// Roster applies from a day on, until a later roster does.
 type Roster struct {
 	docstore.Head
 	From   string  `json:"from" format:"date"`
 	Shifts []Shift `json:"shifts" minItems:"1" maxItems:"6"`
 }
 
-// Shift lasts until the next begins.
+// Shift is a daily shift, which lasts until the next one begins.
 type Shift struct {
 	Name  string       `json:"name" minLength:"1" maxLength:"32"`
 	Start string       `json:"start" doc:"08:00, Beijing time"`
 	Turns []Assignment `json:"turns" maxItems:"4" doc:"the posts that must be filled"`
 }
 
-// Assignment says who takes a post.
+// Assignment lists the persons who take a post in rotation.
 type Assignment struct {
 	Post    string   `json:"post" enum:"leader,officer,analyst,backup"`
 	Persons []string `json:"persons" maxItems:"62" doc:"one a day from the roster's first day on, then again; an empty one leaves the day open"`
 }
 
-// Swap gives one post of one watch to somebody else.
+// Swap assigns one post of one shift to another person.
 type Swap struct {
 	Start  time.Time `json:"start" doc:"any moment of the watch"`
 	Post   string    `json:"post" enum:"leader,officer,analyst,backup"`
@@ -72,7 +72,7 @@ func swapID(start time.Time, post string) string {
 	return start.In(Zone).Format("2006-01-02 15:04 ") + post
 }
 
-// Watch is a shift on one day.
+// Watch is one occurrence of a shift, on one day.
 type Watch struct {
 	Shift   string    `json:"shift"`
 	Start   time.Time `json:"start"`
@@ -80,7 +80,7 @@ type Watch struct {
 	Holders []Seat    `json:"seats"`
 }
 
-// Seat is a post of a watch. Without a person it is a gap.
+// Seat is a post of a Watch with its holder. Without a person it is vacant.
 type Seat struct {
 	Post    string `json:"post" enum:"leader,officer,analyst,backup"`
 	Person  string `json:"person,omitempty"`
@@ -88,7 +88,7 @@ type Seat struct {
 	Instead bool   `json:"instead,omitempty" doc:"by a swap, or as a deputy"`
 }
 
-// Holder returns the ID of who has a post; "" for nobody, and without a watch.
+// Holder returns the ID of the person who holds a post, or "" if the post is vacant or w is nil.
 func (w *Watch) Holder(post string) string {
 	if w != nil {
 		for _, s := range w.Holders {
@@ -116,13 +116,13 @@ func New(s *docstore.Store, people func() (*directory.View, error)) *Service {
 
 func formatDate(t time.Time) string { return t.In(Zone).Format(time.DateOnly) }
 
-// timeAt is a time of day on a date; zero when either is none.
+// timeAt returns a time of day on a date, or zero if either is invalid.
 func timeAt(date, clock string) time.Time {
 	t, _ := time.ParseInLocation("2006-01-02 15:04", date+" "+clock, Zone)
 	return t
 }
 
-// Latest returns the roster that begins last; nil when there is none.
+// Latest returns the roster that begins last, or nil if there is none.
 func (svc *Service) Latest() (*Roster, error) {
 	all, err := svc.rosters.All()
 	return inForce(all, "9999-12-31"), err
@@ -137,8 +137,8 @@ func inForce(all map[string]*Roster, date string) (r *Roster) {
 	return r
 }
 
-// SetRoster puts a roster in force from its day on, in the place of all that begin then or later. Persons may be given by name. Only a site's first roster may
-// begin before today.
+// SetRoster puts a roster in force from its day on, replacing all that begin then or later. Persons may be given by
+// name. Only a site's first roster may begin before today.
 func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
 	v, errPeople := svc.people()
 	all, err := svc.rosters.All()
@@ -148,7 +148,7 @@ func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
 	if err := r.check(v, len(all) == 0); err != nil {
 		return err
 	}
-	if r.ID != r.From { // not made from the roster of that day
+	if r.ID != r.From { // not an edit of the stored roster of that day
 		r.Head = docstore.Head{ID: r.From, Version: cmp.Or(all[r.From], &Roster{}).Version}
 	}
 	var changes []docstore.Change
@@ -188,7 +188,7 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 	return nil
 }
 
-// resolvePersonID turns a name into an ID.
+// resolvePersonID replaces a person's name with the ID.
 func resolvePersonID(v *directory.View, person *string) error {
 	if p := cmp.Or(v.Person(*person), v.Person(document.FoldName(*person))); p != nil {
 		*person = p.ID
@@ -223,7 +223,7 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 	return svc.store.Commit(ctx, "watch "+id, fmt.Sprintf("given to person %q", s.Person), append(changes, svc.swaps.Put(doc))...)
 }
 
-// Watches lists the watches that last into the time between two moments.
+// Watches lists the shifts that overlap the interval from from to to.
 func (svc *Service) Watches(from, to time.Time) ([]Watch, error) {
 	v, errPeople := svc.people()
 	swaps, errSwaps := svc.swaps.All()
@@ -271,7 +271,7 @@ func (w *Watch) holderOf(v *directory.View, t Assignment, days int, swap *stored
 		id = swap.Person
 	}
 	p := v.Person(id)
-	if w.End.After(now) { // who is away today was not last week
+	if w.End.After(now) { // current absences do not apply to past shifts
 		p = v.Acting(id, w.Start)
 	}
 	if p == nil {
@@ -280,7 +280,7 @@ func (w *Watch) holderOf(v *directory.View, t Assignment, days int, swap *stored
 	return Seat{Post: t.Post, Person: p.ID, Name: p.Name, Instead: p.ID != planned}
 }
 
-// At returns the watch of a moment; nil when no roster holds then.
+// At returns the shift at time t, or nil if no roster applies then.
 func (svc *Service) At(t time.Time) (*Watch, error) {
 	list, err := svc.Watches(t, t.Add(time.Nanosecond))
 	if len(list) == 0 {

@@ -12,7 +12,7 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-// Fault is what is wrong with a row of a roster table.
+// Fault is an error in a row of a roster table.
 type Fault struct {
 	Sheet  string `json:"sheet,omitempty"`
 	Row    int    `json:"row"`
@@ -23,17 +23,17 @@ type Fault struct {
 
 const faultsMax = 200
 
-// entry is one cell of names: who takes a post of a shift on some days.
+// entry is one cell of names: the persons who take a post of a shift on some days.
 type entry struct {
 	place    Fault
-	days     []time.Time // none: every week, on weekdays
+	days     []time.Time // if nil, every week on weekdays
 	weekdays weekdays
 	hours    shiftHours
 	post     string
 	persons  []string
 }
 
-// rowNamesColumn is a column of names in a row. Its cell is kept under field.
+// rowNamesColumn is a column of names in a row. Its cell is stored under field.
 type rowNamesColumn struct {
 	personColumn
 	field string
@@ -47,14 +47,14 @@ type rowReader struct {
 
 	entries  []entry
 	faults   []Fault
-	cellDays int // the days of all entries
+	cellDays int // total days of all entries
 
-	nonNameColumns map[string]bool   // columns of this sheet that a second row of headings shows to hold no names
-	near           time.Time         // the last date read, for those without a year
+	nonNameColumns map[string]bool   // columns of this sheet that hold no names, according to a second row of headings
+	near           time.Time         // the last date read, used for dates without a year
 	month          titleMonth        // of this sheet
 	sheet          string            // of the row above
 	above          map[string]string // its cells, by field
-	cells          map[string]string // those of this row
+	cells          map[string]string // the cells of this row
 	headings       map[string]string // by field
 	names          []rowNamesColumn  // its columns of names
 	row            table.Row
@@ -71,7 +71,8 @@ func (r *rowReader) faultAt(field string) Fault {
 	return Fault{Sheet: r.row.Sheet, Row: r.row.Number, Column: r.headings[field], Value: fmt.Sprintf("%.100s", r.cells[field])}
 }
 
-// load takes a row's cells. 同上 repeats the cell above, and so does an empty date: offices write it once for all rows of a day.
+// load reads a row's cells. 同上 repeats the cell above, and so does an empty date, which is often written only once for
+// all rows of a day.
 func (r *rowReader) load(row table.Row) {
 	if r.above = r.cells; row.Sheet != r.sheet || r.row.Number == 0 {
 		r.above, r.nonNameColumns, r.month = nil, nil, monthOf(row.Sheet, r.skipped)
@@ -98,7 +99,7 @@ func (r *rowReader) load(row table.Row) {
 			r.names = append(r.names, rowNamesColumn{c, field})
 		}
 	}
-	// 时间 heads the days as often as the hours.
+	// The heading 时间 is used for dates as often as for hours.
 	if _, dated := row.Cell("date"); !dated {
 		_, err := parseDays(r.cells["hours"], r.near)
 		if err == nil && r.cells["hours"] != "" || strings.ContainsAny(r.cells["hours"], "年月周星") {
@@ -147,7 +148,7 @@ func (r *rowReader) read(row table.Row) {
 	}
 }
 
-// readDays reads the days of a row. An error comes with the field that it is about.
+// readDays reads the days of a row. On error it also returns the field concerned.
 func (r *rowReader) readDays(e *entry) (field string, err error) {
 	dates, named := r.cells["date"], r.cells["weekday"]
 	if e.weekdays = parseWeekdays(named); e.weekdays == 0 && named != "" {
@@ -202,7 +203,7 @@ func (r *rowReader) readShift(e *entry) (field string, err error) {
 	return "", nil
 }
 
-// or fills what h leaves unstated.
+// or fills the unstated values of h from other.
 func (h shiftHours) or(other shiftHours) shiftHours {
 	if h.name = cmp.Or(h.name, other.name); h.start == unstated {
 		h.start = other.start
@@ -213,13 +214,13 @@ func (h shiftHours) or(other shiftHours) shiftHours {
 	return h
 }
 
-// readCell completes the entry of a row with one of its columns.
+// readCell completes the entry of a row with one of its columns of names.
 func (r *rowReader) readCell(e *entry, c rowNamesColumn) (err error) {
 	e.place = r.faultAt(c.field)
 	if c.hours != noHours {
 		e.hours = c.hours
 	}
-	if c.post != "" && c.post != Officer { // 姓名 and 值班人员 are whatever the row's post is
+	if c.post != "" && c.post != Officer { // 姓名 and 值班人员 take the row's post
 		e.post = c.post
 	}
 	e.post, e.weekdays = cmp.Or(e.post, Officer), cmp.Or(c.weekdays, e.weekdays)

@@ -13,25 +13,25 @@ import (
 // slot is one shift of one day of a table.
 type slot struct {
 	shiftHours
-	posts map[string][]string // who is named; a post with a column and nobody in it is open
+	posts map[string][]string // the persons named; a post that has a column but no name is vacant
 	place Fault
 }
 
 func (s *slot) add(post string, persons []string) {
 	list := s.posts[post]
 	for _, id := range persons {
-		if !slices.Contains(list, id) && len(list) <= len(Posts()) { // one too many is a fault already
+		if !slices.Contains(list, id) && len(list) <= len(Posts()) { // one extra person is enough to report a fault
 			list = append(list, id)
 		}
 	}
 	s.posts[post] = list
 }
 
-// schedule is what a table says of each day.
+// schedule holds a table's shifts for each day.
 type schedule struct {
 	weekly bool
 	days   []time.Time             // in order; for a weekly table, seven from today
-	slots  map[int64]map[int]*slot // by the day's Unix time and the start; unstated for what names no shift
+	slots  map[int64]map[int]*slot // by the day's Unix time and the start minute, which is unstated for entries without a shift
 	names  map[int]string          // of the shifts, by start
 	starts []int                   // in order
 	notes  []string
@@ -54,7 +54,8 @@ var defaultStarts = map[string]int{
 	"夜班": 20 * 60, "晚班": 20 * 60, "夜间": 20 * 60, "晚上": 20 * 60, "night": 20 * 60, "night shift": 20 * 60,
 }
 
-// fillHours gives a start to shifts that have only a name: that of another row, of the present roster, or the usual one.
+// fillHours gives a start time to shifts that have only a name. It takes the time from another row, the current roster,
+// or the defaults.
 func (s *schedule) fillHours(entries []entry, present *Roster) {
 	known := map[string]shiftHours{}
 	for _, e := range entries {
@@ -145,7 +146,7 @@ func (s *schedule) put(d time.Time, e entry) {
 	}
 }
 
-// covers tells whether a shift is still going some minutes after the start of its day.
+// covers reports whether the shift is still running at the given minute after the start of its day.
 func (s *slot) covers(minute int) bool {
 	switch {
 	case s == nil:
@@ -156,7 +157,7 @@ func (s *slot) covers(minute int) bool {
 	return strings.HasPrefix(s.name, allDay) && minute-s.start < minutesPerDay
 }
 
-// shifts returns those of a day, each post with one person or an empty one.
+// shifts returns the shifts of a day, each post with one person or an empty ID.
 func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 	slots := maps.Clone(s.slots[d.Unix()])
 	allDaySlot := slots[unstated]
@@ -183,7 +184,7 @@ func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 			s.noteEarlyEnd(at, s.starts[(i+1)%len(s.starts)])
 		case !last.covers(start + passed):
 			at = &slot{}
-		case s.weekly: // every day of it has the same shifts
+		case s.weekly: // every day of a weekly roster must have the same shifts
 			at = last
 		default:
 			continue
@@ -199,7 +200,8 @@ func (s *schedule) noteEarlyEnd(at *slot, next int) {
 	}
 }
 
-// assignPosts seats the persons of a shift. A post has one holder, so further persons of a cell take the free posts of backup and analyst.
+// assignPosts assigns the persons of a shift to its posts. A post has one holder, so further persons in a cell take the
+// free posts of backup and analyst.
 func (s *schedule) assignPosts(at, allDaySlot *slot, posts []string) (turns []Assignment) {
 	holder := map[string]string{}
 	var further []string
@@ -239,7 +241,8 @@ func sameShape(a, b []Shift) bool {
 	})
 }
 
-// rosters returns one for each run of days that have the same shifts and posts. Each has a person for every day of its run.
+// rosters returns one roster for each run of days with the same shifts and posts. Each has a person for every day of
+// its run.
 func (s *schedule) rosters(posts []string) (list []*Roster) {
 	if s.weekly {
 		posts = s.postsOfWeek(posts)
@@ -274,5 +277,5 @@ func (s *schedule) postsOfWeek(posts []string) []string {
 	return all
 }
 
-// length is the number of days of a roster that was made from a table.
+// length returns the number of days of a roster that was made from a table.
 func (r *Roster) length() int { return len(r.Shifts[0].Turns[0].Persons) }

@@ -12,20 +12,21 @@ import (
 )
 
 var (
-	// monthInTitle also takes what makes it a day, so that the two can be told apart.
+	// monthInTitle also captures a following day, so that a month can be distinguished from a date.
 	monthInTitle = regexp.MustCompile(`(?:(\d{4}) ?年 ?)?(\d{1,2}) ?月( ?\d|[一二三四五六七八九十]+[日号])?`)
 	monthWords   = strings.NewReplacer("十一月", "11月", "十二月", "12月", "一月", "1月", "元月", "1月", "二月", "2月", "三月", "3月", "四月", "4月", "五月", "5月", "六月", "6月",
 		"七月", "7月", "八月", "8月", "九月", "9月", "十月", "10月")
 	dayAlone = regexp.MustCompile(`^(\d{1,2})(?:$|[日号])|^(\d{1,2})[-~]\d{1,2}[日号]`)
 )
 
-// titleMonth is the month that a sheet is for. The zero value says that it names none, or several.
+// titleMonth is the month that a sheet is for. The zero value means that the sheet names no month, or several.
 type titleMonth struct {
 	year, month int // year may be 0
 	lastDay     int // of the rows so far
 }
 
-// monthOf looks at the name and the titles of a sheet. A full date among them is when the table was made.
+// monthOf finds the month in the name and the titles of a sheet. It ignores a full date, which is when the table was
+// made.
 func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 	text := sheet
 	for _, skip := range skipped {
@@ -46,7 +47,7 @@ func monthOf(sheet string, skipped []table.Skip) (found titleMonth) {
 	return found
 }
 
-// near returns the time by which dates without a year are read.
+// near returns the reference time for dates without a year.
 func (t *titleMonth) near(otherwise time.Time) time.Time {
 	if t.year == 0 {
 		return otherwise
@@ -54,7 +55,7 @@ func (t *titleMonth) near(otherwise time.Time) time.Time {
 	return time.Date(t.year, time.Month(t.month), 1, 0, 0, 0, 0, Zone)
 }
 
-// complete puts the month before a cell that has only the day.
+// complete prefixes the month to a cell that has only the day.
 func (t *titleMonth) complete(cell string) (string, error) {
 	m := dayAlone.FindStringSubmatch(foldRange(cell))
 	if m == nil || t.month == 0 {
