@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	listMax    = 100 // of the incidents or warnings in one answer
-	openMax    = 20  // cases that one platform's reports may keep open
-	receiptMax = 200 // of one platform
-	platforms  = 64  // of one site
+	listMax      = 100 // of the incidents or warnings in one answer
+	openMax      = 20  // cases that one platform's reports may keep open
+	receiptMax   = 200 // of one platform
+	platformsMax = 64  // of one site
 )
 
 // Service answers platforms. Any goroutine may use it.
@@ -29,7 +29,7 @@ type Service struct {
 
 // New returns a Service. It reads nothing before it is asked.
 func New(engine *cases.Engine, store *docstore.Store) *Service {
-	return &Service{engine, store, docstore.Open[*receipt](store, "platform-reports", 2*platforms*receiptMax)}
+	return &Service{engine, store, docstore.Open[*receipt](store, "platform-reports", 2*platformsMax*receiptMax)}
 }
 
 // SharedIncident is how far this site has come with an incident.
@@ -55,8 +55,8 @@ type SharedWarning struct {
 	Fields  map[string]string `json:"fields" doc:"of its latest notice, by the names of the issuer's plan"`
 }
 
-// staff is in whose name cases are read and written for a platform. What the platform is told of them is decided here.
-func staff(platform identity.Site) cases.Caller {
+// platformCaller is in whose name cases are read and written for a platform. What the platform is told of them is decided here.
+func platformCaller(platform identity.Site) cases.Caller {
 	return cases.Caller{Person: cases.Person{Name: "platform " + platform.String()}, Staff: true}
 }
 
@@ -71,7 +71,7 @@ func (s *Service) Incidents(ctx context.Context, platform identity.Site) ([]Shar
 		ids[r.Number] = r.Reference
 	}
 	own := func(group string) bool { return strings.HasPrefix(group, platform.String()+"-") }
-	err = s.cases.Each(ctx, staff(platform), cases.Filter{Kind: cases.KindIncident, State: "open"}, func(r *cases.Row) bool {
+	err = s.cases.Each(ctx, platformCaller(platform), cases.Filter{Kind: cases.KindIncident, State: "open"}, func(r *cases.Row) bool {
 		if id := ids[r.Number]; id != "" || slices.ContainsFunc(r.Groups, own) {
 			list = append(list, SharedIncident{r.Number, id, r.Title, r.Class, r.Level.Rank, r.Stage, r.Occurred, r.Changed})
 		}

@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	source = "department" // of the cases that platforms report
-	// openingTime is how long a call may take to open a case. After it, another call takes over.
-	openingTime = time.Minute
+	caseSource = "department" // of the cases that platforms report
+	// openTimeout is how long a call may take to open a case. After it, another call takes over.
+	openTimeout = time.Minute
 )
 
 // Report is what incidents and warnings of a platform have in common.
@@ -62,20 +62,20 @@ func (s *Service) ReportIncident(ctx context.Context, platform identity.Site, r 
 	if _, err := netip.ParseAddr(r.Address); err != nil && r.Address != "" {
 		return ReportedCase{}, docstore.Invalidf("address: %q is no IP address", r.Address)
 	}
-	return s.take(ctx, platform, r.ID, cases.Opening{Kind: cases.KindIncident, Title: r.Title, Text: r.Text, Occurred: r.Occurred, Address: r.Address}, "")
+	return s.openOnce(ctx, platform, r.ID, cases.Opening{Kind: cases.KindIncident, Title: r.Title, Text: r.Text, Occurred: r.Occurred, Address: r.Address}, "")
 }
 
 // ReportWarning opens the draft of a warning. Its text is a note, because the text of an opening would count as this site's own assessment.
 func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r WarningReport) (ReportedCase, error) {
-	return s.take(ctx, platform, r.ID, cases.Opening{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour}, r.Text)
+	return s.openOnce(ctx, platform, r.ID, cases.Opening{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour}, r.Text)
 }
 
-func (s *Service) take(ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string) (ReportedCase, error) {
-	ctx, cancel := context.WithTimeout(ctx, openingTime/2)
+func (s *Service) openOnce(ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string) (ReportedCase, error) {
+	ctx, cancel := context.WithTimeout(ctx, openTimeout/2)
 	defer cancel()
-	sum, who := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference)), staff(platform)
+	sum, who := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference)), platformCaller(platform)
 	id := hex.EncodeToString(sum[:16])
-	o.Source, o.Informant = source, who.Name+" "+reference
+	o.Source, o.Informant = caseSource, who.Name+" "+reference
 
 	r, err := s.receipts.Get(id)
 	var v cases.View
@@ -87,11 +87,11 @@ func (s *Service) take(ctx context.Context, platform identity.Site, reference st
 	case r.Number != "":
 		return ReportedCase{r.Number, true}, nil
 	default:
-		if v, err = s.find(ctx, who, o, r.First); err != nil {
+		if v, err = s.findOpenedCase(ctx, who, o, r.First); err != nil {
 			return ReportedCase{}, err
 		}
-		if v.Number == "" && time.Since(r.Changed) < openingTime {
-			return ReportedCase{}, errUnderWay
+		if v.Number == "" && time.Since(r.Changed) < openTimeout {
+			return ReportedCase{}, errInProgress
 		}
 	}
 	repeated := v.Number != ""
@@ -100,7 +100,7 @@ func (s *Service) take(ctx context.Context, platform identity.Site, reference st
 			return ReportedCase{}, err
 		}
 		if v, err = s.cases.Open(ctx, who, o); errors.Is(err, cases.ErrInvalid) { // nothing was written, so the corrected report need not wait
-			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r)) // else it waits for openingTime
+			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r)) // else it waits for openTimeout
 		}
 		if err != nil {
 			return ReportedCase{}, err
@@ -116,21 +116,21 @@ func (s *Service) take(ctx context.Context, platform identity.Site, reference st
 	return ReportedCase{v.Number, repeated}, s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", v.Number), s.receipts.Put(&done))
 }
 
-var errUnderWay = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
+var errInProgress = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
 
 func (s *Service) commit(ctx context.Context, object, what string, changes ...docstore.Change) error {
 	err := s.store.Commit(ctx, object, what, changes...)
 	if errors.Is(err, docstore.ErrChanged) {
-		return errUnderWay
+		return errInProgress
 	}
 	return err
 }
 
-// find returns the case of a call that ended before it had completed its receipt; the zero View if it opened none.
-func (s *Service) find(ctx context.Context, who cases.Caller, o cases.Opening, first time.Time) (cases.View, error) {
+// findOpenedCase returns the case of a call that ended before it had completed its receipt; the zero View if it opened none.
+func (s *Service) findOpenedCase(ctx context.Context, who cases.Caller, o cases.Opening, first time.Time) (cases.View, error) {
 	var numbers []string
-	err := s.cases.Each(ctx, who, cases.Filter{Kind: o.Kind, Scope: s.cases.Log.Site.String() + "!", From: first.Add(-openingTime)}, func(r *cases.Row) bool {
-		if r.Source == source {
+	err := s.cases.Each(ctx, who, cases.Filter{Kind: o.Kind, Scope: s.cases.Log.Site.String() + "!", From: first.Add(-openTimeout)}, func(r *cases.Row) bool {
+		if r.Source == caseSource {
 			numbers = append(numbers, r.Number)
 		}
 		return true
@@ -145,7 +145,7 @@ func (s *Service) find(ctx context.Context, who cases.Caller, o cases.Opening, f
 
 // reserve stores a receipt without a number, within the platform's limits, and returns it as stored.
 func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
-	open, who := map[string]bool{}, staff(r.Platform)
+	open, who := map[string]bool{}, platformCaller(r.Platform)
 	if err := s.cases.Each(ctx, who, cases.Filter{State: "open"}, func(c *cases.Row) bool { open[c.Number] = true; return true }); err != nil {
 		return nil, err
 	}
@@ -153,7 +153,7 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	if err != nil {
 		return nil, err
 	}
-	settled := slices.DeleteFunc(slices.Clone(all), func(x *receipt) bool { return open[x.Number] || x.Number == "" && time.Since(x.Changed) < openingTime })
+	settled := slices.DeleteFunc(slices.Clone(all), func(x *receipt) bool { return open[x.Number] || x.Number == "" && time.Since(x.Changed) < openTimeout })
 	if len(all)-len(settled) >= openMax {
 		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openMax)
 	}
