@@ -1,5 +1,6 @@
-// Package exchange trades incidents and warnings with third-party platforms. What a platform reports becomes a case of this site, once, and is then
-// handled by the emergency plan like any other. docs/en/platforms.md is the contract.
+// Package exchange exchanges incidents and warnings with third-party platforms. A platform's report becomes a case of
+// this site exactly once, and is then handled by the emergency plan like any other. docs/en/platforms.md is the
+// contract.
 package exchange
 
 import (
@@ -14,25 +15,25 @@ import (
 )
 
 const (
-	listMax      = 100 // of the incidents or warnings in one answer
+	listMax      = 100 // incidents or warnings in one response
 	openMax      = 20  // cases that one platform's reports may keep open
-	receiptMax   = 200 // of one platform
-	platformsMax = 64  // of one site
+	receiptMax   = 200 // per platform
+	platformsMax = 64  // per site
 )
 
-// Service answers platforms. Any goroutine may use it.
+// Service serves third-party platforms. It is safe for concurrent use.
 type Service struct {
 	cases    *cases.Engine
 	store    *docstore.Store
 	receipts *docstore.Collection[*receipt]
 }
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service, which reads the store lazily.
 func New(engine *cases.Engine, store *docstore.Store) *Service {
 	return &Service{engine, store, docstore.Open[*receipt](store, "platform-reports", 2*platformsMax*receiptMax)}
 }
 
-// SharedIncident is how far this site has come with an incident.
+// SharedIncident is the status of an incident at this site, as shown to a platform.
 type SharedIncident struct {
 	Number   string     `json:"number"`
 	ID       string     `json:"id,omitempty" doc:"under which the platform has reported it; absent: the site opened it from the platform's alerts"`
@@ -55,12 +56,13 @@ type SharedWarning struct {
 	Fields  map[string]string `json:"fields" doc:"of its latest notice, by the names of the issuer's plan"`
 }
 
-// platformCaller is in whose name cases are read and written for a platform. What the platform is told of them is decided here.
+// platformCaller returns the caller that reads and writes cases for a platform. It has staff rights, so this package
+// must decide which data the platform gets.
 func platformCaller(platform identity.Site) cases.Caller {
 	return cases.Caller{Person: cases.Person{Name: "platform " + platform.String()}, Staff: true}
 }
 
-// Incidents lists the newest open incidents that a platform has reported, or that rest on its alerts.
+// Incidents lists the newest open incidents that a platform has reported, or that are based on its alerts.
 func (s *Service) Incidents(ctx context.Context, platform identity.Site) ([]SharedIncident, error) {
 	receipts, err := s.receiptsOf(platform)
 	if err != nil {

@@ -17,19 +17,19 @@ import (
 )
 
 const (
-	caseSource = "department" // of the cases that platforms report
-	// openTimeout is how long a call may take to open a case. After it, another call takes over.
+	caseSource = "department" // the Source of the cases that platforms report
+	// openTimeout is how long a call may take to open a case. After that, another call takes over.
 	openTimeout = time.Minute
 )
 
-// Report is what incidents and warnings of a platform have in common.
+// Report holds the fields common to a platform's incidents and warnings.
 type Report struct {
 	ID    string `json:"id" pattern:"^[A-Za-z0-9._:-]{1,64}$" doc:"the platform's own; the same again opens no second case"`
 	Title string `json:"title" minLength:"1" maxLength:"200"`
 	Text  string `json:"text,omitempty" maxLength:"4000"`
 }
 
-// IncidentReport tells the site of an incident.
+// IncidentReport reports an incident to the site.
 type IncidentReport struct {
 	Report
 	Occurred time.Time `json:"occurred,omitzero" doc:"absent: now"`
@@ -42,13 +42,14 @@ type WarningReport struct {
 	Colour string `json:"colour" enum:"red,orange,yellow,blue"`
 }
 
-// ReportedCase names the case of a report.
+// ReportedCase identifies the case that a report has opened.
 type ReportedCase struct {
 	Number   string `json:"number"`
 	Repeated bool   `json:"repeated" doc:"the site had it before"`
 }
 
-// receipt is written before the case is opened and completed after it, so that a call that is repeated at any node finds either.
+// receipt makes a report idempotent. It is written before the case is opened and completed afterwards, so a repeated
+// call at any node finds either the receipt or the case.
 type receipt struct {
 	docstore.Head
 	Platform  identity.Site `json:"platform"`
@@ -100,7 +101,7 @@ func (s *Service) openOnce(ctx context.Context, platform identity.Site, referenc
 			return ReportedCase{}, err
 		}
 		if v, err = s.cases.Open(ctx, who, o); errors.Is(err, cases.ErrInvalid) { // nothing was written, so the corrected report need not wait
-			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r)) // else it waits for openTimeout
+			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r)) // on error the next call waits for openTimeout
 		}
 		if err != nil {
 			return ReportedCase{}, err
@@ -126,7 +127,8 @@ func (s *Service) commit(ctx context.Context, object, what string, changes ...do
 	return err
 }
 
-// findOpenedCase returns the case of a call that ended before it had completed its receipt; the zero View if it opened none.
+// findOpenedCase returns the case of a call that ended before it completed its receipt, or the zero View if that call
+// opened none.
 func (s *Service) findOpenedCase(ctx context.Context, who cases.Caller, o cases.Opening, first time.Time) (cases.View, error) {
 	var numbers []string
 	err := s.cases.Each(ctx, who, cases.Filter{Kind: o.Kind, Scope: s.cases.Log.Site.String() + "!", From: first.Add(-openTimeout)}, func(r *cases.Row) bool {
@@ -171,7 +173,7 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	return &stored, nil
 }
 
-// receiptsOf returns those of a platform, the oldest first.
+// receiptsOf returns the receipts of a platform, the oldest first.
 func (s *Service) receiptsOf(platform identity.Site) (list []*receipt, err error) {
 	all, err := s.receipts.All()
 	for _, r := range all {
