@@ -31,24 +31,26 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-func answer[T any](v T, err error) (T, error) { return v, api.StoreProblem(casesmod.CaseProblem(err)) }
+func withAPIError[T any](v T, err error) (T, error) {
+	return v, api.StoreProblem(casesmod.CaseProblem(err))
+}
 
 func (m *Module) routes(r *api.Router) {
 	const bodyMax = 32 << 10
 	thirdpartymod.Handle(r, api.Operation{Method: "GET", Path: "/incidents", ID: "platform-incidents", Summary: "Open incidents that the platform has reported, or that rest on its alerts"},
 		func(ctx context.Context, p thirdparty.Platform, _ *api.NoInput) ([]exchange.SharedIncident, error) {
-			return answer(m.svc.Incidents(ctx, p.Site))
+			return withAPIError(m.svc.Incidents(ctx, p.Site))
 		})
 	thirdpartymod.Handle(r, api.Operation{Method: "POST", Path: "/incidents", ID: "platform-report-incident", BodyMax: bodyMax, Summary: "Report an incident"},
 		func(ctx context.Context, p thirdparty.Platform, in *api.Body[exchange.IncidentReport]) (exchange.ReportedCase, error) {
-			return answer(m.svc.ReportIncident(ctx, p.Site, in.Body))
+			return withAPIError(m.svc.ReportIncident(ctx, p.Site, in.Body))
 		})
 	thirdpartymod.Handle(r, api.Operation{Method: "GET", Path: "/warnings", ID: "platform-warnings", Summary: "The warnings in force for the platform"},
 		func(ctx context.Context, p thirdparty.Platform, _ *api.NoInput) ([]exchange.SharedWarning, error) {
-			return answer(m.svc.Warnings(ctx, p.Site))
+			return withAPIError(m.svc.Warnings(ctx, p.Site))
 		})
 	thirdpartymod.Handle(r, api.Operation{Method: "POST", Path: "/warnings", ID: "platform-report-warning", BodyMax: bodyMax, Summary: "Propose a warning"},
 		func(ctx context.Context, p thirdparty.Platform, in *api.Body[exchange.WarningReport]) (exchange.ReportedCase, error) {
-			return answer(m.svc.ReportWarning(ctx, p.Site, in.Body))
+			return withAPIError(m.svc.ReportWarning(ctx, p.Site, in.Body))
 		})
 }
