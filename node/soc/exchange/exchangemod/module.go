@@ -1,4 +1,4 @@
-// Package exchangemod adds incidents and warnings to the calls of third-party platforms.
+// Package exchangemod adds incidents and warnings to the API for third-party platforms.
 package exchangemod
 
 import (
