@@ -27,7 +27,7 @@ func (n *simNode) staffed(name string) *user.Account {
 	shift := duty.Shift{Start: "08:00", Turns: []duty.Assignment{{Post: duty.Officer, Persons: []string{name}}, {Post: duty.Analyst}}}
 	sure(0, o.Duty.SetRoster(ctx, duty.Roster{From: time.Now().AddDate(0, 0, -3).Format(time.DateOnly), Shifts: []duty.Shift{shift}}))
 	rules := sure(o.Notifier.Rules())
-	rules.Cap, rules.Climb = 2, 1
+	rules.Cap, rules.EscalateMinutes = 2, 1
 	sure(0, o.Notifier.SetRules(ctx, *rules))
 	return &user.Account{Profile: account.Profile, Roles: account.Roles}
 }

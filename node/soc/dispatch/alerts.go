@@ -70,7 +70,7 @@ func (w *alertWatcher) poll(ctx context.Context) error {
 	if alarms == w.alarms && now.Sub(w.lastPoll) < pollInterval {
 		return nil
 	}
-	if w.alarms, w.lastPoll = alarms, now; !w.Notifier.Attended() {
+	if w.alarms, w.lastPoll = alarms, now; !w.Notifier.IsDutyRoomReachable() {
 		return nil
 	}
 	rules, errRules := w.Notifier.Rules()
@@ -87,7 +87,7 @@ func (w *alertWatcher) poll(ctx context.Context) error {
 }
 
 func (w *alertWatcher) notifyClass(ctx context.Context, class alertClass, rules *notify.Rules, sent []*notify.Notice, now time.Time) error {
-	escalationDelay := time.Duration(rules.Climb) * time.Minute
+	escalationDelay := time.Duration(rules.EscalateMinutes) * time.Minute
 	f := triage.Filter{Scope: triage.Scope(w.cfg.Site + "!"), From: now.Add(-staleGroupAge), Levels: []string{class.level}, States: []string{string(triage.StateOpen)}, Limit: groupsMax}
 	if class.below {
 		f.Scope, f.From = "", f.From.Add(-3*escalationDelay)
@@ -125,7 +125,7 @@ func (c alertClass) messages(site identity.Site, open []triage.Group, rules *not
 		g := &open[i]
 		received := cmp.Or(g.Received, g.Last) // the event store does not provide Received
 		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2
-		due := slices.MinFunc([]time.Time{g.First, received}, time.Time.Compare).Add(time.Duration(tiers*rules.Climb) * time.Minute) // the origin's clock may be ahead
+		due := slices.MinFunc([]time.Time{g.First, received}, time.Time.Compare).Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute) // the origin's clock may be ahead
 		switch {
 		case notified[g.ID] || c.below && (g.Origin == site || due.After(now)):
 		case !due.After(lastSummary) && !received.After(lastSummary): // covered by a summary, and silent since
@@ -205,7 +205,7 @@ func (c alertClass) summaryMessage(groups []*triage.Group, now time.Time) notify
 // confirmHandledCalls ends the calls for groups that a user at any tier has taken or closed.
 func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.Notice) error {
 	for _, n := range sent {
-		if groupOf(n) == "" || !n.Awaited() || time.Since(n.At) > 24*time.Hour {
+		if groupOf(n) == "" || !n.AwaitsConfirmation() || time.Since(n.At) > 24*time.Hour {
 			continue
 		}
 		g, acts, err := w.cfg.Alerts().Group(ctx, groupOf(n))
@@ -224,7 +224,7 @@ func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.N
 // assigns the group to them, so the tier above is not called.
 func (svc *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
 	n, err := svc.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.Full, a.Name)})
-	if err == nil && n.Awaited() && groupOf(n) != "" && a.May(user.RightTriage) {
+	if err == nil && n.AwaitsConfirmation() && groupOf(n) != "" && a.May(user.RightTriage) {
 		me := triage.Person{Site: svc.cfg.Site, Name: a.Name, Full: a.Full}
 		_, err = svc.cfg.Alerts().Decide(ctx, me, triage.Decision{Verb: triage.Take, Groups: []triage.ID{groupOf(n)}})
 	}

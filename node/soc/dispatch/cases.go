@@ -174,7 +174,7 @@ func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 
 // Notified lists the people to whom a notice of a case has gone.
 func (svc *Service) Notified(key string) (list []cases.Addressee, err error) {
-	notices, err := svc.Notifier.Of(caseKeyPrefix + key)
+	notices, err := svc.Notifier.NoticesByKey(caseKeyPrefix + key)
 	for _, n := range notices {
 		for _, r := range n.Rounds {
 			for _, p := range r.People {

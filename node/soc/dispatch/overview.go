@@ -159,7 +159,7 @@ func (svc *Service) Test(ctx context.Context, by string, t Test) ([]*notify.Noti
 		return nil, err
 	case len(recent) >= testsMax:
 		return nil, fmt.Errorf("%w: %d tests were sent within ten minutes", docstore.ErrFull, testsMax)
-	case t.Channel != "" && !slices.ContainsFunc(channels, func(s notify.Standing) bool { return s.Channel.ID == t.Channel }):
+	case t.Channel != "" && !slices.ContainsFunc(channels, func(s notify.ChannelStatus) bool { return s.Channel.ID == t.Channel }):
 		return nil, fmt.Errorf("%w: the channel %q", docstore.ErrUnknown, t.Channel)
 	}
 	m := notify.Message{
@@ -211,7 +211,7 @@ func (svc *Service) ListReceipts(f Filter, maySeeAll bool) (Receipts, error) {
 		case f.Only == "calling":
 			return n.State == notify.Calling
 		case f.Only == "troubled":
-			return n.Troubled()
+			return n.NeedsAttention()
 		}
 		return f.Only == "" || strings.HasPrefix(n.Key, testKeyPrefix)
 	})

@@ -58,7 +58,7 @@ func TestThePlanSaysWhoIsNotifiedAndHow(t *testing.T) {
 	sent := func(key string, n cases.Notice) string {
 		n.Key, n.People = key, []cases.Addressee{{ID: "chen"}}
 		check(t, o.Notify(t.Context(), []cases.Notice{n}))
-		notices, err := o.Notifier.Of(caseKeyPrefix + key)
+		notices, err := o.Notifier.NoticesByKey(caseKeyPrefix + key)
 		check(t, err)
 		var ways []string
 		for _, d := range notices[0].Rounds[0].Deliveries {
@@ -101,7 +101,7 @@ func TestAMessageToAWholeUnitReachesEachOfItsPeople(t *testing.T) {
 	if len(staff) == 0 || len(people) != len(staff)+1 || !slices.ContainsFunc(people, func(p cases.Addressee) bool { return p.Account == "wang" }) {
 		t.Errorf("notified: %v, of %d persons and one account", people, len(staff))
 	}
-	if notices, _ := o.Notifier.Of(caseKeyPrefix + "k"); notices[0].Body.ZH != "请勿打开附件" || notices[0].Link != "" {
+	if notices, _ := o.Notifier.NoticesByKey(caseKeyPrefix + "k"); notices[0].Body.ZH != "请勿打开附件" || notices[0].Link != "" {
 		t.Errorf("the message: %+v", notices[0].Message)
 	}
 }

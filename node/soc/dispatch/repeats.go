@@ -14,7 +14,7 @@ const maxTestsPerPerson = 3
 
 // checkTestRepeats rejects a test if a recipient has reached maxTestsPerPerson, regardless of who sent the earlier
 // tests and how they were addressed.
-func (svc *Service) checkTestRepeats(m notify.Message, channels []notify.Standing) error {
+func (svc *Service) checkTestRepeats(m notify.Message, channels []notify.ChannelStatus) error {
 	since := time.Now().Add(-rateWindow)
 	// The count restarts when a channel's settings change, so that the corrected settings can be tested.
 	for _, s := range channels {

@@ -16,41 +16,41 @@ import (
 
 const (
 	// A delivery is tried again after 5 s, 15 s, 45 s and so on: for an hour and a half.
-	firstPause = 5 * time.Second
-	triesMax   = 8
-	abreast    = 8           // deliveries that one channel is handed at a time
-	ledgerRest = time.Second // after the ledger has taken nothing
+	initialRetryDelay       = 5 * time.Second
+	maxAttempts             = 8
+	maxConcurrentDeliveries = 8           // deliveries that one channel is handed at a time
+	ledgerRetryDelay        = time.Second // after the ledger has taken nothing
 )
 
-// errand is a delivery that is due.
-type errand struct {
+// dueDelivery is a delivery that is due.
+type dueDelivery struct {
 	notice *Notice
-	place
+	deliveryIndex
 
 	// What came of it.
-	ended   time.Time
-	err     error
-	summary bool      // it went out in one
-	held    bool      // it was not tried, because the robot is cooling down
-	resume  time.Time // the end of that
+	ended      time.Time
+	err        error
+	summarized bool      // it went out in one
+	throttled  bool      // it was not tried, because the robot is cooling down
+	resume     time.Time // the end of that
 }
 
 // batch is what a channel is handed next.
 type batch struct {
-	errands []errand
-	after   time.Time // without errands: when a robot has room again
-	robot   *pacer    // for a robot, which gets the errands in one message
+	deliveries []dueDelivery
+	retryAt    time.Time // without errands: when a robot has room again
+	robot      *pacer    // for a robot, which gets the errands in one message
 }
 
-// agenda is what has to be done now, and when there will be more.
-type agenda struct {
-	calls   []string            // notices whose round is over
-	errands map[string][]errand // by channel
-	next    time.Time
+// pendingWork is what has to be done now, and when there will be more.
+type pendingWork struct {
+	escalations []string                 // notices whose round is over
+	deliveries  map[string][]dueDelivery // by channel
+	next        time.Time
 }
 
-func agendaOf(notices map[string]*Notice, now time.Time) agenda {
-	a := agenda{errands: map[string][]errand{}, next: now.Add(time.Minute)} // no longer, for the clock may be set
+func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
+	a := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)} // no longer, for the clock may be set
 	due := func(at time.Time) bool {
 		if at.After(now) && at.Before(a.next) {
 			a.next = at
@@ -58,12 +58,12 @@ func agendaOf(notices map[string]*Notice, now time.Time) agenda {
 		return !at.After(now)
 	}
 	for _, n := range notices {
-		if n.State == Calling && due(n.Next) && len(a.calls) < batchMax {
-			a.calls = append(a.calls, n.ID)
+		if n.State == Calling && due(n.Next) && len(a.escalations) < batchMax {
+			a.escalations = append(a.escalations, n.ID)
 		}
 		for at, d := range n.deliveries {
 			if d.State == Waiting && due(d.At) {
-				a.errands[d.Channel] = append(a.errands[d.Channel], errand{notice: n, place: at})
+				a.deliveries[d.Channel] = append(a.deliveries[d.Channel], dueDelivery{notice: n, deliveryIndex: at})
 			}
 		}
 	}
@@ -73,10 +73,10 @@ func agendaOf(notices map[string]*Notice, now time.Time) agenda {
 // Run delivers and calls on until ctx ends, or the ledger cannot be read. Each channel goes at its own pace: one that hangs delays no other.
 func (n *Notifier) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	couriers := task.Group{Stop: cancel}
-	defer couriers.Wait()
+	senders := task.Group{Stop: cancel}
+	defer senders.Wait()
 	defer cancel()
-	busy, back, robots := map[string]bool{}, make(chan string), pacers{}
+	busy, finished, robots := map[string]bool{}, make(chan string), pacers{}
 	for {
 		changed := n.notices.Watch()
 		notices, err := n.notices.All()
@@ -91,39 +91,39 @@ func (n *Notifier) Run(ctx context.Context) error {
 				continue
 			}
 		}
-		s, err := n.scene()
+		s, err := n.loadSnapshot()
 		if err != nil {
 			return err
 		}
-		a := agendaOf(notices, s.now)
-		for channel, errands := range a.errands {
+		a := findPendingWork(notices, s.now)
+		for channel, deliveries := range a.deliveries {
 			c := s.channel(channel)
-			queue := queueOf(channel, c)
+			queue := queueKey(channel, c)
 			if busy[queue] {
 				continue
 			}
-			b := nextBatch(c, errands, func() *pacer { return robots.of(c, s, notices) })
-			if b.errands == nil {
-				a.next = slices.MinFunc([]time.Time{a.next, b.after}, time.Time.Compare)
+			b := nextBatch(c, deliveries, func() *pacer { return robots.forChannel(c, s, notices) })
+			if b.deliveries == nil {
+				a.next = slices.MinFunc([]time.Time{a.next, b.retryAt}, time.Time.Compare)
 				continue
 			}
 			busy[queue] = true
-			couriers.Go(func() {
-				n.post(ctx, s, c, b)
-				n.record(ctx, channel, b.errands)
+			senders.Go(func() {
+				n.sendBatch(ctx, s, c, b)
+				n.recordOutcomes(ctx, channel, b.deliveries)
 				select {
-				case back <- queue:
+				case finished <- queue:
 				case <-ctx.Done():
 				}
 			})
 		}
-		if len(a.calls) > 0 && n.callOn(ctx, s, a.calls) != nil {
-			a.next = time.Now().Add(ledgerRest)
+		if len(a.escalations) > 0 && n.escalate(ctx, s, a.escalations) != nil {
+			a.next = time.Now().Add(ledgerRetryDelay)
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case queue := <-back:
+		case queue := <-finished:
 			delete(busy, queue)
 		case <-changed:
 		case <-time.After(time.Until(a.next)):
@@ -131,95 +131,97 @@ func (n *Notifier) Run(ctx context.Context) error {
 	}
 }
 
-func (n *Notifier) callOn(ctx context.Context, s *scene, ids []string) error {
-	return n.change(ctx, "called on", ids, func(notice *Notice) bool {
+func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) error {
+	return n.updateNotices(ctx, "called on", ids, func(notice *Notice) bool {
 		if notice.State != Calling || notice.Next.After(s.now) {
 			return false
 		}
-		if s.advance(notice); notice.State == Unanswered {
-			n.unreached(notice, "all were called, and nobody has confirmed")
+		if s.startNextRound(notice); notice.State == Unanswered {
+			n.recordUnreached(notice, "all were called, and nobody has confirmed")
 		}
 		return true
 	})
 }
 
-// rank puts alerts before what else is urgent, and that before the rest: a warning to a thousand units does not hold up the duty officer's call.
-func rank(n *Notice) int { return slices.Index([]bool{n.Kind == KindAlert, n.Urgent, true}, true) }
+// priority puts alerts before what else is urgent, and that before the rest: a warning to a thousand units does not hold up the duty officer's call.
+func priority(n *Notice) int { return slices.Index([]bool{n.Kind == KindAlert, n.Urgent, true}, true) }
 
-func pressing(a, b errand) int {
-	if d := rank(a.notice) - rank(b.notice); d != 0 {
+func compareByPriority(a, b dueDelivery) int {
+	if d := priority(a.notice) - priority(b.notice); d != 0 {
 		return d
 	}
-	return cmp.Or(a.of(a.notice).At.Compare(b.of(b.notice).At), a.notice.At.Compare(b.notice.At))
+	return cmp.Or(a.deliveryIn(a.notice).At.Compare(b.deliveryIn(b.notice).At), a.notice.At.Compare(b.notice.At))
 }
 
-func (p place) of(n *Notice) *Delivery { return &n.Rounds[p.round].Deliveries[p.delivery] }
+func (i deliveryIndex) deliveryIn(n *Notice) *Delivery {
+	return &n.Rounds[i.round].Deliveries[i.delivery]
+}
 
 // channel is nil for one that is gone.
-func (s *scene) channel(name string) *Channel {
+func (s *snapshot) channel(name string) *Channel {
 	if i := slices.IndexFunc(s.channels, func(c *Channel) bool { return c.ID == name }); i >= 0 {
 		return s.channels[i]
 	}
 	return nil
 }
 
-// closedTo tells that the channel is gone or off. A test goes through one that is off.
-func (c *Channel) closedTo(e errand) bool { return c == nil || c.Off && e.notice.Only == "" }
+// isClosedTo tells that the channel is gone or off. A test goes through one that is off.
+func (c *Channel) isClosedTo(e dueDelivery) bool { return c == nil || c.Off && e.notice.Only == "" }
 
 // nextBatch chooses among the errands of a channel that are due.
-func nextBatch(c *Channel, errands []errand, robot func() *pacer) batch {
-	slices.SortFunc(errands, pressing)
+func nextBatch(c *Channel, deliveries []dueDelivery, robot func() *pacer) batch {
+	slices.SortFunc(deliveries, compareByPriority)
 	switch {
-	case slices.ContainsFunc(errands, c.closedTo):
-		errands = slices.DeleteFunc(errands, func(e errand) bool { return !c.closedTo(e) })
+	case slices.ContainsFunc(deliveries, c.isClosedTo):
+		deliveries = slices.DeleteFunc(deliveries, func(e dueDelivery) bool { return !c.isClosedTo(e) })
 	case c.IsRobot():
-		return robot().next(errands)
+		return robot().next(deliveries)
 	}
-	return batch{errands: errands[:min(len(errands), abreast)]}
+	return batch{deliveries: deliveries[:min(len(deliveries), maxConcurrentDeliveries)]}
 }
 
-// post tries a batch, and notes in each errand what came of it.
-func (n *Notifier) post(ctx context.Context, s *scene, c *Channel, b batch) {
+// sendBatch tries a batch, and notes in each errand what came of it.
+func (n *Notifier) sendBatch(ctx context.Context, s *snapshot, c *Channel, b batch) {
 	if b.robot != nil {
-		b.robot.post(c, b.errands, func() error { return n.cfg.Post(&c.Gateway, ctx, s.robotLetter(n.cfg.Site, b.errands)) })
+		b.robot.post(c, b.deliveries, func() error { return n.cfg.Post(&c.Gateway, ctx, s.robotMessage(n.cfg.Site, b.deliveries)) })
 		return
 	}
 	var posting task.Group
-	for i, e := range b.errands {
+	for i, e := range b.deliveries {
 		posting.Go(func() {
-			if c.closedTo(e) {
+			if c.isClosedTo(e) {
 				e.err = fmt.Errorf("%w: the channel was switched off or removed", gateway.ErrRefused)
 			} else {
-				e.err = n.cfg.Post(&c.Gateway, ctx, s.letter(n.cfg.Site, e))
+				e.err = n.cfg.Post(&c.Gateway, ctx, s.gatewayMessage(n.cfg.Site, e))
 			}
 			e.ended = time.Now()
-			b.errands[i] = e
+			b.deliveries[i] = e
 		})
 	}
 	posting.Wait()
 }
 
-// record returns when the ledger knows what came of the errands.
-func (n *Notifier) record(ctx context.Context, channel string, errands []errand) {
+// recordOutcomes returns when the ledger knows what came of the errands.
+func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliveries []dueDelivery) {
 	var ids []string
-	for _, e := range errands {
+	for _, e := range deliveries {
 		ids = append(ids, e.notice.ID)
 	}
 	record := func(notice *Notice) bool {
-		for _, e := range errands {
+		for _, e := range deliveries {
 			if e.notice.ID == notice.ID && e.notice.At.Equal(notice.At) {
-				*e.of(notice) = e.outcome(e.of(notice).State)
+				*e.deliveryIn(notice) = e.outcome(e.deliveryIn(notice).State)
 			}
 		}
 		return true
 	}
-	for ctx.Err() == nil && n.change(ctx, "delivered", ids, record) != nil { // to give up would be to send them again
+	for ctx.Err() == nil && n.updateNotices(ctx, "delivered", ids, record) != nil { // to give up would be to send them again
 		select {
 		case <-ctx.Done():
-		case <-time.After(ledgerRest):
+		case <-time.After(ledgerRetryDelay):
 		}
 	}
-	for _, e := range errands {
+	for _, e := range deliveries {
 		switch e.outcome(Waiting).State {
 		case Accepted:
 			n.Accepted.Add(1)
@@ -231,28 +233,28 @@ func (n *Notifier) record(ctx context.Context, channel string, errands []errand)
 }
 
 // outcome is the delivery after its try. It may have been dropped meanwhile.
-func (e errand) outcome(state string) Delivery {
-	d := *e.of(e.notice)
-	if !e.held {
+func (dd dueDelivery) outcome(state string) Delivery {
+	d := *dd.deliveryIn(dd.notice)
+	if !dd.throttled {
 		d.Tries++
 	}
-	d.State, d.At, d.Error, d.Summary = Accepted, e.ended.UTC(), "", e.summary
+	d.State, d.At, d.Error, d.Summary = Accepted, dd.ended.UTC(), "", dd.summarized
 	switch {
-	case e.err == nil:
+	case dd.err == nil:
 		return d
-	case errors.Is(e.err, gateway.ErrUnchecked):
+	case errors.Is(dd.err, gateway.ErrUnchecked):
 		d.State = Unchecked
 		return d
 	}
-	d.State, d.Error = Failed, fmt.Sprintf("%.160s", e.err)
+	d.State, d.Error = Failed, fmt.Sprintf("%.160s", dd.err)
 	switch {
-	case e.held && state != Waiting:
+	case dd.throttled && state != Waiting:
 		d.State, d.Error = state, ""
-	case state != Waiting || d.Tries >= triesMax || errors.Is(e.err, gateway.ErrRefused):
-	case !e.resume.IsZero():
-		d.State, d.At = Waiting, e.resume.UTC()
+	case state != Waiting || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
+	case !dd.resume.IsZero():
+		d.State, d.At = Waiting, dd.resume.UTC()
 	default:
-		pause := firstPause
+		pause := initialRetryDelay
 		for range d.Tries - 1 {
 			pause *= 3
 		}
@@ -261,9 +263,9 @@ func (e errand) outcome(state string) Delivery {
 	return d
 }
 
-// letter reads numbers and addresses at every try, so that mending the directory mends a delivery.
-func (s *scene) letter(site string, e errand) gateway.Message {
-	n, person, language := e.notice, e.of(e.notice).Person, ""
+// gatewayMessage reads numbers and addresses at every try, so that mending the directory mends a delivery.
+func (s *snapshot) gatewayMessage(site string, e dueDelivery) gateway.Message {
+	n, person, language := e.notice, e.deliveryIn(e.notice).Person, ""
 	l := gateway.Message{ID: fmt.Sprintf("%s-%d-%d", n.ID, e.round, e.delivery), Site: site, Kind: n.Kind, At: n.At.In(duty.Zone), Urgent: n.Urgent, Drill: n.Drill}
 	for _, r := range n.Rounds[e.round].People {
 		if p := s.people.Person(r.Person); p != nil && (person == "" || person == p.ID) {

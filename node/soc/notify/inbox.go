@@ -32,7 +32,7 @@ func (n *Notifier) Inbox(account string) (Inbox, error) {
 	list, err := n.Notices(func(notice *Notice) bool { return notice.recipient(account) != nil })
 	box := Inbox{Items: []Item{}}
 	for _, notice := range list[:min(len(list), inboxMax)] {
-		item := Item{notice.Message, notice.ID, notice.At, !notice.recipient(account).Read.IsZero(), notice.Awaited(), notice.Answer}
+		item := Item{notice.Message, notice.ID, notice.At, !notice.recipient(account).Read.IsZero(), notice.AwaitsConfirmation(), notice.Answer}
 		if box.Items = append(box.Items, item); !item.Read {
 			box.Unread++
 		}
@@ -45,15 +45,15 @@ func (n *Notifier) Inbox(account string) (Inbox, error) {
 
 // MarkRead notes that an account has seen notices of its own. That confirms nothing.
 func (n *Notifier) MarkRead(ctx context.Context, account string, ids []string) error {
-	return n.change(ctx, "read", ids, func(notice *Notice) bool { return notice.readBy(account) })
+	return n.updateNotices(ctx, "read", ids, func(notice *Notice) bool { return notice.markReadBy(account) })
 }
 
-func (n *Notice) readBy(account string) (news bool) {
+func (n *Notice) markReadBy(account string) (changed bool) {
 	r := n.recipient(account)
-	if news = r != nil && r.Read.IsZero(); news {
+	if changed = r != nil && r.Read.IsZero(); changed {
 		r.Read = time.Now().UTC()
 	}
-	return news
+	return changed
 }
 
 // Confirm ends a call and returns the notice as it was. An account confirms only what it has been told; without one, somebody vouches that the message has
@@ -67,8 +67,8 @@ func (n *Notifier) Confirm(ctx context.Context, id, account string, a Answer) (*
 		return nil, fmt.Errorf("%w: the notice %.40q", docstore.ErrUnknown, id)
 	}
 	a.At = time.Now().UTC()
-	return all[id], n.change(ctx, "confirmed", []string{id}, func(notice *Notice) bool {
-		if read := notice.readBy(account); !notice.Awaited() {
+	return all[id], n.updateNotices(ctx, "confirmed", []string{id}, func(notice *Notice) bool {
+		if read := notice.markReadBy(account); !notice.AwaitsConfirmation() {
 			return read
 		}
 		notice.State, notice.Answer, notice.Next = Confirmed, &a, time.Time{}

@@ -62,11 +62,11 @@ type Message struct {
 
 // States of a notice.
 const (
-	Told       = "told" // and no confirmation is asked for
-	Calling    = "calling"
-	Confirmed  = "confirmed"
-	Unanswered = "unanswered" // all were called; it can still be confirmed
-	Nobody     = "nobody"     // the directory and the roster know nobody for the address
+	Notified    = "told" // and no confirmation is asked for
+	Calling     = "calling"
+	Confirmed   = "confirmed"
+	Unanswered  = "unanswered" // all were called; it can still be confirmed
+	NoRecipient = "nobody"     // the directory and the roster know nobody for the address
 )
 
 // Notice is a message on its way to one party, and the receipt of it.
@@ -136,17 +136,17 @@ func (n *Notice) clone() *Notice {
 }
 
 // deliveries yields each with its place.
-func (n *Notice) deliveries(yield func(place, *Delivery) bool) {
+func (n *Notice) deliveries(yield func(deliveryIndex, *Delivery) bool) {
 	for i := range n.Rounds {
 		for j := range n.Rounds[i].Deliveries {
-			if !yield(place{i, j}, &n.Rounds[i].Deliveries[j]) {
+			if !yield(deliveryIndex{i, j}, &n.Rounds[i].Deliveries[j]) {
 				return
 			}
 		}
 	}
 }
 
-type place struct{ round, delivery int }
+type deliveryIndex struct{ round, delivery int }
 
 // recipient finds an account among those who have been told.
 func (n *Notice) recipient(account string) *Recipient {
@@ -160,17 +160,17 @@ func (n *Notice) recipient(account string) *Recipient {
 	return nil
 }
 
-// Awaited tells that a confirmation is asked for and has not come.
-func (n *Notice) Awaited() bool { return n.State == Calling || n.State == Unanswered }
+// AwaitsConfirmation tells that a confirmation is asked for and has not come.
+func (n *Notice) AwaitsConfirmation() bool { return n.State == Calling || n.State == Unanswered }
 
-// Troubled tells that somebody should look at the notice.
-func (n *Notice) Troubled() bool {
+// NeedsAttention tells that somebody should look at the notice.
+func (n *Notice) NeedsAttention() bool {
 	for _, d := range n.deliveries {
 		if d.Error != "" {
 			return true
 		}
 	}
-	return n.State == Unanswered || n.State == Nobody
+	return n.State == Unanswered || n.State == NoRecipient
 }
 
 // Undelivered tells that every channel has failed so far. Waiting for a robot's rate limit is no failure.
@@ -194,8 +194,8 @@ func (n *Notice) Unchecked() bool {
 	return false
 }
 
-// Untried tells that some channel has neither had its first try nor said why it waits.
-func (n *Notice) Untried() bool {
+// HasUnattemptedDelivery tells that some channel has neither had its first try nor said why it waits.
+func (n *Notice) HasUnattemptedDelivery() bool {
 	for _, d := range n.deliveries {
 		if d.State == Waiting && d.Tries == 0 && d.Error == "" {
 			return true

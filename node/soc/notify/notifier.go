@@ -48,7 +48,7 @@ type Notifier struct {
 	rules    *docstore.Collection[*Rules]
 	channels *docstore.Collection[*Channel]
 	notices  *docstore.Collection[*Notice]
-	writing  sync.Mutex // spares the ledger the conflicts of this node with itself
+	writeMu  sync.Mutex // spares the ledger the conflicts of this node with itself
 
 	// Counted by this node since its start: deliveries taken and given up, notices that nobody answered or that were for nobody.
 	Accepted, Failed, Unreached atomic.Uint64
@@ -78,8 +78,8 @@ func (n *Notifier) sortedChannels() ([]*Channel, error) {
 	return slices.SortedFunc(maps.Values(all), func(a, b *Channel) int { return cmp.Compare(a.ID, b.ID) }), err
 }
 
-func (n *Notifier) scene() (*scene, error) {
-	s := &scene{now: time.Now().UTC(), members: sync.OnceValue(n.cfg.Members), then: n.cfg.Plan().Then}
+func (n *Notifier) loadSnapshot() (*snapshot, error) {
+	s := &snapshot{now: time.Now().UTC(), members: sync.OnceValue(n.cfg.Members), escalationPosts: n.cfg.Plan().Then}
 	var errs [4]error
 	s.people, errs[0] = n.cfg.People()
 	s.watch, errs[1] = n.cfg.Duty.At(s.now)
@@ -88,43 +88,43 @@ func (n *Notifier) scene() (*scene, error) {
 	return s, errors.Join(errs[:]...)
 }
 
-// Attended tells whether a message to the duty room would go anywhere.
-func (n *Notifier) Attended() bool {
+// IsDutyRoomReachable tells whether a message to the duty room would go anywhere.
+func (n *Notifier) IsDutyRoomReachable() bool {
 	watch, err := n.cfg.Duty.At(time.Now().UTC())
 	channels, errChannels := n.channels.All()
 	return err == nil && errChannels == nil && (watch != nil || len(channels) > 0)
 }
 
-// id names the notices of a message. A key may name people, and IDs lie in clear.
-func (n *Notifier) id(key string, number int) string {
+// noticeID names the notices of a message. A key may name people, and IDs lie in clear.
+func (n *Notifier) noticeID(key string, number int) string {
 	return fmt.Sprintf("%.10x-%d", n.cfg.Docs.Sealer.BlindIndex("notice", []byte(key)), number)
 }
 
 // Send takes messages, each once by its key. When it returns they lie in the ledger and in the inboxes; Run does the rest.
 func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
-	n.writing.Lock()
-	defer n.writing.Unlock()
+	n.writeMu.Lock()
+	defer n.writeMu.Unlock()
 	return docstore.Retry(func() error {
-		s, errScene := n.scene()
+		s, errSnapshot := n.loadSnapshot()
 		present, err := n.notices.All()
-		if err = errors.Join(err, errScene); err != nil {
+		if err = errors.Join(err, errSnapshot); err != nil {
 			return err
 		}
 		var fresh []*Notice
 		seen := map[string]bool{}
 		for _, m := range messages {
-			if seen[m.Key] || present[n.id(m.Key, 0)] != nil {
+			if seen[m.Key] || present[n.noticeID(m.Key, 0)] != nil {
 				continue
 			}
 			seen[m.Key] = true
-			for i, notice := range slices.Backward(s.notices(m)) { // the first says that all are there
-				if notice.ID = n.id(m.Key, i); present[notice.ID] == nil {
+			for i, notice := range slices.Backward(s.buildNotices(m)) { // the first says that all are there
+				if notice.ID = n.noticeID(m.Key, i); present[notice.ID] == nil {
 					fresh = append(fresh, notice)
 				}
 			}
 		}
 		for batch := range slices.Chunk(fresh, batchMax) {
-			if err := n.enter(ctx, batch); err != nil {
+			if err := n.storeNotices(ctx, batch); err != nil {
 				return err
 			}
 		}
@@ -132,7 +132,7 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 	})
 }
 
-func (n *Notifier) enter(ctx context.Context, fresh []*Notice) error {
+func (n *Notifier) storeNotices(ctx context.Context, fresh []*Notice) error {
 	present, err := n.notices.All()
 	if err != nil {
 		return err
@@ -141,63 +141,63 @@ func (n *Notifier) enter(ctx context.Context, fresh []*Notice) error {
 	if len(present)+len(fresh) > noticesMax {
 		for _, old := range slices.SortedFunc(maps.Values(present), newestFirst)[noticesMax-batchMax:] {
 			if changes = append(changes, n.notices.Remove(old)); old.State == Calling {
-				n.unreached(old, "a call gave way to newer ones")
+				n.recordUnreached(old, "a call gave way to newer ones")
 			}
 		}
 	}
 	for _, notice := range fresh {
-		if changes = append(changes, n.notices.Put(notice)); notice.State == Nobody {
+		if changes = append(changes, n.notices.Put(notice)); notice.State == NoRecipient {
 			n.Unreached.Add(1)
 		}
 	}
 	return n.cfg.Docs.Commit(ctx, "notice "+fresh[0].ID, fmt.Sprintf("sent: %d", len(fresh)), changes...)
 }
 
-func (n *Notifier) unreached(notice *Notice, why string) {
+func (n *Notifier) recordUnreached(notice *Notice, reason string) {
 	n.Unreached.Add(1)
-	n.cfg.Logger.Warn(why, "notice", notice.ID, "kind", notice.Kind)
+	n.cfg.Logger.Warn(reason, "notice", notice.ID, "kind", notice.Kind)
 }
 
 // The marks with which all that belongs to a drill begins.
 var drillMark = Text{ZH: "【演练】", EN: "[DRILL] "}
 
-func (t Text) clipped(letters int) Text {
-	return Text{ZH: fmt.Sprintf("%.*s", letters, t.In("zh")), EN: fmt.Sprintf("%.*s", letters, t.In("en"))}
+func (t Text) truncated(maxRunes int) Text {
+	return Text{ZH: fmt.Sprintf("%.*s", maxRunes, t.In("zh")), EN: fmt.Sprintf("%.*s", maxRunes, t.In("en"))}
 }
 
-// notices makes one for each party of a message, and begins its first round. Who is addressed in two ways is told once.
-func (s *scene) notices(m Message) (list []*Notice) {
-	m.Title, m.Body = m.Title.clipped(titleMax), m.Body.clipped(bodyMax)
+// buildNotices makes one for each party of a message, and begins its first round. Who is addressed in two ways is told once.
+func (s *snapshot) buildNotices(m Message) (list []*Notice) {
+	m.Title, m.Body = m.Title.truncated(titleMax), m.Body.truncated(bodyMax)
 	if m.Drill {
 		m.Title = Text{ZH: drillMark.ZH + strings.TrimPrefix(m.Title.ZH, drillMark.ZH), EN: drillMark.EN + strings.TrimPrefix(m.Title.EN, drillMark.EN)}
 	}
-	told := map[Recipient]bool{}
+	notified := map[Recipient]bool{}
 	for _, a := range m.To {
 		for _, p := range s.parties(a) {
 			n := &Notice{Message: m, At: s.now, For: p.address, Copy: list != nil, State: Calling, Rounds: p.rounds}
 			switch {
 			case p.rounds == nil:
-				n.State, n.Rounds = Nobody, []Round{{}}
-			case !slices.ContainsFunc(p.rounds[0].People, func(r Recipient) bool { return !told[r] }):
+				n.State, n.Rounds = NoRecipient, []Round{{}}
+			case !slices.ContainsFunc(p.rounds[0].People, func(r Recipient) bool { return !notified[r] }):
 				continue
 			case !m.Confirm:
-				n.State, n.Rounds = Told, p.rounds[:1]
-				n.Rounds[0].People = slices.DeleteFunc(n.Rounds[0].People, func(r Recipient) bool { return told[r] })
+				n.State, n.Rounds = Notified, p.rounds[:1]
+				n.Rounds[0].People = slices.DeleteFunc(n.Rounds[0].People, func(r Recipient) bool { return notified[r] })
 			}
 			for _, r := range n.Rounds[0].People {
-				told[r] = true
+				notified[r] = true
 			}
-			s.advance(n)
+			s.startNextRound(n)
 			list = append(list, n)
 		}
 	}
 	return list
 }
 
-// change commits what edit makes of copies of notices; it returns false to leave one as it is.
-func (n *Notifier) change(ctx context.Context, what string, ids []string, edit func(*Notice) bool) error {
-	n.writing.Lock()
-	defer n.writing.Unlock()
+// updateNotices commits what edit makes of copies of notices; it returns false to leave one as it is.
+func (n *Notifier) updateNotices(ctx context.Context, auditText string, ids []string, edit func(*Notice) bool) error {
+	n.writeMu.Lock()
+	defer n.writeMu.Unlock()
 	return docstore.Retry(func() error {
 		present, err := n.notices.All()
 		if err != nil || len(ids) == 0 {
@@ -212,7 +212,7 @@ func (n *Notifier) change(ctx context.Context, what string, ids []string, edit f
 				changes = append(changes, n.notices.Put(c))
 			}
 		}
-		return n.cfg.Docs.Commit(ctx, "notice "+ids[0], what, changes...)
+		return n.cfg.Docs.Commit(ctx, "notice "+ids[0], auditText, changes...)
 	})
 }
 

@@ -89,7 +89,7 @@ func (r *room) send(m Message, to ...Address) {
 	sure(0, r.Send(r.t.Context(), m))
 }
 
-func (r *room) notice(key string) *Notice { return sure(r.notices.Get(r.id(key, 0))) }
+func (r *room) notice(key string) *Notice { return sure(r.notices.Get(r.noticeID(key, 0))) }
 
 // within lets time pass, in which just these letters must go out.
 func (r *room) within(d time.Duration, want ...string) {
@@ -127,7 +127,7 @@ func TestOfTwoRealGatewaysOneFailsTheOtherDeliversAndTheReceiptSaysSo(t *testing
 		c.down.Refuse.Store(c.code)
 		c.up.Refuse.Store(0)
 		r.send(Message{Key: c.want, Urgent: true}, Address{Post: duty.Officer})
-		for changed := r.notices.Watch(); r.notice(c.want).Untried(); changed = r.notices.Watch() {
+		for changed := r.notices.Watch(); r.notice(c.want).HasUnattemptedDelivery(); changed = r.notices.Watch() {
 			<-changed
 		}
 		got := receipt(r.notice(c.want))
@@ -175,7 +175,7 @@ func TestOnlyWhatIsUrgentBreaksTheQuietHours(t *testing.T) {
 		r.send(Message{Key: "a", Confirm: true}, Address{Role: "member unit"}, Address{Account: "lin"})
 		r.send(Message{Key: "b", Urgent: true, Drill: true}, Address{Role: "county government"})
 		r.send(Message{Key: "c"}, Address{Role: "county police"})
-		if sure(r.Inbox("wang")).Unread != 1 || sure(r.Inbox("chen")).Unread != 0 || r.notice("c").State != Nobody {
+		if sure(r.Inbox("wang")).Unread != 1 || sure(r.Inbox("chen")).Unread != 0 || r.notice("c").State != NoRecipient {
 			r.t.Error("want it in the inbox of the unit's own account at once, and a receipt for the role that nobody holds")
 		}
 		r.within(time.Hour, "22:00:00 罗文斌 【演练】【天河区】事")
@@ -189,7 +189,7 @@ func TestAChannelThatHangsDelaysNoOtherAndIsGivenUp(t *testing.T) {
 		r.within(time.Second, "08:00:00 陈志远 【天河区】事")
 		r.send(Message{Key: "b"}, Address{Person: "chen"})
 		r.within(2*time.Hour, "08:00:01 陈志远 【天河区】事")
-		if n := r.notice("a"); receipt(n) != "told; sms accepted; webhook failed no answer" || n.Rounds[0].Deliveries[1].Tries != triesMax {
+		if n := r.notice("a"); receipt(n) != "told; sms accepted; webhook failed no answer" || n.Rounds[0].Deliveries[1].Tries != maxAttempts {
 			r.t.Errorf("%+v", n)
 		}
 	}, sms, hook)
@@ -228,7 +228,7 @@ func TestAStoredSMSChannelWithoutExpectSendsButIsNeverAccepted(t *testing.T) {
 	sure(0, r.SetChannel(ctx, shown, false))
 	r.lead()
 	r.send(Message{Key: "a", Urgent: true}, Address{Post: duty.Officer})
-	for changed := r.notices.Watch(); r.notice("a").Untried(); changed = r.notices.Watch() {
+	for changed := r.notices.Watch(); r.notice("a").HasUnattemptedDelivery(); changed = r.notices.Watch() {
 		<-changed
 	}
 	if n, s := r.notice("a"), sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 || s.Unchecked != 1 || len(web.Taken) != 1 {

@@ -136,7 +136,7 @@ func TestARobotThatSaysTooFastIsLeftAloneForItsCooldown(t *testing.T) {
 			g.stop()
 			g.lead()
 			g.burst(alarm, "二", 1)
-			if n := g.notice("2"); n.Untried() || !strings.Contains(receipt(n), "waiting rate limit") {
+			if n := g.notice("2"); n.HasUnattemptedDelivery() || !strings.Contains(receipt(n), "waiting rate limit") {
 				g.t.Error(receipt(n))
 			}
 			g.within(time.Hour, want+" 【天河区】一", want+" 【天河区】二")

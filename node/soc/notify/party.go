@@ -19,8 +19,8 @@ type party struct {
 	rounds  []Round
 }
 
-// add makes a round of those who are in none yet.
-func (p *party) add(as string, people ...Recipient) {
+// addRound makes a round of those who are in none yet.
+func (p *party) addRound(as string, people ...Recipient) {
 	r := Round{As: as}
 	for _, who := range people {
 		has := func(r Round) bool { return slices.Contains(r.People, who) }
@@ -33,19 +33,19 @@ func (p *party) add(as string, people ...Recipient) {
 	}
 }
 
-// scene is what decides at one moment who is told, and how.
-type scene struct {
-	now      time.Time
-	people   *directory.View
-	watch    *duty.Watch
-	members  func() map[string][]string
-	rules    *Rules
-	channels []*Channel
-	then     []string // the posts that the plan calls after the first
+// snapshot is what decides at one moment who is told, and how.
+type snapshot struct {
+	now             time.Time
+	people          *directory.View
+	watch           *duty.Watch
+	members         func() map[string][]string
+	rules           *Rules
+	channels        []*Channel
+	escalationPosts []string // the posts that the plan calls after the first
 }
 
 // parties finds at least one for an address, though it may have nobody.
-func (s *scene) parties(a Address) (list []party) {
+func (s *snapshot) parties(a Address) (list []party) {
 	p := party{address: a}
 	switch who := cmp.Or(s.people.Person(a.Person), s.people.ByAccount(a.Account)); {
 	case a.Role != "":
@@ -56,18 +56,18 @@ func (s *scene) parties(a Address) (list []party) {
 			list = append(list, s.parties(Address{Unit: u.ID})...)
 		}
 	case a.Post != "":
-		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.then, []string{duty.Backup, duty.Leader}) {
-			p.add(post, s.acting(s.people.Person(s.watch.Holder(post)))...)
+		for _, post := range slices.Concat([]string{a.Post, duty.Officer}, s.escalationPosts, []string{duty.Backup, duty.Leader}) {
+			p.addRound(post, s.actingRecipients(s.people.Person(s.watch.Holder(post)))...)
 		}
 	case s.people.Unit(a.Unit) != nil:
-		s.callUnit(&p, s.people.Unit(a.Unit))
+		s.addUnitRounds(&p, s.people.Unit(a.Unit))
 	case a.Unit != "" && len(s.people.Units) == 0: // groups of accounts stand for units
-		s.callUnit(&p, &directory.Unit{Name: a.Unit, Group: a.Unit})
+		s.addUnitRounds(&p, &directory.Unit{Name: a.Unit, Group: a.Unit})
 	case who != nil:
-		p.add("", recipient(cmp.Or(s.people.Acting(who.ID, s.now), who)))
-		p.add("deputy", s.acting(s.people.Person(who.Deputy))...)
+		p.addRound("", recipient(cmp.Or(s.people.Acting(who.ID, s.now), who)))
+		p.addRound("deputy", s.actingRecipients(s.people.Person(who.Deputy))...)
 	case a.Account != "":
-		p.add("", s.account(a.Account))
+		p.addRound("", s.account(a.Account))
 	}
 	if list == nil {
 		return []party{p}
@@ -75,14 +75,14 @@ func (s *scene) parties(a Address) (list []party) {
 	return list
 }
 
-// callUnit begins with a unit's responders, or where it has none with all its people.
-func (s *scene) callUnit(p *party, u *directory.Unit) {
+// addUnitRounds begins with a unit's responders, or where it has none with all its people.
+func (s *snapshot) addUnitRounds(p *party, u *directory.Unit) {
 	p.address.Unit = u.Name
 	first := s.people.FiledAs(u.ID, directory.FiledResponder)
 	if len(first) == 0 {
 		first = s.people.Staff(u.ID)
 	}
-	people := s.acting(first...)
+	people := s.actingRecipients(first...)
 	var deputies []*directory.Person
 	for _, who := range first {
 		deputies = append(deputies, s.people.Person(who.Deputy))
@@ -94,24 +94,24 @@ func (s *scene) callUnit(p *party, u *directory.Unit) {
 			}
 		}
 	}
-	p.add("", people...)
-	p.add("deputy", s.acting(deputies...)...)
-	p.add("head", s.acting(s.people.FiledAs(u.ID, directory.FiledLeader)...)...)
+	p.addRound("", people...)
+	p.addRound("deputy", s.actingRecipients(deputies...)...)
+	p.addRound("head", s.actingRecipients(s.people.FiledAs(u.ID, directory.FiledLeader)...)...)
 }
 
 func recipient(p *directory.Person) Recipient {
 	return Recipient{Person: p.ID, Account: p.Account, Name: p.Name}
 }
 
-func (s *scene) account(name string) Recipient {
+func (s *snapshot) account(name string) Recipient {
 	if who := s.people.ByAccount(name); who != nil {
 		return recipient(who)
 	}
 	return Recipient{Account: name, Name: name}
 }
 
-// acting puts deputies in the place of those who are away. Some of the people may be nil.
-func (s *scene) acting(people ...*directory.Person) (list []Recipient) {
+// actingRecipients puts deputies in the place of those who are away. Some of the people may be nil.
+func (s *snapshot) actingRecipients(people ...*directory.Person) (list []Recipient) {
 	for _, p := range people {
 		if p == nil {
 			continue
@@ -123,22 +123,22 @@ func (s *scene) acting(people ...*directory.Person) (list []Recipient) {
 	return list
 }
 
-// advance begins the next round of a notice, or finds that there is none.
-func (s *scene) advance(n *Notice) {
+// startNextRound begins the next round of a notice, or finds that there is none.
+func (s *snapshot) startNextRound(n *Notice) {
 	i := slices.IndexFunc(n.Rounds, func(r Round) bool { return r.At.IsZero() })
 	if i < 0 {
 		n.State, n.Next = Unanswered, time.Time{}
 		return
 	}
-	r, out := &n.Rounds[i], s.rules.earliest(&n.Message, s.now)
+	r, out := &n.Rounds[i], s.rules.earliestSendTime(&n.Message, s.now)
 	r.At = s.now
 	for _, c := range s.channels {
 		d := Delivery{Channel: c.ID, Kind: c.Kind, State: Waiting, At: out}
 		switch {
-		case !s.rules.uses(&n.Message, c), !s.planUses(&n.Message, c):
+		case !s.rules.uses(&n.Message, c), !s.planAllows(&n.Message, c):
 		case c.Personal():
 			for _, who := range r.People {
-				if d.Person = who.Person; reaches(c, s.people.Person(who.Person)) || n.Only != "" {
+				if d.Person = who.Person; canReach(c, s.people.Person(who.Person)) || n.Only != "" {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}
@@ -146,7 +146,7 @@ func (s *scene) advance(n *Notice) {
 			r.Deliveries = append(r.Deliveries, d)
 		}
 	}
-	if wait := s.rules.Patience; n.State == Calling {
+	if wait := s.rules.NonUrgentWait; n.State == Calling {
 		if n.Urgent {
 			wait = s.rules.Wait
 		}
@@ -154,6 +154,6 @@ func (s *scene) advance(n *Notice) {
 	}
 }
 
-func reaches(c *Channel, p *directory.Person) bool {
+func canReach(c *Channel, p *directory.Person) bool {
 	return p != nil && (c.Kind == gateway.SMS && p.Phone != "" || c.Kind == gateway.Mail && p.Mail != "")
 }

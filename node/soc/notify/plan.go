@@ -11,9 +11,9 @@ import (
 // waitMax is the bound of Rules.Wait.
 const waitMax = 120
 
-// planned returns the rules that an emergency plan gives. Where the site has no channel of the ways that the plan names, it uses all: a message must not
+// rulesFromPlan returns the rules that an emergency plan gives. Where the site has no channel of the ways that the plan names, it uses all: a message must not
 // stay in the inbox because the plan was written for another site.
-func planned(p plan.Notify, channels []*Channel) *Rules {
+func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 	r := defaultRules()
 	for _, kind := range Kinds() {
 		named := slices.Clone(p.Channels)
@@ -22,7 +22,7 @@ func planned(p plan.Notify, channels []*Channel) *Rules {
 				named = append(named, rule.Via...)
 			}
 		}
-		if ways := channelKinds(named); len(channels) == 0 && len(ways) > 0 || available(ways, channels) {
+		if ways := channelKinds(named); len(channels) == 0 && len(ways) > 0 || hasEnabledChannel(ways, channels) {
 			r.Ways[kind] = ways
 		}
 	}
@@ -45,15 +45,15 @@ func channelKinds(ways []string) []string {
 	})
 }
 
-func available(kinds []string, channels []*Channel) bool {
+func hasEnabledChannel(kinds []string, channels []*Channel) bool {
 	return slices.ContainsFunc(channels, func(c *Channel) bool { return !c.Off && slices.Contains(kinds, c.Kind) })
 }
 
-// planUses tells whether the plan's rule for a message lets it take a channel.
-func (s *scene) planUses(m *Message, c *Channel) bool {
+// planAllows tells whether the plan's rule for a message lets it take a channel.
+func (s *snapshot) planAllows(m *Message, c *Channel) bool {
 	if m.Via == nil || s.rules.ID != "" {
 		return true
 	}
 	kinds := channelKinds(m.Via)
-	return slices.Contains(kinds, c.Kind) || len(kinds) > 0 && !available(kinds, s.channels)
+	return slices.Contains(kinds, c.Kind) || len(kinds) > 0 && !hasEnabledChannel(kinds, s.channels)
 }

@@ -16,7 +16,7 @@ func AlertMessage() Message {
 
 // Reach works out where an alert would go, and sends nothing.
 func (n *Notifier) Reach() (r Reach, err error) {
-	s, err := n.scene()
+	s, err := n.loadSnapshot()
 	if err != nil {
 		return r, err
 	}
@@ -26,8 +26,8 @@ func (n *Notifier) Reach() (r Reach, err error) {
 			r.Channels++
 		}
 	}
-	for _, notice := range s.notices(m) {
-		r.OnDuty = r.OnDuty || notice.State != Nobody
+	for _, notice := range s.buildNotices(m) {
+		r.OnDuty = r.OnDuty || notice.State != NoRecipient
 		r.Deliveries += len(notice.Rounds[0].Deliveries)
 	}
 	return r, nil

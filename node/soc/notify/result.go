@@ -22,22 +22,22 @@ type Addressee struct {
 	Via, Waiting, Failed []string
 }
 
-// Of returns the notices of a message.
-func (n *Notifier) Of(key string) (list []*Notice, err error) {
+// NoticesByKey returns the notices of a message.
+func (n *Notifier) NoticesByKey(key string) (list []*Notice, err error) {
 	all, err := n.notices.All()
-	for i := 0; all[n.id(key, i)] != nil; i++ {
-		list = append(list, all[n.id(key, i)])
+	for i := 0; all[n.noticeID(key, i)] != nil; i++ {
+		list = append(list, all[n.noticeID(key, i)])
 	}
 	return list, err
 }
 
 // Result returns what has come of a message so far. It is nil for a key that was not sent, or is forgotten.
 func (n *Notifier) Result(key string) (*Result, error) {
-	list, err := n.Of(key)
+	list, err := n.NoticesByKey(key)
 	if err != nil || list == nil {
 		return nil, err
 	}
-	s, err := n.scene()
+	s, err := n.loadSnapshot()
 	if err != nil {
 		return nil, err
 	}
@@ -46,14 +46,14 @@ func (n *Notifier) Result(key string) (*Result, error) {
 
 // Preview returns how a message would stand right after Send, and sends nothing.
 func (n *Notifier) Preview(m Message) (*Result, error) {
-	s, err := n.scene()
+	s, err := n.loadSnapshot()
 	if err != nil {
 		return nil, err
 	}
-	return s.result(s.notices(m)), nil
+	return s.result(s.buildNotices(m)), nil
 }
 
-func (s *scene) result(notices []*Notice) *Result {
+func (s *snapshot) result(notices []*Notice) *Result {
 	out := &Result{}
 	for _, n := range notices {
 		for _, r := range n.Rounds {
@@ -66,7 +66,7 @@ func (s *scene) result(notices []*Notice) *Result {
 					a.Via = []string{WayInbox}
 				}
 				for _, d := range r.Deliveries {
-					if !s.leadsTo(d, who) {
+					if !s.canDeliverTo(d, who) {
 						continue
 					}
 					if a.add(d); d.State == Waiting && (out.Next.IsZero() || d.At.Before(out.Next)) {
@@ -80,8 +80,8 @@ func (s *scene) result(notices []*Notice) *Result {
 	return out
 }
 
-// leadsTo tells whether a delivery can reach a person. A webhook or file hands on the person's number or address; a robot posts to the site's own group.
-func (s *scene) leadsTo(d Delivery, who Recipient) bool {
+// canDeliverTo tells whether a delivery can reach a person. A webhook or file hands on the person's number or address; a robot posts to the site's own group.
+func (s *snapshot) canDeliverTo(d Delivery, who Recipient) bool {
 	if d.Kind != gateway.Webhook && d.Kind != gateway.File {
 		return d.Person != "" && d.Person == who.Person
 	}
@@ -98,12 +98,12 @@ func (a *Addressee) add(d Delivery) {
 
 // Recipients returns the people to whom a message would go first, and sends nothing.
 func (n *Notifier) Recipients(m Message) ([]Recipient, error) {
-	s, err := n.scene()
+	s, err := n.loadSnapshot()
 	if err != nil {
 		return nil, err
 	}
 	var people []Recipient
-	for _, notice := range s.notices(m) {
+	for _, notice := range s.buildNotices(m) {
 		people = append(people, notice.Rounds[0].People...)
 	}
 	return people, nil

@@ -19,22 +19,22 @@ import (
 // Rules say how a site's people are told.
 type Rules struct {
 	docstore.Head
-	Ways       map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
-	QuietFrom  string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
-	QuietUntil string              `json:"quiet_until"`
-	Wait       int                 `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
-	Patience   int                 `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
-	Climb      int                 `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
-	Cap        int                 `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
-	Console    string              `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
-	Template   Text                `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
+	Ways            map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
+	QuietFrom       string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
+	QuietUntil      string              `json:"quiet_until"`
+	Wait            int                 `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
+	NonUrgentWait   int                 `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
+	EscalateMinutes int                 `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
+	Cap             int                 `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
+	Console         string              `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
+	Template        Text                `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
 }
 
 const rulesID = "rules"
 
 func defaultRules() *Rules {
 	r := &Rules{
-		Ways: map[string][]string{}, QuietFrom: "22:00", QuietUntil: "07:00", Wait: 2, Patience: 30, Climb: 10, Cap: 5,
+		Ways: map[string][]string{}, QuietFrom: "22:00", QuietUntil: "07:00", Wait: 2, NonUrgentWait: 30, EscalateMinutes: 10, Cap: 5,
 		Template: Text{ZH: "【{site}】{title}\n{body}\n{link}", EN: "[{site}] {title}\n{body}\n{link}"},
 	}
 	for _, kind := range Kinds() {
@@ -50,7 +50,7 @@ func (n *Notifier) Rules() (*Rules, error) {
 		return r, err
 	}
 	channels, errChannels := n.sortedChannels()
-	return planned(n.cfg.Plan(), channels), errors.Join(err, errChannels)
+	return rulesFromPlan(n.cfg.Plan(), channels), errors.Join(err, errChannels)
 }
 
 // SetRules replaces them.
@@ -86,8 +86,8 @@ func sinceMidnight(clock string) time.Duration {
 	return time.Duration(t.Hour())*time.Hour + time.Duration(t.Minute())*time.Minute
 }
 
-// earliest is when a message may disturb somebody.
-func (r *Rules) earliest(m *Message, now time.Time) time.Time {
+// earliestSendTime is when a message may disturb somebody.
+func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	const day = 24 * time.Hour
 	end := sinceMidnight(r.QuietUntil)
 	length, left := (end-sinceMidnight(r.QuietFrom)+day)%day, (end-sinceMidnight(now.In(duty.Zone).Format("15:04"))+day)%day
@@ -112,15 +112,15 @@ type Channel struct {
 	Off bool `json:"off,omitempty"`
 }
 
-// hidden stands for a secret, and for the query of an address, where robots have their key.
-const hidden = "••••••"
+// redactionMark stands for a secret, and for the query of an address, where robots have their key.
+const redactionMark = "••••••"
 
-func (c Channel) shown() Channel {
+func (c Channel) redacted() Channel {
 	if c.Secret != "" {
-		c.Secret = hidden
+		c.Secret = redactionMark
 	}
 	if place, _, ok := strings.Cut(c.Address, "?"); ok && c.Kind != gateway.File {
-		c.Address = place + "?" + hidden
+		c.Address = place + "?" + redactionMark
 	}
 	return c
 }
@@ -137,7 +137,7 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) err
 		return err
 	case !channelName().MatchString(c.ID):
 		return docstore.Invalidf("the name of a channel has up to 24 letters, digits and hyphens")
-	case old != nil && old.shown().Gateway == c.Gateway:
+	case old != nil && old.redacted().Gateway == c.Gateway:
 		c.Gateway = old.Gateway
 	case strings.Contains(c.Secret+c.Address, "•"):
 		return docstore.Invalidf("to change a channel, enter its secret and its whole address again")
@@ -150,14 +150,14 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) err
 	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) { // what an earlier release stored can still be switched on and off
 		return docstore.Invalidf("%v", err)
 	}
-	what := "saved: " + c.Kind
+	auditText := "saved: " + c.Kind
 	if u, err := url.Parse(c.Address); err == nil {
-		what += " " + cmp.Or(u.Host, u.Path)
+		auditText += " " + cmp.Or(u.Host, u.Path)
 	}
 	if c.Off {
-		what += ", off"
+		auditText += ", off"
 	}
-	return n.cfg.Docs.Commit(ctx, "channel "+c.ID, what, n.channels.Put(&c))
+	return n.cfg.Docs.Commit(ctx, "channel "+c.ID, auditText, n.channels.Put(&c))
 }
 
 // RemoveChannel removes one. What waits for it fails.
@@ -169,8 +169,8 @@ func (n *Notifier) RemoveChannel(ctx context.Context, name string) error {
 	return n.cfg.Docs.Commit(ctx, "channel "+name, "removed", n.channels.Remove(c))
 }
 
-// Standing is a channel without its secrets, and how it has fared in the last 24 hours.
-type Standing struct {
+// ChannelStatus is a channel without its secrets, and how it has fared in the last 24 hours.
+type ChannelStatus struct {
 	Channel  Channel `json:"channel"`
 	Accepted int     `json:"accepted"`
 	Failed   int     `json:"failed"`
@@ -181,13 +181,13 @@ type Standing struct {
 }
 
 // Channels lists them by name.
-func (n *Notifier) Channels() ([]Standing, error) {
+func (n *Notifier) Channels() ([]ChannelStatus, error) {
 	channels, err := n.sortedChannels()
 	if err != nil {
 		return nil, err
 	}
 	recent, err := n.Notices(func(notice *Notice) bool { return time.Since(notice.Changed) < 24*time.Hour })
-	list := []Standing{}
+	list := []ChannelStatus{}
 	for _, c := range channels {
 		counts, last := map[string]int{}, ""
 		for _, notice := range slices.Backward(recent) {
@@ -200,7 +200,7 @@ func (n *Notifier) Channels() ([]Standing, error) {
 				}
 			}
 		}
-		list = append(list, Standing{c.shown(), counts[Accepted], counts[Failed], counts[Waiting], last, counts[Unchecked]})
+		list = append(list, ChannelStatus{c.redacted(), counts[Accepted], counts[Failed], counts[Waiting], last, counts[Unchecked]})
 	}
 	return list, err
 }

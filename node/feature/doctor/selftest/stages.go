@@ -134,7 +134,7 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 		if err == nil {
 			notices, err = t.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
 		}
-		return err != nil || len(notices) > 0 && !slices.ContainsFunc(notices, (*notify.Notice).Untried)
+		return err != nil || len(notices) > 0 && !slices.ContainsFunc(notices, (*notify.Notice).HasUnattemptedDelivery)
 	})
 	if err != nil {
 		return internalFailure(err)

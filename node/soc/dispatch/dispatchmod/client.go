@@ -76,8 +76,8 @@ func FinishDutyNote(ctx context.Context, c *api.Client, id, outcome string) erro
 }
 
 // Channels lists the notification channels.
-func Channels(ctx context.Context, c *api.Client) ([]notify.Standing, error) {
-	return api.Get[[]notify.Standing](ctx, c, RouteChannels, nil)
+func Channels(ctx context.Context, c *api.Client) ([]notify.ChannelStatus, error) {
+	return api.Get[[]notify.ChannelStatus](ctx, c, RouteChannels, nil)
 }
 
 // SaveChannel adds or changes a channel.

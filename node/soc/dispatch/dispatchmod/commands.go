@@ -296,7 +296,7 @@ The secret is read from a file, or with - from standard input. --local allows a 
 				if err != nil {
 					return err
 				}
-				if i := slices.IndexFunc(present, func(s notify.Standing) bool { return s.Channel.ID == ch.ID }); i >= 0 {
+				if i := slices.IndexFunc(present, func(s notify.ChannelStatus) bool { return s.Channel.ID == ch.ID }); i >= 0 {
 					if err := f.Confirm("The channel %s will be replaced whole: its secret and every setting that is not given again are lost.", ch.ID); err != nil {
 						return err
 					}
@@ -368,12 +368,12 @@ func notifyTestCommand() command.Command {
 					test.To = []notify.Address{to}
 				}
 				var r dispatch.Receipts
-				for r.Notices, err = SendTestNotice(ctx, c, test); err == nil && slices.ContainsFunc(r.Notices, (*notify.Notice).Untried); {
+				for r.Notices, err = SendTestNotice(ctx, c, test); err == nil && slices.ContainsFunc(r.Notices, (*notify.Notice).HasUnattemptedDelivery); {
 					time.Sleep(100 * time.Millisecond)
 					r, err = Notices(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
 				}
 				r.Total = cmp.Or(r.Total, len(r.Notices))
-				failed := slices.ContainsFunc(r.Notices, (*notify.Notice).Troubled) || slices.ContainsFunc(r.Notices, (*notify.Notice).Unchecked)
+				failed := slices.ContainsFunc(r.Notices, (*notify.Notice).NeedsAttention) || slices.ContainsFunc(r.Notices, (*notify.Notice).Unchecked)
 				if err = command.Present(f, r, err, dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {
 					return command.Exit(command.ExitFailed)
 				}

@@ -127,5 +127,5 @@ func (m *Module) CanNotify() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return roster != nil && slices.ContainsFunc(channels, func(s notify.Standing) bool { return !s.Channel.Off }), nil
+	return roster != nil && slices.ContainsFunc(channels, func(s notify.ChannelStatus) bool { return !s.Channel.Off }), nil
 }

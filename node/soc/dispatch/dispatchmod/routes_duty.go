@@ -93,7 +93,7 @@ func dutyRoutes(s *api.Router, disp *dispatch.Service) {
 func notifyRoutes(s *api.Router, disp *dispatch.Service) {
 	const tag = "notification"
 	HandleWithService(s, disp, tag, api.Operation{Method: "GET", Path: RouteChannels, ID: "channels", Need: user.RightSystem, Summary: "Channels without their secrets, and how they fare"},
-		func(_ context.Context, o *dispatch.Service, _ *api.NoInput) ([]notify.Standing, error) {
+		func(_ context.Context, o *dispatch.Service, _ *api.NoInput) ([]notify.ChannelStatus, error) {
 			return o.Notifier.Channels()
 		})
 	HandleNoContent(s, disp, tag, api.Operation{Method: "POST", Path: RouteChannels, ID: "save-channel", Need: user.RightSystem, Summary: "Enter a channel, or with its version change it"},

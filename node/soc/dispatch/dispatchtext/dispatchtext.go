@@ -166,7 +166,7 @@ func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
 }
 
 // Channels formats the list of channels.
-func (p Printer) Channels(list []notify.Standing) string {
+func (p Printer) Channels(list []notify.ChannelStatus) string {
 	t := terminal.NewTable("name", "way", "address", "on", "accepted", "waiting", "failed", "last error")
 	for _, s := range list {
 		if s.Error = p.Message(s.Error); s.Error == "" && s.Unchecked > 0 {
