@@ -15,42 +15,42 @@ import (
 )
 
 const (
-	// A delivery is tried again after 5 s, 15 s, 45 s and so on: for an hour and a half.
+	// A failed delivery is retried after 5 s, 15 s, 45 s and so on, for an hour and a half in total.
 	initialRetryDelay       = 5 * time.Second
 	maxAttempts             = 8
-	maxConcurrentDeliveries = 8           // deliveries that one channel is handed at a time
-	ledgerRetryDelay        = time.Second // after the ledger has taken nothing
+	maxConcurrentDeliveries = 8           // per channel
+	ledgerRetryDelay        = time.Second // after a failed commit
 )
 
-// dueDelivery is a delivery that is due.
+// dueDelivery is a delivery that is ready to be attempted.
 type dueDelivery struct {
 	notice *Notice
 	deliveryIndex
 
-	// What came of it.
+	// The remaining fields hold the result of the attempt.
 	ended      time.Time
 	err        error
-	summarized bool      // it went out in one
-	throttled  bool      // it was not tried, because the robot is cooling down
-	resume     time.Time // the end of that
+	summarized bool      // sent as part of a summary
+	throttled  bool      // not attempted, because the robot is cooling down
+	resume     time.Time // end of the cooldown
 }
 
-// batch is what a channel is handed next.
+// batch is the next set of deliveries to send on a channel.
 type batch struct {
 	deliveries []dueDelivery
-	retryAt    time.Time // without errands: when a robot has room again
-	robot      *pacer    // for a robot, which gets the errands in one message
+	retryAt    time.Time // if deliveries is empty: when the robot's rate limit allows another post
+	robot      *pacer    // set for a chat robot, which gets all the deliveries in one message
 }
 
-// pendingWork is what has to be done now, and when there will be more.
+// pendingWork is the work that is due, and the time at which more becomes due.
 type pendingWork struct {
-	escalations []string                 // notices whose round is over
+	escalations []string                 // IDs of notices whose round has timed out
 	deliveries  map[string][]dueDelivery // by channel
 	next        time.Time
 }
 
 func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
-	a := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)} // no longer, for the clock may be set
+	a := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)} // at most a minute, because the clock may be changed
 	due := func(at time.Time) bool {
 		if at.After(now) && at.Before(a.next) {
 			a.next = at
@@ -70,7 +70,8 @@ func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 	return a
 }
 
-// Run delivers and calls on until ctx ends, or the ledger cannot be read. Each channel goes at its own pace: one that hangs delays no other.
+// Run sends deliveries and escalates unconfirmed notices until ctx ends or the ledger cannot be read. Channels are
+// independent: one that hangs does not delay the others.
 func (n *Notifier) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	senders := task.Group{Stop: cancel}
@@ -143,7 +144,8 @@ func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) erro
 	})
 }
 
-// priority puts alerts before what else is urgent, and that before the rest: a warning to a thousand units does not hold up the duty officer's call.
+// priority returns 0 for alerts, 1 for other urgent notices and 2 for the rest, so that a warning to a thousand units
+// does not delay the call to the duty officer.
 func priority(n *Notice) int { return slices.Index([]bool{n.Kind == KindAlert, n.Urgent, true}, true) }
 
 func compareByPriority(a, b dueDelivery) int {
@@ -157,7 +159,7 @@ func (i deliveryIndex) deliveryIn(n *Notice) *Delivery {
 	return &n.Rounds[i.round].Deliveries[i.delivery]
 }
 
-// channel is nil for one that is gone.
+// channel returns the named channel, or nil if it has been removed.
 func (s *snapshot) channel(name string) *Channel {
 	if i := slices.IndexFunc(s.channels, func(c *Channel) bool { return c.ID == name }); i >= 0 {
 		return s.channels[i]
@@ -165,10 +167,10 @@ func (s *snapshot) channel(name string) *Channel {
 	return nil
 }
 
-// isClosedTo tells that the channel is gone or off. A test goes through one that is off.
+// isClosedTo reports whether the channel is removed or disabled. A test message may use a disabled channel.
 func (c *Channel) isClosedTo(e dueDelivery) bool { return c == nil || c.Off && e.notice.Only == "" }
 
-// nextBatch chooses among the errands of a channel that are due.
+// nextBatch selects the next batch from the due deliveries of a channel.
 func nextBatch(c *Channel, deliveries []dueDelivery, robot func() *pacer) batch {
 	slices.SortFunc(deliveries, compareByPriority)
 	switch {
@@ -180,7 +182,7 @@ func nextBatch(c *Channel, deliveries []dueDelivery, robot func() *pacer) batch 
 	return batch{deliveries: deliveries[:min(len(deliveries), maxConcurrentDeliveries)]}
 }
 
-// sendBatch tries a batch, and notes in each errand what came of it.
+// sendBatch attempts the deliveries of a batch and stores the result in each.
 func (n *Notifier) sendBatch(ctx context.Context, s *snapshot, c *Channel, b batch) {
 	if b.robot != nil {
 		b.robot.post(c, b.deliveries, func() error { return n.cfg.Post(&c.Gateway, ctx, s.robotMessage(n.cfg.Site, b.deliveries)) })
@@ -201,7 +203,7 @@ func (n *Notifier) sendBatch(ctx context.Context, s *snapshot, c *Channel, b bat
 	posting.Wait()
 }
 
-// recordOutcomes returns when the ledger knows what came of the errands.
+// recordOutcomes commits the results of the deliveries to the ledger, retrying until it succeeds or ctx ends.
 func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliveries []dueDelivery) {
 	var ids []string
 	for _, e := range deliveries {
@@ -215,7 +217,7 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 		}
 		return true
 	}
-	for ctx.Err() == nil && n.updateNotices(ctx, "delivered", ids, record) != nil { // to give up would be to send them again
+	for ctx.Err() == nil && n.updateNotices(ctx, "delivered", ids, record) != nil { // giving up would send them again
 		select {
 		case <-ctx.Done():
 		case <-time.After(ledgerRetryDelay):
@@ -232,7 +234,8 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 	}
 }
 
-// outcome is the delivery after its try. It may have been dropped meanwhile.
+// outcome returns the delivery as updated by the attempt. state is its current state, because it may have been dropped
+// in the meantime.
 func (dd dueDelivery) outcome(state string) Delivery {
 	d := *dd.deliveryIn(dd.notice)
 	if !dd.throttled {
@@ -263,7 +266,8 @@ func (dd dueDelivery) outcome(state string) Delivery {
 	return d
 }
 
-// gatewayMessage reads numbers and addresses at every try, so that mending the directory mends a delivery.
+// gatewayMessage builds the outgoing message. It looks up phone numbers and addresses on every attempt, so that
+// correcting the directory fixes a failing delivery.
 func (s *snapshot) gatewayMessage(site string, e dueDelivery) gateway.Message {
 	n, person, language := e.notice, e.deliveryIn(e.notice).Person, ""
 	l := gateway.Message{ID: fmt.Sprintf("%s-%d-%d", n.ID, e.round, e.delivery), Site: site, Kind: n.Kind, At: n.At.In(duty.Zone), Urgent: n.Urgent, Drill: n.Drill}

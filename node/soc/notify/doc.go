@@ -1,10 +1,12 @@
-// Package notify brings a message to people, and knows afterwards whom it reached.
+// Package notify delivers messages to people and records who was reached.
 //
-// Send turns a message into a Notice for each party it is addressed to: a person, a unit, the duty room. A notice has rounds: who is told first, and who next
-// while nobody confirms. A round puts it into its people's inboxes, and has a Delivery for each channel of the message's rule.
+// Send turns a message into one Notice for each addressed party: a person, a unit or the duty room. A notice has
+// rounds, which form its escalation chain: the next round starts if the notice is not confirmed in time. A round puts
+// the notice into its recipients' inboxes and has a Delivery for each channel that the message's rule selects.
 //
-// All of that lies in the ledger, so a message is taken once by its key, and a new leader goes on where the old one fell. Only a delivery that was under way just
-// then goes out twice, under the same ID. A gateway's yes is no proof that anybody knows: a person's confirmation alone ends a call.
+// All of this state is in the ledger, so messages are deduplicated by key and a new leader resumes the old leader's
+// work. Only a delivery that was in flight during the change of leader is sent twice, under the same ID. A gateway's
+// acceptance does not prove that a person saw the message, so only a person's confirmation ends the escalation.
 //
-// Concurrency: a Notifier may be used by any number of goroutines; Run belongs on the node that leads.
+// Concurrency: a Notifier is safe for concurrent use. Run must run only on the leader.
 package notify

@@ -10,14 +10,14 @@ import (
 
 const inboxMax = 200 // shown at once
 
-// Inbox is what one account has been told.
+// Inbox holds the notices that one account has received.
 type Inbox struct {
 	Items   []Item `json:"items" doc:"the newest 200"`
 	Unread  int    `json:"unread"`
 	Awaited int    `json:"awaited" doc:"how many of the items wait for a confirmation"`
 }
 
-// Item is a notice as one of its people sees it: without the others, and without the channels.
+// Item is a notice as one recipient sees it, without the other recipients and the channels.
 type Item struct {
 	Message
 	ID      string    `json:"id"`
@@ -27,7 +27,7 @@ type Item struct {
 	Answer  *Answer   `json:"answer,omitempty"`
 }
 
-// Inbox returns that of an account.
+// Inbox returns the inbox of an account.
 func (n *Notifier) Inbox(account string) (Inbox, error) {
 	list, err := n.Notices(func(notice *Notice) bool { return notice.recipient(account) != nil })
 	box := Inbox{Items: []Item{}}
@@ -43,7 +43,7 @@ func (n *Notifier) Inbox(account string) (Inbox, error) {
 	return box, err
 }
 
-// MarkRead notes that an account has seen notices of its own. That confirms nothing.
+// MarkRead records that an account has seen some of its notices. It does not confirm them.
 func (n *Notifier) MarkRead(ctx context.Context, account string, ids []string) error {
 	return n.updateNotices(ctx, "read", ids, func(notice *Notice) bool { return notice.markReadBy(account) })
 }
@@ -56,8 +56,9 @@ func (n *Notice) markReadBy(account string) (changed bool) {
 	return changed
 }
 
-// Confirm ends a call and returns the notice as it was. An account confirms only what it has been told; without one, somebody vouches that the message has
-// arrived another way. The first answer stands.
+// Confirm stops the escalation of a notice and returns the notice as it was before. An account can confirm only a
+// notice that it has received. With an empty account, the caller attests that the message arrived by other means. Only
+// the first confirmation is recorded.
 func (n *Notifier) Confirm(ctx context.Context, id, account string, a Answer) (*Notice, error) {
 	all, err := n.notices.All()
 	if err != nil {

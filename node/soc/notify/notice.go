@@ -10,13 +10,13 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Text is the same in both languages; where one is missing, the other is used.
+// Text is a text in Chinese and English. If one language is missing, the other is used.
 type Text struct {
 	ZH string `json:"zh" maxLength:"2000"`
 	EN string `json:"en" maxLength:"2000"`
 }
 
-// In returns the text for a language, "en" or any other.
+// In returns the English text if language is "en", and the Chinese text otherwise.
 func (t Text) In(language string) string {
 	if language == "en" {
 		return cmp.Or(t.EN, t.ZH)
@@ -24,7 +24,7 @@ func (t Text) In(language string) string {
 	return cmp.Or(t.ZH, t.EN)
 }
 
-// Address names whom a message is for, by one of its fields.
+// Address identifies the addressee of a message by one of its fields.
 type Address struct {
 	Role    string `json:"role,omitempty" maxLength:"128" doc:"of the plan, by its English name: each person and each unit that holds it"`
 	Unit    string `json:"unit,omitempty" maxLength:"64"`
@@ -37,7 +37,7 @@ type Address struct {
 const (
 	KindAlert = "alert"
 	KindClock = "clock"
-	KindDuty  = "duty" // gaps in the roster, test calls, and whatever has no rule
+	KindDuty  = "duty" // gaps in the roster, test calls, and any kind without a rule
 )
 
 // Kinds lists the kinds of messages that have a rule.
@@ -45,7 +45,7 @@ func Kinds() []string {
 	return []string{KindAlert, KindClock, "incident", "warning", "ticket", "report", KindDuty}
 }
 
-// Message is what somebody should know.
+// Message is a notification to send.
 type Message struct {
 	Key     string    `json:"key" doc:"a message is taken once by it"`
 	Kind    string    `json:"kind"`
@@ -62,14 +62,14 @@ type Message struct {
 
 // States of a notice.
 const (
-	Notified    = "told" // and no confirmation is asked for
+	Notified    = "told" // no confirmation is required
 	Calling     = "calling"
 	Confirmed   = "confirmed"
-	Unanswered  = "unanswered" // all were called; it can still be confirmed
-	NoRecipient = "nobody"     // the directory and the roster know nobody for the address
+	Unanswered  = "unanswered" // all rounds have timed out; it can still be confirmed
+	NoRecipient = "nobody"     // the directory and the roster have no person for the address
 )
 
-// Notice is a message on its way to one party, and the receipt of it.
+// Notice is a message addressed to one party, with its delivery status.
 type Notice struct {
 	docstore.Head
 	Message
@@ -89,7 +89,7 @@ type Answer struct {
 	Note string    `json:"note,omitempty"`
 }
 
-// Round is those who are told together.
+// Round is one step of a notice's escalation: the people who are notified at the same time.
 type Round struct {
 	As         string      `json:"as,omitempty" doc:"a post, or deputy, or head of the unit"`
 	At         time.Time   `json:"at,omitzero" doc:"none: it has not come to them"`
@@ -97,7 +97,7 @@ type Round struct {
 	Deliveries []Delivery  `json:"deliveries,omitempty"`
 }
 
-// Recipient is somebody of the directory, an account, or both.
+// Recipient is a person in the directory, an account, or both.
 type Recipient struct {
 	Person  string    `json:"person,omitempty"`
 	Account string    `json:"account,omitempty"`
@@ -107,11 +107,11 @@ type Recipient struct {
 
 // States of a delivery.
 const (
-	Waiting   = "waiting"   // for its turn, the end of the quiet hours, or another try
+	Waiting   = "waiting"   // for its turn, the end of the quiet hours, or a retry
 	Accepted  = "accepted"  // by the gateway
-	Unchecked = "unchecked" // an SMS gateway has answered, and its channel does not say what a success looks like
+	Unchecked = "unchecked" // an SMS gateway responded, but the channel defines no success response
 	Failed    = "failed"
-	Dropped   = "dropped" // somebody confirmed first
+	Dropped   = "dropped" // the notice was confirmed first
 )
 
 // Delivery is a notice on one channel.
@@ -135,7 +135,7 @@ func (n *Notice) clone() *Notice {
 	return &c
 }
 
-// deliveries yields each with its place.
+// deliveries yields each delivery with its index.
 func (n *Notice) deliveries(yield func(deliveryIndex, *Delivery) bool) {
 	for i := range n.Rounds {
 		for j := range n.Rounds[i].Deliveries {
@@ -148,7 +148,7 @@ func (n *Notice) deliveries(yield func(deliveryIndex, *Delivery) bool) {
 
 type deliveryIndex struct{ round, delivery int }
 
-// recipient finds an account among those who have been told.
+// recipient finds an account in the rounds that have started. It returns nil if there is none.
 func (n *Notice) recipient(account string) *Recipient {
 	for _, r := range n.Rounds {
 		for i, p := range r.People {
@@ -160,10 +160,10 @@ func (n *Notice) recipient(account string) *Recipient {
 	return nil
 }
 
-// AwaitsConfirmation tells that a confirmation is asked for and has not come.
+// AwaitsConfirmation reports whether a confirmation is required and has not arrived.
 func (n *Notice) AwaitsConfirmation() bool { return n.State == Calling || n.State == Unanswered }
 
-// NeedsAttention tells that somebody should look at the notice.
+// NeedsAttention reports whether the notice has a delivery error, is unanswered, or has no recipient.
 func (n *Notice) NeedsAttention() bool {
 	for _, d := range n.deliveries {
 		if d.Error != "" {
@@ -173,7 +173,7 @@ func (n *Notice) NeedsAttention() bool {
 	return n.State == Unanswered || n.State == NoRecipient
 }
 
-// Undelivered tells that every channel has failed so far. Waiting for a robot's rate limit is no failure.
+// Undelivered reports whether every channel has failed so far. Waiting for a robot's rate limit is not a failure.
 func (n *Notice) Undelivered() (failed bool) {
 	for _, d := range n.deliveries {
 		if d.Error == "" || strings.HasPrefix(d.Error, gateway.ErrRateLimited.Error()) {
@@ -184,7 +184,7 @@ func (n *Notice) Undelivered() (failed bool) {
 	return failed
 }
 
-// Unchecked tells that it is not known whether some gateway has accepted the notice.
+// Unchecked reports whether the notice has a delivery whose acceptance by the gateway is unknown.
 func (n *Notice) Unchecked() bool {
 	for _, d := range n.deliveries {
 		if d.State == Unchecked {
@@ -194,7 +194,7 @@ func (n *Notice) Unchecked() bool {
 	return false
 }
 
-// HasUnattemptedDelivery tells that some channel has neither had its first try nor said why it waits.
+// HasUnattemptedDelivery reports whether some delivery is waiting for its first attempt with no error recorded.
 func (n *Notice) HasUnattemptedDelivery() bool {
 	for _, d := range n.deliveries {
 		if d.State == Waiting && d.Tries == 0 && d.Error == "" {

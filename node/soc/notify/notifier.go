@@ -22,35 +22,36 @@ import (
 
 const (
 	channelsMax = 16
-	noticesMax  = 20_000 // beyond them the oldest give way, and their keys are forgotten
+	noticesMax  = 20_000 // beyond this the oldest are evicted, and their keys are forgotten
 	batchMax    = 250    // notices in one commit
-	titleMax    = 200    // letters
+	titleMax    = 200    // characters
 	bodyMax     = 1000
 )
 
-// Config is what a Notifier needs.
+// Config holds the dependencies of a Notifier.
 type Config struct {
-	Site    string // as people call it
+	Site    string // display name
 	Docs    *docstore.Store
 	People  func() (*directory.View, error)
 	Duty    *duty.Service
 	Members func() map[string][]string // the accounts of each group
 	Logger  *slog.Logger
 
-	Plan func() plan.Notify // of the emergency plan in force; nil: it says nothing
+	Plan func() plan.Notify // from the emergency plan in force; nil means no settings
 
 	Post func(*gateway.Gateway, context.Context, gateway.Message) error // nil: Gateway.Send
 }
 
-// Notifier tells the people of one site.
+// Notifier notifies the people of one site.
 type Notifier struct {
 	cfg      Config
 	rules    *docstore.Collection[*Rules]
 	channels *docstore.Collection[*Channel]
 	notices  *docstore.Collection[*Notice]
-	writeMu  sync.Mutex // spares the ledger the conflicts of this node with itself
+	writeMu  sync.Mutex // avoids write conflicts between goroutines of this node
 
-	// Counted by this node since its start: deliveries taken and given up, notices that nobody answered or that were for nobody.
+	// These counters start at zero when the node starts: deliveries accepted, deliveries given up, and notices that
+	// went unanswered or had no recipient.
 	Accepted, Failed, Unreached atomic.Uint64
 }
 
@@ -66,11 +67,11 @@ func New(cfg Config) *Notifier {
 		cfg:      cfg,
 		rules:    docstore.Open[*Rules](cfg.Docs, "notification rules", 1),
 		channels: docstore.Open[*Channel](cfg.Docs, "channels", channelsMax),
-		notices:  docstore.Open[*Notice](cfg.Docs, "notices", 2*noticesMax), // room for nodes that send at the same time
+		notices:  docstore.Open[*Notice](cfg.Docs, "notices", 2*noticesMax), // headroom for nodes that send at the same time
 	}
 }
 
-// Len is how many notices the site keeps.
+// Len returns the number of stored notices.
 func (n *Notifier) Len() uint64 { return n.notices.Len() }
 
 func (n *Notifier) sortedChannels() ([]*Channel, error) {
@@ -88,19 +89,21 @@ func (n *Notifier) loadSnapshot() (*snapshot, error) {
 	return s, errors.Join(errs[:]...)
 }
 
-// IsDutyRoomReachable tells whether a message to the duty room would go anywhere.
+// IsDutyRoomReachable reports whether a message to the duty room has any destination: a duty shift or a channel.
 func (n *Notifier) IsDutyRoomReachable() bool {
 	watch, err := n.cfg.Duty.At(time.Now().UTC())
 	channels, errChannels := n.channels.All()
 	return err == nil && errChannels == nil && (watch != nil || len(channels) > 0)
 }
 
-// noticeID names the notices of a message. A key may name people, and IDs lie in clear.
+// noticeID returns the ID of one of a message's notices. It hashes the key, because a key may name people and IDs are
+// not encrypted.
 func (n *Notifier) noticeID(key string, number int) string {
 	return fmt.Sprintf("%.10x-%d", n.cfg.Docs.Sealer.BlindIndex("notice", []byte(key)), number)
 }
 
-// Send takes messages, each once by its key. When it returns they lie in the ledger and in the inboxes; Run does the rest.
+// Send accepts messages, deduplicated by key. When it returns, they are in the ledger and in the inboxes. Run delivers
+// them.
 func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 	n.writeMu.Lock()
 	defer n.writeMu.Unlock()
@@ -117,7 +120,7 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 				continue
 			}
 			seen[m.Key] = true
-			for i, notice := range slices.Backward(s.buildNotices(m)) { // the first says that all are there
+			for i, notice := range slices.Backward(s.buildNotices(m)) { // notice 0 is stored last, so its presence means that all are stored
 				if notice.ID = n.noticeID(m.Key, i); present[notice.ID] == nil {
 					fresh = append(fresh, notice)
 				}
@@ -158,14 +161,15 @@ func (n *Notifier) recordUnreached(notice *Notice, reason string) {
 	n.cfg.Logger.Warn(reason, "notice", notice.ID, "kind", notice.Kind)
 }
 
-// The marks with which all that belongs to a drill begins.
+// drillMark is the prefix of every message that belongs to a drill.
 var drillMark = Text{ZH: "【演练】", EN: "[DRILL] "}
 
 func (t Text) truncated(maxRunes int) Text {
 	return Text{ZH: fmt.Sprintf("%.*s", maxRunes, t.In("zh")), EN: fmt.Sprintf("%.*s", maxRunes, t.In("en"))}
 }
 
-// buildNotices makes one for each party of a message, and begins its first round. Who is addressed in two ways is told once.
+// buildNotices creates a notice for each party of a message and starts its first round. A person who is addressed twice
+// is notified once.
 func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 	m.Title, m.Body = m.Title.truncated(titleMax), m.Body.truncated(bodyMax)
 	if m.Drill {
@@ -194,7 +198,8 @@ func (s *snapshot) buildNotices(m Message) (list []*Notice) {
 	return list
 }
 
-// updateNotices commits what edit makes of copies of notices; it returns false to leave one as it is.
+// updateNotices applies edit to copies of the given notices and commits them. edit returns false to leave a notice
+// unchanged.
 func (n *Notifier) updateNotices(ctx context.Context, auditText string, ids []string, edit func(*Notice) bool) error {
 	n.writeMu.Lock()
 	defer n.writeMu.Unlock()
@@ -218,7 +223,7 @@ func (n *Notifier) updateNotices(ctx context.Context, auditText string, ids []st
 
 func newestFirst(a, b *Notice) int { return cmp.Or(b.At.Compare(a.At), cmp.Compare(a.ID, b.ID)) }
 
-// Notices lists those that keep chooses, the newest first.
+// Notices returns the notices for which keep returns true, newest first.
 func (n *Notifier) Notices(keep func(*Notice) bool) ([]*Notice, error) {
 	all, err := n.notices.All()
 	list := []*Notice{}

@@ -14,22 +14,25 @@ import (
 
 const (
 	paceWindow           = time.Minute + paceMargin
-	paceMargin           = 2 * time.Second // for the difference between our clock and the robot's
-	minSummaryBacklog    = 6               // so many messages that are not urgent, due together, become a summary
-	reservedPosts        = 2               // a burst of urgent messages is summed up early enough to leave so many posts
-	maxAttemptsWithTitle = 3               // tries after which a summary leaves out a title: the robot may be refusing its words
+	paceMargin           = 2 * time.Second // allows for clock skew between this node and the robot
+	minSummaryBacklog    = 6               // this many non-urgent messages due together become a summary
+	reservedPosts        = 2               // an urgent burst is summarized early enough to leave this many posts
+	maxAttemptsWithTitle = 3               // after this many attempts a summary omits the title, which the robot may be rejecting
 )
 
-// postsMax is, by rank, how many posts of all ranks in a window make a message wait. A robot takes 20.
+// postsMax gives, for each priority, the number of posts of any priority in a window at which a message must wait. A
+// robot accepts 20.
 var postsMax = [...]int{18, 14, 10}
 
-// pacer keeps the posts to one robot below its rate limit. It belongs to Run, and to a courier while the robot's queue is busy.
+// pacer keeps the posts to one chat robot below its rate limit. It is owned by Run, or by the sending goroutine while
+// the robot's queue is busy.
 type pacer struct {
-	posts  []time.Time // when each ended, the oldest first
+	posts  []time.Time // completion times, oldest first
 	resume time.Time   // the end of a cooldown
 }
 
-// queueKey names what takes one batch at a time: a channel, or a robot, which several channels may share.
+// queueKey identifies a queue, which sends one batch at a time. Each channel has its own, except that channels with the
+// same robot share one.
 func queueKey(name string, c *Channel) string {
 	if c != nil && c.IsRobot() {
 		return c.Address
@@ -37,10 +40,11 @@ func queueKey(name string, c *Channel) string {
 	return name
 }
 
-// pacers are by queue.
+// pacers maps queue keys to pacers.
 type pacers map[string]*pacer
 
-// forChannel returns the pacer of a channel. A new one learns from the receipts what an earlier leader has sent, and whether it met the limit.
+// forChannel returns the pacer of a channel. A new pacer reconstructs from the stored deliveries the posts of an
+// earlier leader, and whether it hit the rate limit.
 func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice) *pacer {
 	if p := pa[c.Address]; p != nil {
 		return p
@@ -54,7 +58,7 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 			if d.At.Before(now.Add(-paceWindow)) || queueKey(d.Channel, s.channel(d.Channel)) != c.Address {
 				continue
 			}
-			// As distances from now, so that setting the clock does not move them.
+			// Times are derived from now, so that they are monotonic and a change of the clock does not move them.
 			if d.State == Accepted && (!d.Summary || !summaries[d.At.UnixNano()]) {
 				summaries[d.At.UnixNano()] = summaries[d.At.UnixNano()] || d.Summary
 				p.posts = append(p.posts, now.Add(min(d.At.Sub(now), 0)))
@@ -68,7 +72,7 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 	return p
 }
 
-// next chooses what goes into the next post, from errands that are sorted by rank.
+// next selects the content of the next post from deliveries, which must be sorted by priority.
 func (p *pacer) next(deliveries []dueDelivery) batch {
 	now := time.Now()
 	if now.Before(p.resume) {
@@ -88,7 +92,7 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 	return batch{deliveries: deliveries[:1], robot: p}
 }
 
-// post sends errands in one message, unless the robot is cooling down, and notes in each what came of it.
+// post sends the deliveries in one message, unless the robot is cooling down, and stores the result in each.
 func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
 	err, held := fmt.Errorf("%w: the robot takes nothing for a while", gateway.ErrRateLimited), time.Now().Before(p.resume)
 	if !held {
@@ -106,7 +110,8 @@ func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
 	}
 }
 
-// robotMessage is the letter of one errand, or a summary of several: their number, and the titles that fit. It mentions the people of all.
+// robotMessage returns the message for one delivery, or a summary of several with their count and the titles that fit.
+// A summary mentions the recipients of all of them.
 func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.Message {
 	if len(deliveries) == 1 {
 		return s.gatewayMessage(site, deliveries[0])

@@ -10,16 +10,16 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// peopleMax is how many are told in one round.
+// peopleMax is the maximum number of recipients in one round.
 const peopleMax = 20
 
-// party is who answers for a notice.
+// party is the addressee responsible for a notice, with its escalation rounds.
 type party struct {
 	address Address
 	rounds  []Round
 }
 
-// addRound makes a round of those who are in none yet.
+// addRound appends a round with those people who are not in a round yet.
 func (p *party) addRound(as string, people ...Recipient) {
 	r := Round{As: as}
 	for _, who := range people {
@@ -33,7 +33,7 @@ func (p *party) addRound(as string, people ...Recipient) {
 	}
 }
 
-// snapshot is what decides at one moment who is told, and how.
+// snapshot is the state that decides, at one point in time, who is notified and how.
 type snapshot struct {
 	now             time.Time
 	people          *directory.View
@@ -41,10 +41,10 @@ type snapshot struct {
 	members         func() map[string][]string
 	rules           *Rules
 	channels        []*Channel
-	escalationPosts []string // the posts that the plan calls after the first
+	escalationPosts []string // duty posts to which the plan escalates after the first
 }
 
-// parties finds at least one for an address, though it may have nobody.
+// parties resolves an address to at least one party. A party may have no recipients.
 func (s *snapshot) parties(a Address) (list []party) {
 	p := party{address: a}
 	switch who := cmp.Or(s.people.Person(a.Person), s.people.ByAccount(a.Account)); {
@@ -61,7 +61,7 @@ func (s *snapshot) parties(a Address) (list []party) {
 		}
 	case s.people.Unit(a.Unit) != nil:
 		s.addUnitRounds(&p, s.people.Unit(a.Unit))
-	case a.Unit != "" && len(s.people.Units) == 0: // groups of accounts stand for units
+	case a.Unit != "" && len(s.people.Units) == 0: // without units, account groups act as units
 		s.addUnitRounds(&p, &directory.Unit{Name: a.Unit, Group: a.Unit})
 	case who != nil:
 		p.addRound("", recipient(cmp.Or(s.people.Acting(who.ID, s.now), who)))
@@ -75,7 +75,8 @@ func (s *snapshot) parties(a Address) (list []party) {
 	return list
 }
 
-// addUnitRounds begins with a unit's responders, or where it has none with all its people.
+// addUnitRounds adds the rounds for a unit. The first has the unit's responders, or all its staff if it has no
+// responders.
 func (s *snapshot) addUnitRounds(p *party, u *directory.Unit) {
 	p.address.Unit = u.Name
 	first := s.people.FiledAs(u.ID, directory.FiledResponder)
@@ -110,7 +111,8 @@ func (s *snapshot) account(name string) Recipient {
 	return Recipient{Account: name, Name: name}
 }
 
-// actingRecipients puts deputies in the place of those who are away. Some of the people may be nil.
+// actingRecipients returns the people as recipients, replacing those who are away with their deputies. It skips nil
+// entries.
 func (s *snapshot) actingRecipients(people ...*directory.Person) (list []Recipient) {
 	for _, p := range people {
 		if p == nil {
@@ -123,7 +125,7 @@ func (s *snapshot) actingRecipients(people ...*directory.Person) (list []Recipie
 	return list
 }
 
-// startNextRound begins the next round of a notice, or finds that there is none.
+// startNextRound starts the next round of a notice, or marks the notice unanswered if no round is left.
 func (s *snapshot) startNextRound(n *Notice) {
 	i := slices.IndexFunc(n.Rounds, func(r Round) bool { return r.At.IsZero() })
 	if i < 0 {
@@ -142,7 +144,7 @@ func (s *snapshot) startNextRound(n *Notice) {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}
-		case !n.Copy && !n.Drill: // a drill is for those who take part
+		case !n.Copy && !n.Drill: // a drill goes only to its participants
 			r.Deliveries = append(r.Deliveries, d)
 		}
 	}

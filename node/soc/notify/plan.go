@@ -8,11 +8,11 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// waitMax is the bound of Rules.Wait.
+// waitMax is the upper bound of Rules.Wait, in minutes.
 const waitMax = 120
 
-// rulesFromPlan returns the rules that an emergency plan gives. Where the site has no channel of the ways that the plan names, it uses all: a message must not
-// stay in the inbox because the plan was written for another site.
+// rulesFromPlan derives notification rules from an emergency plan. If the site has no channel of the kinds that the
+// plan names, all kinds are used: a message must not stay in the inbox because the plan was written for another site.
 func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 	r := defaultRules()
 	for _, kind := range Kinds() {
@@ -35,7 +35,7 @@ func rulesFromPlan(p plan.Notify, channels []*Channel) *Rules {
 	return r
 }
 
-// channelKinds returns the kinds of channels that some ways of a plan mean.
+// channelKinds maps a plan's delivery methods to kinds of channels.
 func channelKinds(ways []string) []string {
 	return slices.DeleteFunc(gateway.Kinds(), func(kind string) bool {
 		if kind == gateway.WeCom || kind == gateway.DingTalk {
@@ -49,7 +49,7 @@ func hasEnabledChannel(kinds []string, channels []*Channel) bool {
 	return slices.ContainsFunc(channels, func(c *Channel) bool { return !c.Off && slices.Contains(kinds, c.Kind) })
 }
 
-// planAllows tells whether the plan's rule for a message lets it take a channel.
+// planAllows reports whether the plan's rule for a message allows the channel.
 func (s *snapshot) planAllows(m *Message, c *Channel) bool {
 	if m.Via == nil || s.rules.ID != "" {
 		return true

@@ -2,19 +2,19 @@ package notify
 
 import "fengsui/node/soc/duty"
 
-// Reach says whom an alert would reach now.
+// Reach summarizes who would receive an alert at this moment.
 type Reach struct {
-	OnDuty     bool // somebody has a post on the roster
-	Channels   int  // that are on, and used for alerts
-	Deliveries int  // that would go out at once
+	OnDuty     bool // the roster has a person on duty
+	Channels   int  // enabled channels that are used for alerts
+	Deliveries int  // deliveries that would be sent immediately
 }
 
-// AlertMessage is addressed as an alert is.
+// AlertMessage returns an empty message with the kind, address and urgency of an alert.
 func AlertMessage() Message {
 	return Message{Kind: KindAlert, To: []Address{{Post: duty.Officer}}, Urgent: true}
 }
 
-// Reach works out where an alert would go, and sends nothing.
+// Reach computes where an alert would go, without sending anything.
 func (n *Notifier) Reach() (r Reach, err error) {
 	s, err := n.loadSnapshot()
 	if err != nil {

@@ -7,22 +7,22 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// WayInbox is the console's inbox among the kinds of channels.
+// WayInbox is the channel kind that represents the console's inbox.
 const WayInbox = "inbox"
 
-// Result says whom a message has reached.
+// Result lists the people whom a message has reached.
 type Result struct {
 	People []Addressee
-	Next   time.Time // the next try; zero when all deliveries have ended
+	Next   time.Time // time of the next attempt; zero when all deliveries have ended
 }
 
-// Addressee is one person with the kinds of channels that lead there, by what came of each.
+// Addressee is one recipient with the kinds of channels used for that person, grouped by outcome.
 type Addressee struct {
 	Name                 string
 	Via, Waiting, Failed []string
 }
 
-// NoticesByKey returns the notices of a message.
+// NoticesByKey returns the notices of the message with the given key.
 func (n *Notifier) NoticesByKey(key string) (list []*Notice, err error) {
 	all, err := n.notices.All()
 	for i := 0; all[n.noticeID(key, i)] != nil; i++ {
@@ -31,7 +31,8 @@ func (n *Notifier) NoticesByKey(key string) (list []*Notice, err error) {
 	return list, err
 }
 
-// Result returns what has come of a message so far. It is nil for a key that was not sent, or is forgotten.
+// Result returns the delivery status of a message so far. It returns nil for a key that was never sent or has been
+// evicted.
 func (n *Notifier) Result(key string) (*Result, error) {
 	list, err := n.NoticesByKey(key)
 	if err != nil || list == nil {
@@ -44,7 +45,7 @@ func (n *Notifier) Result(key string) (*Result, error) {
 	return s.result(list), nil
 }
 
-// Preview returns how a message would stand right after Send, and sends nothing.
+// Preview returns the result that a message would have right after Send, without sending anything.
 func (n *Notifier) Preview(m Message) (*Result, error) {
 	s, err := n.loadSnapshot()
 	if err != nil {
@@ -80,7 +81,8 @@ func (s *snapshot) result(notices []*Notice) *Result {
 	return out
 }
 
-// canDeliverTo tells whether a delivery can reach a person. A webhook or file hands on the person's number or address; a robot posts to the site's own group.
+// canDeliverTo reports whether a delivery can reach a person. A webhook or file passes on the person's phone number or
+// address, while a robot only posts to the site's own group.
 func (s *snapshot) canDeliverTo(d Delivery, who Recipient) bool {
 	if d.Kind != gateway.Webhook && d.Kind != gateway.File {
 		return d.Person != "" && d.Person == who.Person

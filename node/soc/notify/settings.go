@@ -16,7 +16,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Rules say how a site's people are told.
+// Rules holds the notification settings of a site.
 type Rules struct {
 	docstore.Head
 	Ways            map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
@@ -43,7 +43,7 @@ func defaultRules() *Rules {
 	return r
 }
 
-// Rules returns those that the site has saved, or else those of its emergency plan.
+// Rules returns the site's saved rules, or else the rules derived from its emergency plan.
 func (n *Notifier) Rules() (*Rules, error) {
 	all, err := n.rules.All()
 	if r := all[rulesID]; r != nil {
@@ -53,7 +53,7 @@ func (n *Notifier) Rules() (*Rules, error) {
 	return rulesFromPlan(n.cfg.Plan(), channels), errors.Join(err, errChannels)
 }
 
-// SetRules replaces them.
+// SetRules validates and replaces the site's rules.
 func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 	ways := map[string][]string{}
 	for _, kind := range Kinds() {
@@ -77,7 +77,7 @@ func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 	return n.cfg.Docs.Commit(ctx, "rules of notification", "saved", n.rules.Put(&r))
 }
 
-// sinceMidnight is negative for what is no time of day.
+// sinceMidnight parses a time of day such as "22:00". It returns a negative value for invalid input.
 func sinceMidnight(clock string) time.Duration {
 	t, err := time.Parse("15:04", clock)
 	if err != nil {
@@ -86,7 +86,7 @@ func sinceMidnight(clock string) time.Duration {
 	return time.Duration(t.Hour())*time.Hour + time.Duration(t.Minute())*time.Minute
 }
 
-// earliestSendTime is when a message may disturb somebody.
+// earliestSendTime returns the earliest time at which a message may be sent, given the quiet hours.
 func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	const day = 24 * time.Hour
 	end := sinceMidnight(r.QuietUntil)
@@ -105,14 +105,14 @@ func (r *Rules) uses(m *Message, c *Channel) bool {
 	return m.Only == c.ID || m.Only == "" && !c.Off && slices.Contains(ways, c.Kind)
 }
 
-// Channel is a gateway under a name, which is its ID.
+// Channel is a named gateway. The name is its ID.
 type Channel struct {
 	docstore.Head
 	gateway.Gateway
 	Off bool `json:"off,omitempty"`
 }
 
-// redactionMark stands for a secret, and for the query of an address, where robots have their key.
+// redactionMark replaces a secret, and the query of a URL, which holds a robot's key.
 const redactionMark = "••••••"
 
 func (c Channel) redacted() Channel {
@@ -125,10 +125,11 @@ func (c Channel) redacted() Channel {
 	return c
 }
 
-var channelName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`) }) // a megabyte, which an agent must not pay
+var channelName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`) }) // compiled lazily: it takes a megabyte, which an agent must not allocate
 
-// SetChannel enters a channel or a new version of one. What is hidden is kept only while nothing else of the gateway changes: otherwise whoever may edit a
-// channel could have its secret sent to themselves. Likewise, only the operator points a channel at the node's own machine.
+// SetChannel creates or updates a channel. Redacted values are kept only if nothing else in the gateway changes;
+// otherwise anyone who may edit a channel could have its secret sent to themselves. For a similar reason, only the
+// operator may point a channel at the node's own machine.
 func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) error {
 	all, err := n.channels.All()
 	old := all[c.ID]
@@ -147,7 +148,7 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) err
 	if c.Kind == gateway.SMS && c.Protocol == gateway.MAS {
 		c.Expect = gateway.ExpectMAS
 	}
-	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) { // what an earlier release stored can still be switched on and off
+	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) { // an invalid gateway stored by an earlier release can still be switched on and off
 		return docstore.Invalidf("%v", err)
 	}
 	auditText := "saved: " + c.Kind
@@ -160,7 +161,7 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) err
 	return n.cfg.Docs.Commit(ctx, "channel "+c.ID, auditText, n.channels.Put(&c))
 }
 
-// RemoveChannel removes one. What waits for it fails.
+// RemoveChannel removes a channel. Its pending deliveries fail.
 func (n *Notifier) RemoveChannel(ctx context.Context, name string) error {
 	c, err := n.channels.Get(name)
 	if err != nil {
@@ -169,7 +170,7 @@ func (n *Notifier) RemoveChannel(ctx context.Context, name string) error {
 	return n.cfg.Docs.Commit(ctx, "channel "+name, "removed", n.channels.Remove(c))
 }
 
-// ChannelStatus is a channel without its secrets, and how it has fared in the last 24 hours.
+// ChannelStatus is a channel without its secrets, with its delivery counts for the last 24 hours.
 type ChannelStatus struct {
 	Channel  Channel `json:"channel"`
 	Accepted int     `json:"accepted"`
@@ -180,7 +181,7 @@ type ChannelStatus struct {
 	Unchecked int `json:"unchecked,omitempty" doc:"sent through an SMS channel without expect"`
 }
 
-// Channels lists them by name.
+// Channels returns the status of every channel, sorted by name.
 func (n *Notifier) Channels() ([]ChannelStatus, error) {
 	channels, err := n.sortedChannels()
 	if err != nil {
