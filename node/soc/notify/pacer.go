@@ -129,7 +129,7 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 		summary.Rounds[0].People = people.rounds[0].People
 	}
 	const rest = "另有 %d 条，请在平台查看"
-	runesLeft := gateway.RobotLetters - utf8.RuneCountInString(s.gatewayMessage(site, dueDelivery{notice: summary}).Text+rest) - 4 // digits and line ends
+	runesLeft := gateway.MaxRobotRunes - utf8.RuneCountInString(s.gatewayMessage(site, dueDelivery{notice: summary}).Text+rest) - 4 // digits and line ends
 	var lines []string
 	for _, e := range deliveries {
 		line := fmt.Sprintf("· %.60s", strings.Join(strings.Fields(e.notice.Title.In("zh")), " "))

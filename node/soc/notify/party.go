@@ -138,7 +138,7 @@ func (s *snapshot) startNextRound(n *Notice) {
 		d := Delivery{Channel: c.ID, Kind: c.Kind, State: Waiting, At: out}
 		switch {
 		case !s.rules.uses(&n.Message, c), !s.planAllows(&n.Message, c):
-		case c.Personal():
+		case c.IsPerRecipient():
 			for _, who := range r.People {
 				if d.Person = who.Person; canReach(c, s.people.Person(who.Person)) || n.Only != "" {
 					r.Deliveries = append(r.Deliveries, d)

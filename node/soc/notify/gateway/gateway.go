@@ -65,7 +65,7 @@ type Message struct {
 	Title  string    `json:"title"`
 	Text   string    `json:"text"`
 	Link   string    `json:"link,omitempty"`
-	To     []Contact `json:"to"` // one, for a gateway that is Personal
+	To     []Contact `json:"to"` // one, for a gateway that is IsPerRecipient
 }
 
 // Contact is how somebody is reached.
@@ -75,8 +75,8 @@ type Contact struct {
 	Mail  string `json:"mail,omitempty"`
 }
 
-// Personal tells that each person gets a letter of their own. The other kinds post one for all.
-func (g *Gateway) Personal() bool { return g.Kind == Mail || g.Kind == SMS }
+// IsPerRecipient tells that each person gets a letter of their own. The other kinds post one for all.
+func (g *Gateway) IsPerRecipient() bool { return g.Kind == Mail || g.Kind == SMS }
 
 // Check says what is wrong with a gateway, without calling it.
 func (g *Gateway) Check() error {
@@ -116,11 +116,11 @@ func (g *Gateway) Send(ctx context.Context, l Message) error {
 	l.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(l.Text)) // A lone CR is a line end too.
 	switch g.Kind {
 	case Mail:
-		return g.mail(ctx, l)
+		return g.sendMail(ctx, l)
 	case SMS:
-		return g.sms(ctx, l)
+		return g.sendSMS(ctx, l)
 	case WeCom, DingTalk:
-		return g.robot(ctx, l)
+		return g.sendRobot(ctx, l)
 	}
 	body, err := json.Marshal(l)
 	if err != nil {
@@ -129,10 +129,10 @@ func (g *Gateway) Send(ctx context.Context, l Message) error {
 	if g.Kind == File {
 		return durable.WriteFile(filepath.Join(g.Address, l.ID+".json"), append(body, '\n'), 0o640)
 	}
-	return g.webhook(ctx, l.ID, body)
+	return g.sendWebhook(ctx, l.ID, body)
 }
 
-func (g *Gateway) tls(host string) *tls.Config {
+func (g *Gateway) tlsConfig(host string) *tls.Config {
 	c := &tls.Config{ServerName: host, MinVersion: tls.VersionTLS12}
 	if g.Roots != "" {
 		c.RootCAs = x509.NewCertPool()
@@ -141,13 +141,13 @@ func (g *Gateway) tls(host string) *tls.Config {
 	return c
 }
 
-// discreet keeps of an error what helps to mend a channel. Others quote the URL, or what was answered by something that is no gateway.
-func discreet(err error) error {
-	if line, ok := errors.AsType[*net.OpError](err); ok {
-		return line
+// sanitizeError keeps of an error what helps to mend a channel. Others quote the URL, or what was answered by something that is no gateway.
+func sanitizeError(err error) error {
+	if opErr, ok := errors.AsType[*net.OpError](err); ok {
+		return opErr
 	}
-	if proof, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return proof
+	if certErr, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return certErr
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("no answer within %v", timeout)

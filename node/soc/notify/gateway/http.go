@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	jsonType       = "application/json"
-	answerBytesMax = 64 << 10
+	jsonType         = "application/json"
+	maxResponseBytes = 64 << 10
 )
 
 // call posts a body, or without one gets, and returns the answer.
@@ -31,10 +31,10 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 		return nil, fmt.Errorf("%w: the address is no URL", ErrRefused)
 	}
 	r.Header = header
-	client := egress.NewClient(egress.Options{Guard: egress.Remote(g.Local), TLS: g.tls(""), MaxHeaderBytes: answerBytesMax})
+	client := egress.NewClient(egress.Options{Guard: egress.Remote(g.Local), TLS: g.tlsConfig(""), MaxHeaderBytes: maxResponseBytes})
 	answer, err := client.Transport.RoundTrip(r) // a redirect is refused by its status, whatever its Location holds
 	if err != nil {
-		return nil, discreet(err)
+		return nil, sanitizeError(err)
 	}
 	defer answer.Body.Close()
 	switch code := answer.StatusCode; {
@@ -45,8 +45,8 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 	case code/100 != 2:
 		return nil, fmt.Errorf("%w: the gateway answers %d", ErrRefused, code)
 	}
-	if body, err = io.ReadAll(io.LimitReader(answer.Body, answerBytesMax)); err != nil {
-		return nil, discreet(err)
+	if body, err = io.ReadAll(io.LimitReader(answer.Body, maxResponseBytes)); err != nil {
+		return nil, sanitizeError(err)
 	}
 	return body, nil
 }
@@ -58,7 +58,7 @@ func (g *Gateway) sign(text string) []byte {
 	return mac.Sum(nil)
 }
 
-func (g *Gateway) webhook(ctx context.Context, id string, body []byte) error {
+func (g *Gateway) sendWebhook(ctx context.Context, id string, body []byte) error {
 	header := http.Header{"Content-Type": {jsonType}, "Idempotency-Key": {id}}
 	if now := strconv.FormatInt(time.Now().Unix(), 10); g.Secret != "" {
 		header.Set("X-Fengsui-Timestamp", now)

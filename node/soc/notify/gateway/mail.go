@@ -33,15 +33,15 @@ func isMailbox(text string) bool {
 	return err == nil && a.Address == text
 }
 
-// capped is a connection from which only so much is read: net/smtp takes an answer of any length.
-type capped struct {
+// limitedConn is a connection from which only so much is read: net/smtp takes an answer of any length.
+type limitedConn struct {
 	net.Conn
 	rest io.Reader
 }
 
-func (c capped) Read(b []byte) (int, error) { return c.rest.Read(b) }
+func (c limitedConn) Read(b []byte) (int, error) { return c.rest.Read(b) }
 
-func (g *Gateway) mail(ctx context.Context, l Message) error {
+func (g *Gateway) sendMail(ctx context.Context, l Message) error {
 	if len(l.To) != 1 || !isMailbox(l.To[0].Mail) {
 		return fmt.Errorf("%w: the directory has no mail address", ErrRefused)
 	}
@@ -55,7 +55,7 @@ func (g *Gateway) mail(ctx context.Context, l Message) error {
 	case answered:
 		return fmt.Errorf("the server answers %s with %d", step, answer.Code)
 	}
-	return discreet(err)
+	return sanitizeError(err)
 }
 
 // submit returns the step at which it failed.
@@ -70,25 +70,25 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	}
 	defer func() { _ = raw.Close() }()                                         // all is said
 	defer context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })() // fails only when it is closed
-	var conn net.Conn = capped{raw, io.LimitReader(raw, answerBytesMax)}
+	var conn net.Conn = limitedConn{raw, io.LimitReader(raw, maxResponseBytes)}
 	if u.Scheme == "smtps" {
-		conn = tls.Client(conn, g.tls(u.Hostname()))
+		conn = tls.Client(conn, g.tlsConfig(u.Hostname()))
 	}
 	c, err := smtp.NewClient(conn, u.Hostname())
 	if err != nil {
 		return "the call", err
 	}
 	host, _ := os.Hostname() // without one, another name is taken
-	if err := c.Hello(greeting(host, g.From, raw.LocalAddr())); err != nil {
+	if err := c.Hello(ehloName(host, g.From, raw.LocalAddr())); err != nil {
 		return "the greeting", err
 	}
 	if u.Scheme == "smtp" {
-		if err := c.StartTLS(g.tls(u.Hostname())); err != nil {
+		if err := c.StartTLS(g.tlsConfig(u.Hostname())); err != nil {
 			return "STARTTLS", err
 		}
 	}
 	if g.User != "" {
-		if err := c.Auth(&login{answers: []string{g.User, g.Secret}}); err != nil {
+		if err := c.Auth(&smtpAuth{answers: []string{g.User, g.Secret}}); err != nil {
 			return "the login", err
 		}
 	}
@@ -109,8 +109,8 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 
 var qualifiedName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^([a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*$`) })
 
-// greeting is the name for EHLO. RFC 5321 §4.1.1.1 wants a fully qualified one or an address, and many servers refuse anything else.
-func greeting(host, from string, local net.Addr) string {
+// ehloName is the name for EHLO. RFC 5321 §4.1.1.1 wants a fully qualified one or an address, and many servers refuse anything else.
+func ehloName(host, from string, local net.Addr) string {
 	for _, name := range []string{host, from[strings.LastIndex(from, "@")+1:]} {
 		name = strings.ToLower(name)
 		if qualifiedName().MatchString(name) && !strings.HasPrefix(name, "localhost.") && !slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name)) {
@@ -124,17 +124,17 @@ func greeting(host, from string, local net.Addr) string {
 	return "[" + at.Addr().Unmap().String() + "]"
 }
 
-// login is AUTH PLAIN, or LOGIN for the many servers that know only that.
-type login struct{ answers []string }
+// smtpAuth is AUTH PLAIN, or LOGIN for the many servers that know only that.
+type smtpAuth struct{ answers []string }
 
-func (a *login) Start(server *smtp.ServerInfo) (string, []byte, error) {
+func (a *smtpAuth) Start(server *smtp.ServerInfo) (string, []byte, error) {
 	if slices.Contains(server.Auth, "PLAIN") {
 		return "PLAIN", []byte("\x00" + strings.Join(a.answers, "\x00")), nil
 	}
 	return "LOGIN", nil, nil
 }
 
-func (a *login) Next(_ []byte, more bool) (answer []byte, err error) {
+func (a *smtpAuth) Next(_ []byte, more bool) (answer []byte, err error) {
 	switch {
 	case !more:
 	case len(a.answers) == 0:
@@ -145,9 +145,9 @@ func (a *login) Next(_ []byte, more bool) (answer []byte, err error) {
 	return answer, err
 }
 
-// subject writes a title as a header's value. mime.WordEncoder would pass the 76 characters that RFC 2047 §2 allows a line, and leave an ASCII title that
+// encodeSubject writes a title as a header's value. mime.WordEncoder would pass the 76 characters that RFC 2047 §2 allows a line, and leave an ASCII title that
 // looks like an encoded word for the reader's program to decode.
-func subject(title string) string {
+func encodeSubject(title string) string {
 	const plainBytes, wordBytes = 69, 39 // what fits behind "Subject: "
 	title = fmt.Sprintf("%.200s", strings.Join(strings.Fields(strings.ToValidUTF8(title, "\uFFFD")), " "))
 	if len(title) <= plainBytes && !strings.Contains(title, "=?") && !strings.ContainsFunc(title, func(r rune) bool { return r < ' ' || r > '~' }) {
@@ -171,7 +171,7 @@ func (g *Gateway) compose(l Message) []byte {
 	for _, header := range [][2]string{
 		{"From", g.From},
 		{"To", l.To[0].Mail},
-		{"Subject", subject(l.Title)},
+		{"Subject", encodeSubject(l.Title)},
 		{"Date", l.At.Format(time.RFC1123Z)},
 		{"Message-ID", "<" + l.ID + "@" + domain + ">"},
 		{"Auto-Submitted", "auto-generated"},

@@ -18,7 +18,7 @@ func TestMailGreetsWithAFullNameOrAnAddress(t *testing.T) {
 		{"soc_1.gd.gov.cn", "soc@intranet", "10.0.0.5", "[10.0.0.5]"},
 		{"", "soc@广州.政务", "2001:db8::5", "[IPv6:2001:db8::5]"},
 	} {
-		if got := greeting(c[0], c[1], &net.TCPAddr{IP: net.ParseIP(c[2]), Port: 1}); got != c[3] {
+		if got := ehloName(c[0], c[1], &net.TCPAddr{IP: net.ParseIP(c[2]), Port: 1}); got != c[3] {
 			t.Errorf("%q: %s", c, got)
 		}
 	}
@@ -29,7 +29,7 @@ func FuzzSubject(f *testing.F) {
 		f.Add(title)
 	}
 	f.Fuzz(func(t *testing.T, title string) {
-		value := subject(title)
+		value := encodeSubject(title)
 		for word := range strings.SplitSeq(value, "\r\n ") {
 			text, err := new(mime.WordDecoder).DecodeHeader(word)
 			if err != nil || !utf8.ValidString(text) || len("Subject: "+word) > 78 || strings.ContainsAny(word, "\r\n") {

@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// RobotLetters is how much of a text a robot is sent. WeCom takes 2048 bytes.
-const RobotLetters = 500
+// MaxRobotRunes is how much of a text a robot is sent. WeCom takes 2048 bytes.
+const MaxRobotRunes = 500
 
 // ErrRateLimited says that a robot takes nothing until its Cooldown has passed.
 var ErrRateLimited = errors.New("rate limit")
@@ -34,8 +34,8 @@ func (g *Gateway) Cooldown() time.Duration {
 	return time.Minute
 }
 
-// robot posts plain text to a group, and mentions those it is for.
-func (g *Gateway) robot(ctx context.Context, l Message) error {
+// sendRobot posts plain text to a group, and mentions those it is for.
+func (g *Gateway) sendRobot(ctx context.Context, l Message) error {
 	phones := []string{}
 	for _, c := range l.To {
 		if number := domesticNumber(c.Phone); number != "" && !slices.Contains(phones, number) {
@@ -43,7 +43,7 @@ func (g *Gateway) robot(ctx context.Context, l Message) error {
 		}
 	}
 	// Even in plain text these make links and mentions.
-	content := strings.NewReplacer("<", "＜", "@", "＠").Replace(fmt.Sprintf("%.*s", RobotLetters, l.Text))
+	content := strings.NewReplacer("<", "＜", "@", "＠").Replace(fmt.Sprintf("%.*s", MaxRobotRunes, l.Text))
 	text := map[string]any{"content": content}
 	message, address := map[string]any{"msgtype": "text", "text": text}, g.Address
 	if g.Kind == WeCom {
@@ -77,9 +77,9 @@ func (g *Gateway) signedAddress() string {
 	if g.Secret == "" {
 		return g.Address
 	}
-	now, joint := strconv.FormatInt(time.Now().UnixMilli(), 10), "?"
+	now, separator := strconv.FormatInt(time.Now().UnixMilli(), 10), "?"
 	if strings.Contains(g.Address, "?") {
-		joint = "&"
+		separator = "&"
 	}
-	return g.Address + joint + url.Values{"timestamp": {now}, "sign": {base64.StdEncoding.EncodeToString(g.sign(now + "\n" + g.Secret))}}.Encode()
+	return g.Address + separator + url.Values{"timestamp": {now}, "sign": {base64.StdEncoding.EncodeToString(g.sign(now + "\n" + g.Secret))}}.Encode()
 }

@@ -23,7 +23,7 @@ const (
 	// ExpectStatus is the Expect of a gateway that reports every refusal by its HTTP status.
 	ExpectStatus = "HTTP 2xx"
 
-	smsLetters = 300
+	maxSMSRunes = 300
 )
 
 // ErrUnchecked says that an SMS gateway has answered, and that its settings do not say what a success looks like. Check refuses such settings; stored ones are
@@ -71,13 +71,13 @@ func escapeJSON(text string) string {
 	return string(quoted[1 : len(quoted)-1])
 }
 
-func (g *Gateway) sms(ctx context.Context, l Message) error {
+func (g *Gateway) sendSMS(ctx context.Context, l Message) error {
 	if len(l.To) != 1 || l.To[0].Phone == "" {
 		return fmt.Errorf("%w: the directory has no telephone number", ErrRefused)
 	}
-	number, text := plainNumber(l.To[0].Phone), fmt.Sprintf("%.*s", smsLetters, l.Text)
+	number, text := plainNumber(l.To[0].Phone), fmt.Sprintf("%.*s", maxSMSRunes, l.Text)
 	if g.Protocol == MAS {
-		return g.mas(ctx, domesticNumber(number), text)
+		return g.sendMAS(ctx, domesticNumber(number), text)
 	}
 	fill := func(template string, escape func(string) string) string { // in one pass: a text that says {secret} gets nothing
 		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(l.ID), "{secret}", escape(g.Secret)).Replace(template)
@@ -103,14 +103,14 @@ func (g *Gateway) sms(ctx context.Context, l Message) error {
 		return err
 	case strings.TrimSpace(g.Expect) == "":
 		return ErrUnchecked
-	case g.Expect != ExpectStatus && !says(answer, g.Expect):
+	case g.Expect != ExpectStatus && !responseContains(answer, g.Expect):
 		return fmt.Errorf("the gateway's answer does not say %q", g.Expect)
 	}
 	return nil
 }
 
-// says tells whether an answer contains the expected text, however its JSON is spaced.
-func says(answer []byte, expect string) bool {
+// responseContains tells whether an answer contains the expected text, however its JSON is spaced.
+func responseContains(answer []byte, expect string) bool {
 	var compact bytes.Buffer
 	return containsWhole(string(answer), expect) ||
 		json.Compact(&compact, answer) == nil && containsWhole(compact.String(), strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect))
@@ -143,8 +143,8 @@ var masRefusals = map[string]string{
 	"TooManyMobiles":  "too many telephone numbers",
 }
 
-// mas submits a plain message: JSON in base64, with an MD5 over its fields and the secret, which is not sent.
-func (g *Gateway) mas(ctx context.Context, number, text string) error {
+// sendMAS submits a plain message: JSON in base64, with an MD5 over its fields and the secret, which is not sent.
+func (g *Gateway) sendMAS(ctx context.Context, number, text string) error {
 	text = strings.ToValidUTF8(text, "\uFFFD")                                     // as JSON will carry it
 	mac := md5.Sum([]byte(g.Company + g.User + g.Secret + number + text + g.Sign)) //nolint:gosec // MAS prescribes it
 	request, err := json.Marshal(map[string]string{
