@@ -1,8 +1,10 @@
-// Package gateway hands one letter to one outside system: a mail server, an SMS gateway, a webhook, a WeCom or DingTalk robot, a directory.
+// Package gateway sends one message to one external system: a mail server, an SMS gateway, a webhook, a WeCom or
+// DingTalk robot, or a file directory.
 //
-// Whoever sets up a channel makes the node call an address of their choice, and an attacker chooses part of what letters say. So the address is judged when it is
-// dialled, after names are resolved; redirects and proxies are not followed; of an answer only its code is told; errors never quote an address, which may hold a
-// key; and a text is escaped for each place it is put in.
+// A user who configures a channel chooses the address that the node calls, and an attacker controls part of the message
+// text. Therefore the address is checked at dial time, after name resolution; redirects are not followed and proxies
+// are not used; only the code of a response is reported; errors never quote a URL, which may hold a key; and text is
+// escaped for each context in which it is used.
 //
-// It tries once and keeps nothing. Concurrency: any number of goroutines may send.
+// The package makes a single attempt and keeps no state. Sending is safe for concurrent use.
 package gateway

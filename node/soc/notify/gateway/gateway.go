@@ -29,15 +29,16 @@ const (
 	File     = "file"
 )
 
-// Kinds lists them.
+// Kinds returns all kinds of gateways.
 func Kinds() []string { return []string{SMS, Mail, WeCom, DingTalk, Webhook, File} }
 
 const timeout = 10 * time.Second
 
-// ErrRefused is wrapped by errors that another try would only repeat, the address guard's among them.
+// ErrRefused is wrapped by permanent errors, for which a retry is pointless. These include rejections by the address
+// guard.
 var ErrRefused = egress.ErrRefused
 
-// Gateway says where letters go, and how.
+// Gateway holds the address and settings of an external system that accepts messages.
 type Gateway struct {
 	Kind    string `json:"kind" enum:"sms,mail,wecom,dingtalk,webhook,file"`
 	Address string `json:"address" maxLength:"1024" doc:"a URL; for mail smtp:// (STARTTLS), smtps:// or smtp+plain://host:port; for file a directory"`
@@ -54,9 +55,9 @@ type Gateway struct {
 	Sign     string `json:"sign,omitempty" maxLength:"64" doc:"mas: the code of the SMS signature"`
 }
 
-// Message is one message on its way. Webhooks and files get it as JSON.
+// Message is an outgoing message. Webhooks and files get it as JSON.
 type Message struct {
-	ID     string    `json:"id"` // the same at every try
+	ID     string    `json:"id"` // the same on every attempt
 	Site   string    `json:"site"`
 	Kind   string    `json:"kind"`
 	At     time.Time `json:"at"`
@@ -65,20 +66,21 @@ type Message struct {
 	Title  string    `json:"title"`
 	Text   string    `json:"text"`
 	Link   string    `json:"link,omitempty"`
-	To     []Contact `json:"to"` // one, for a gateway that is IsPerRecipient
+	To     []Contact `json:"to"` // exactly one if the gateway IsPerRecipient
 }
 
-// Contact is how somebody is reached.
+// Contact holds a recipient's contact details.
 type Contact struct {
 	Name  string `json:"name"`
 	Phone string `json:"phone,omitempty"`
 	Mail  string `json:"mail,omitempty"`
 }
 
-// IsPerRecipient tells that each person gets a letter of their own. The other kinds post one for all.
+// IsPerRecipient reports whether each recipient gets a separate message. The other kinds post one message for all
+// recipients.
 func (g *Gateway) IsPerRecipient() bool { return g.Kind == Mail || g.Kind == SMS }
 
-// Check says what is wrong with a gateway, without calling it.
+// Check validates the gateway's settings without contacting it.
 func (g *Gateway) Check() error {
 	if g.Kind == File {
 		if !filepath.IsAbs(g.Address) {
@@ -108,12 +110,12 @@ func (g *Gateway) Check() error {
 	return nil
 }
 
-// Send returns nil when the gateway has said that it took the letter. Whether anybody gets it is not known by that.
+// Send returns nil if the gateway reports that it accepted the message. That does not prove that a person received it.
 func (g *Gateway) Send(ctx context.Context, l Message) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	l.Title = document.EscapeControls(l.Title)
-	l.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(l.Text)) // A lone CR is a line end too.
+	l.Text = document.EscapeControls(strings.NewReplacer("\r\n", "\r\n", "\r", "\n").Replace(l.Text)) // a lone CR is a line end too
 	switch g.Kind {
 	case Mail:
 		return g.sendMail(ctx, l)
@@ -141,7 +143,8 @@ func (g *Gateway) tlsConfig(host string) *tls.Config {
 	return c
 }
 
-// sanitizeError keeps of an error what helps to mend a channel. Others quote the URL, or what was answered by something that is no gateway.
+// sanitizeError keeps only the part of an error that helps to fix a channel. Other errors may quote the URL, or the
+// response of a server that is not a gateway.
 func sanitizeError(err error) error {
 	if opErr, ok := errors.AsType[*net.OpError](err); ok {
 		return opErr

@@ -20,7 +20,7 @@ const (
 	maxResponseBytes = 64 << 10
 )
 
-// call posts a body, or without one gets, and returns the answer.
+// call sends a POST with body, or a GET if body is empty, and returns the response body.
 func (g *Gateway) call(ctx context.Context, address string, header http.Header, body []byte) ([]byte, error) {
 	method := http.MethodPost
 	if len(body) == 0 {
@@ -32,7 +32,7 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 	}
 	r.Header = header
 	client := egress.NewClient(egress.Options{Guard: egress.Remote(g.Local), TLS: g.tlsConfig(""), MaxHeaderBytes: maxResponseBytes})
-	answer, err := client.Transport.RoundTrip(r) // a redirect is refused by its status, whatever its Location holds
+	answer, err := client.Transport.RoundTrip(r) // a redirect is rejected by its status code, regardless of its Location
 	if err != nil {
 		return nil, sanitizeError(err)
 	}
@@ -51,7 +51,8 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 	return body, nil
 }
 
-// sign uses SHA-256 and not SM3, for that is what DingTalk asks, and what every receiver of webhooks can check.
+// sign returns the HMAC of text. It uses SHA-256 rather than SM3, because DingTalk requires it and every webhook
+// receiver can verify it.
 func (g *Gateway) sign(text string) []byte {
 	mac := hmac.New(sha256.New, []byte(g.Secret))
 	mac.Write([]byte(text))

@@ -33,7 +33,7 @@ func isMailbox(text string) bool {
 	return err == nil && a.Address == text
 }
 
-// limitedConn is a connection from which only so much is read: net/smtp takes an answer of any length.
+// limitedConn is a connection with a limit on the bytes read, because net/smtp accepts a response of any length.
 type limitedConn struct {
 	net.Conn
 	rest io.Reader
@@ -58,7 +58,7 @@ func (g *Gateway) sendMail(ctx context.Context, l Message) error {
 	return sanitizeError(err)
 }
 
-// submit returns the step at which it failed.
+// submit runs the SMTP exchange. On failure, step names the step that failed.
 func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step string, err error) {
 	u, err := url.Parse(g.Address)
 	if err != nil {
@@ -68,8 +68,8 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = raw.Close() }()                                         // all is said
-	defer context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })() // fails only when it is closed
+	defer func() { _ = raw.Close() }()                                         // the exchange is over
+	defer context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })() // fails only if the connection is closed
 	var conn net.Conn = limitedConn{raw, io.LimitReader(raw, maxResponseBytes)}
 	if u.Scheme == "smtps" {
 		conn = tls.Client(conn, g.tlsConfig(u.Hostname()))
@@ -78,7 +78,7 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	if err != nil {
 		return "the call", err
 	}
-	host, _ := os.Hostname() // without one, another name is taken
+	host, _ := os.Hostname() // on error, ehloName falls back to another name
 	if err := c.Hello(ehloName(host, g.From, raw.LocalAddr())); err != nil {
 		return "the greeting", err
 	}
@@ -103,13 +103,14 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 		_, err = w.Write(message)
 		err = errors.Join(err, w.Close())
 	}
-	_ = c.Quit() // it has been taken, or not
+	_ = c.Quit() // the outcome is already decided
 	return "the message", err
 }
 
 var qualifiedName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^([a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*$`) })
 
-// ehloName is the name for EHLO. RFC 5321 §4.1.1.1 wants a fully qualified one or an address, and many servers refuse anything else.
+// ehloName returns the name for EHLO. RFC 5321 §4.1.1.1 requires a fully qualified name or an address literal, and many
+// servers reject anything else.
 func ehloName(host, from string, local net.Addr) string {
 	for _, name := range []string{host, from[strings.LastIndex(from, "@")+1:]} {
 		name = strings.ToLower(name)
@@ -117,14 +118,14 @@ func ehloName(host, from string, local net.Addr) string {
 			return name
 		}
 	}
-	at, _ := netip.ParseAddrPort(local.String()) // that of a TCP connection
+	at, _ := netip.ParseAddrPort(local.String()) // a TCP address always parses
 	if ip := at.Addr().Unmap().WithZone(""); ip.Is6() {
 		return "[IPv6:" + ip.String() + "]"
 	}
 	return "[" + at.Addr().Unmap().String() + "]"
 }
 
-// smtpAuth is AUTH PLAIN, or LOGIN for the many servers that know only that.
+// smtpAuth implements AUTH PLAIN, or LOGIN for the many servers that support only that.
 type smtpAuth struct{ answers []string }
 
 func (a *smtpAuth) Start(server *smtp.ServerInfo) (string, []byte, error) {
@@ -145,10 +146,11 @@ func (a *smtpAuth) Next(_ []byte, more bool) (answer []byte, err error) {
 	return answer, err
 }
 
-// encodeSubject writes a title as a header's value. mime.WordEncoder would pass the 76 characters that RFC 2047 §2 allows a line, and leave an ASCII title that
-// looks like an encoded word for the reader's program to decode.
+// encodeSubject encodes a title as a header value. mime.WordEncoder would exceed the 76 characters per line that RFC
+// 2047 §2 allows, and would not encode an ASCII title that looks like an encoded word, which the mail client would then
+// decode.
 func encodeSubject(title string) string {
-	const plainBytes, wordBytes = 69, 39 // what fits behind "Subject: "
+	const plainBytes, wordBytes = 69, 39 // the lengths that fit after "Subject: "
 	title = fmt.Sprintf("%.200s", strings.Join(strings.Fields(strings.ToValidUTF8(title, "\uFFFD")), " "))
 	if len(title) <= plainBytes && !strings.Contains(title, "=?") && !strings.ContainsFunc(title, func(r rune) bool { return r < ' ' || r > '~' }) {
 		return title

@@ -14,19 +14,20 @@ import (
 	"time"
 )
 
-// MaxRobotRunes is how much of a text a robot is sent. WeCom takes 2048 bytes.
+// MaxRobotRunes is the maximum number of characters sent to a robot. WeCom accepts 2048 bytes.
 const MaxRobotRunes = 500
 
-// ErrRateLimited says that a robot takes nothing until its Cooldown has passed.
+// ErrRateLimited means that a robot rejects all messages until its Cooldown has passed.
 var ErrRateLimited = errors.New("rate limit")
 
 // rateLimitCodes are the values of errcode for too many messages.
 var rateLimitCodes = map[string][]int{DingTalk: {130101, 410100}, WeCom: {45009, 45033}}
 
-// IsRobot tells a group robot. Both kinds take 20 messages a minute.
+// IsRobot reports whether the gateway is a group chat robot (WeCom or DingTalk). Both kinds accept 20 messages a
+// minute.
 func (g *Gateway) IsRobot() bool { return g.Kind == WeCom || g.Kind == DingTalk }
 
-// Cooldown is how long a robot refuses messages once its limit was passed.
+// Cooldown returns how long a robot rejects messages after its rate limit is exceeded.
 func (g *Gateway) Cooldown() time.Duration {
 	if g.Kind == DingTalk {
 		return 10 * time.Minute
@@ -34,7 +35,7 @@ func (g *Gateway) Cooldown() time.Duration {
 	return time.Minute
 }
 
-// sendRobot posts plain text to a group, and mentions those it is for.
+// sendRobot posts plain text to a group chat and mentions the recipients.
 func (g *Gateway) sendRobot(ctx context.Context, l Message) error {
 	phones := []string{}
 	for _, c := range l.To {
@@ -42,7 +43,7 @@ func (g *Gateway) sendRobot(ctx context.Context, l Message) error {
 			phones = append(phones, number)
 		}
 	}
-	// Even in plain text these make links and mentions.
+	// These characters create links and mentions even in plain text.
 	content := strings.NewReplacer("<", "＜", "@", "＠").Replace(fmt.Sprintf("%.*s", MaxRobotRunes, l.Text))
 	text := map[string]any{"content": content}
 	message, address := map[string]any{"msgtype": "text", "text": text}, g.Address
@@ -58,7 +59,7 @@ func (g *Gateway) sendRobot(ctx context.Context, l Message) error {
 	if err == nil {
 		body, err = g.call(ctx, address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}}, body)
 	}
-	var answer struct{ Errcode *int } // robots say no with 200
+	var answer struct{ Errcode *int } // robots report errors with HTTP status 200
 	switch {
 	case err != nil:
 		return err

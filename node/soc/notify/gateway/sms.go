@@ -18,7 +18,8 @@ import (
 const (
 	// MAS is the protocol of China Mobile's cloud MAS.
 	MAS = "mas"
-	// ExpectMAS is stored with a MAS gateway, so that a release without that protocol does not take a refusal for a success.
+	// ExpectMAS is stored with a MAS gateway, so that a release without that protocol does not mistake a rejection for
+	// a success.
 	ExpectMAS = `"rspcod":"success"`
 	// ExpectStatus is the Expect of a gateway that reports every refusal by its HTTP status.
 	ExpectStatus = "HTTP 2xx"
@@ -26,8 +27,8 @@ const (
 	maxSMSRunes = 300
 )
 
-// ErrUnchecked says that an SMS gateway has answered, and that its settings do not say what a success looks like. Check refuses such settings; stored ones are
-// still used.
+// ErrUnchecked means that an SMS gateway responded, but its settings define no success response. Check rejects such
+// settings, but settings that are already stored are still used.
 var ErrUnchecked = errors.New("sent, but the gateway's answer is not checked: set expect for this channel")
 
 func (g *Gateway) checkSMS(query string) error {
@@ -45,7 +46,7 @@ func (g *Gateway) checkSMS(query string) error {
 	return nil
 }
 
-// plainNumber is a telephone number without the marks that group its digits.
+// plainNumber removes spaces and dashes from a phone number.
 func plainNumber(phone string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsSpace(r) || unicode.Is(unicode.Dash, r) {
@@ -55,7 +56,8 @@ func plainNumber(phone string) string {
 	}, phone)
 }
 
-// domesticNumber also drops the country code of a mainland mobile number, which MAS and the robots know by its 11 digits.
+// domesticNumber is like plainNumber, but also drops the country code of a mainland mobile number, because MAS and the
+// robots expect 11 digits.
 func domesticNumber(phone string) string {
 	number := plainNumber(phone)
 	for _, code := range []string{"+86", "0086", "86"} {
@@ -67,7 +69,7 @@ func domesticNumber(phone string) string {
 }
 
 func escapeJSON(text string) string {
-	quoted, _ := json.Marshal(text) // a string always can
+	quoted, _ := json.Marshal(text) // marshaling a string cannot fail
 	return string(quoted[1 : len(quoted)-1])
 }
 
@@ -79,7 +81,7 @@ func (g *Gateway) sendSMS(ctx context.Context, l Message) error {
 	if g.Protocol == MAS {
 		return g.sendMAS(ctx, domesticNumber(number), text)
 	}
-	fill := func(template string, escape func(string) string) string { // in one pass: a text that says {secret} gets nothing
+	fill := func(template string, escape func(string) string) string { // one pass, so that {secret} in the message text is not expanded
 		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(l.ID), "{secret}", escape(g.Secret)).Replace(template)
 	}
 	body, mediaType, escape := strings.TrimSpace(g.Body), "application/x-www-form-urlencoded", url.QueryEscape
@@ -109,14 +111,15 @@ func (g *Gateway) sendSMS(ctx context.Context, l Message) error {
 	return nil
 }
 
-// responseContains tells whether an answer contains the expected text, however its JSON is spaced.
+// responseContains reports whether a response contains the expected text, ignoring JSON whitespace.
 func responseContains(answer []byte, expect string) bool {
 	var compact bytes.Buffer
 	return containsWhole(string(answer), expect) ||
 		json.Compact(&compact, answer) == nil && containsWhole(compact.String(), strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect))
 }
 
-// containsWhole does not match part of a number: the result code 1 is neither 103 nor -1.
+// containsWhole reports whether text contains part, without matching inside a number: the result code 1 matches neither
+// 103 nor -1.
 func containsWhole(text, part string) bool {
 	digit := func(s string, i int) bool { return i >= 0 && i < len(s) && '0' <= s[i] && s[i] <= '9' }
 	for at := 0; at < len(text); at++ {
@@ -133,7 +136,7 @@ func containsWhole(text, part string) bool {
 	return false
 }
 
-// masRefusals explains the documented values of rspcod. Another try would repeat each.
+// masRefusals explains the documented values of rspcod. All of them are permanent errors.
 var masRefusals = map[string]string{
 	"IllegalMac":      "check the secret",
 	"InvalidUsrOrPwd": "check company, user and secret",
@@ -143,7 +146,8 @@ var masRefusals = map[string]string{
 	"TooManyMobiles":  "too many telephone numbers",
 }
 
-// sendMAS submits a plain message: JSON in base64, with an MD5 over its fields and the secret, which is not sent.
+// sendMAS submits a plain message: JSON in base64, with an MD5 over its fields and the secret. The secret itself is not
+// sent.
 func (g *Gateway) sendMAS(ctx context.Context, number, text string) error {
 	text = strings.ToValidUTF8(text, "\uFFFD")                                     // as JSON will carry it
 	mac := md5.Sum([]byte(g.Company + g.User + g.Secret + number + text + g.Sign)) //nolint:gosec // MAS prescribes it
