@@ -134,7 +134,7 @@ func TestOfTwoRealGatewaysOneFailsTheOtherDeliversAndTheReceiptSaysSo(t *testing
 		if t.Log(got); got != c.want {
 			t.Fatalf("want %s", c.want)
 		}
-		if taken := <-c.up.Taken; !strings.Contains(taken.Body, c.taken) {
+		if taken := <-c.up.Accepted; !strings.Contains(taken.Body, c.taken) {
 			t.Errorf("%s has %s", c.up.Kind, taken.Body)
 		}
 	}
@@ -231,7 +231,7 @@ func TestAStoredSMSChannelWithoutExpectSendsButIsNeverAccepted(t *testing.T) {
 	for changed := r.notices.Watch(); r.notice("a").HasUnattemptedDelivery(); changed = r.notices.Watch() {
 		<-changed
 	}
-	if n, s := r.notice("a"), sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 || s.Unchecked != 1 || len(web.Taken) != 1 {
+	if n, s := r.notice("a"), sure(r.Channels())[0]; receipt(n) != "told; sms unchecked" || !n.Unchecked() || s.Accepted != 0 || s.Unchecked != 1 || len(web.Accepted) != 1 {
 		t.Errorf("%s; %+v", receipt(n), s)
 	}
 }

@@ -32,7 +32,7 @@ func hostile() gateway.Message {
 func TestMailKeepsTextsOutOfItsHeaders(t *testing.T) {
 	s, l := gatewaytest.SMTP(t), hostile()
 	sure(0, errors.Join(s.Check(), s.Send(t.Context(), l)))
-	got := <-s.Taken
+	got := <-s.Accepted
 	m := sure(mail.ReadMessage(strings.NewReader(got.Body)))
 	subject, text := sure(new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))), sure(io.ReadAll(base64.NewDecoder(base64.StdEncoding, m.Body)))
 	if got.Target != "chen@example.cn" || m.Header.Get("Bcc") != "" || subject != "告警 Bcc: spy@example.com" || string(text) != l.Text {
@@ -59,7 +59,7 @@ func TestTextsAreEscapedForTheirPlace(t *testing.T) {
 		s := gatewaytest.HTTP(t, c[0], `{"errcode":0}`)
 		s.Body, s.Expect = c[1], `"errcode":0`
 		sure(0, errors.Join(s.Check(), s.Send(t.Context(), hostile())))
-		if got := <-s.Taken; got.Body != c[2] {
+		if got := <-s.Accepted; got.Body != c[2] {
 			t.Errorf("got  %s\nwant %s", got.Body, c[2])
 		}
 	}
@@ -73,10 +73,10 @@ func TestWebhookAndDingTalkAreSigned(t *testing.T) {
 	}
 	hook, robot := gatewaytest.HTTP(t, gateway.Webhook, ""), gatewaytest.HTTP(t, gateway.DingTalk, `{"errcode":0}`)
 	sure(0, errors.Join(hook.Send(t.Context(), hostile()), robot.Send(t.Context(), hostile())))
-	if got := <-hook.Taken; got.Header.Get("X-Fengsui-Signature") != fmt.Sprintf("sha256=%x", sign(got.Header.Get("X-Fengsui-Timestamp")+"."+got.Body)) {
+	if got := <-hook.Accepted; got.Header.Get("X-Fengsui-Signature") != fmt.Sprintf("sha256=%x", sign(got.Header.Get("X-Fengsui-Timestamp")+"."+got.Body)) {
 		t.Errorf("%+v", got)
 	}
-	if q := sure(url.Parse((<-robot.Taken).Target)).Query(); q.Get("key") != "robotkey" || q.Get("sign") != base64.StdEncoding.EncodeToString(sign(q.Get("timestamp")+"\nopen sesame")) {
+	if q := sure(url.Parse((<-robot.Accepted).Target)).Query(); q.Get("key") != "robotkey" || q.Get("sign") != base64.StdEncoding.EncodeToString(sign(q.Get("timestamp")+"\nopen sesame")) {
 		t.Error(q)
 	}
 }
@@ -107,7 +107,7 @@ func TestNobodyIsSentToTheNodesOwnMachine(t *testing.T) {
 		for _, host := range []string{"127.0.0.1", "localhost", "0.0.0.0", "[::ffff:127.0.0.1]"} {
 			g := s.Gateway
 			g.Local, g.Address = false, strings.Replace(g.Address, "127.0.0.1", host, 1)
-			if err := g.Send(t.Context(), hostile()); err == nil || strings.Contains(err.Error(), "robotkey") || len(s.Taken) > 0 {
+			if err := g.Send(t.Context(), hostile()); err == nil || strings.Contains(err.Error(), "robotkey") || len(s.Accepted) > 0 {
 				t.Errorf("%s: %v", g.Address, err)
 			}
 		}

@@ -23,7 +23,7 @@ func TestNumbersReachEachServiceInItsForm(t *testing.T) {
 	for _, s := range []*gatewaytest.Server{gatewaytest.Robot(t, gateway.WeCom), gatewaytest.Robot(t, gateway.DingTalk), gatewaytest.MAS(t)} {
 		for _, phone := range []string{"13800138000", "138-0013-8000", "138 0013 8000", "+86-138-0013-8000", "0086-13800138000", "8613800138000"} {
 			sure(0, errors.Join(s.Check(), s.Send(t.Context(), to(phone))))
-			if got := <-s.Taken; got.Target != "13800138000" || !strings.Contains(got.Body, "第二行") {
+			if got := <-s.Accepted; got.Target != "13800138000" || !strings.Contains(got.Body, "第二行") {
 				t.Errorf("%s, %s: %+v", s.Kind, phone, got)
 			}
 		}
@@ -94,7 +94,7 @@ func TestAnSMSIsAcceptedOnlyByTheExpectedAnswer(t *testing.T) {
 	}
 	s := gatewaytest.HTTP(t, gateway.SMS, "余额不足")
 	s.Expect = ""
-	if err := s.Send(t.Context(), to("100")); !errors.Is(err, gateway.ErrUnchecked) || len(s.Taken) != 1 || !strings.Contains(fmt.Sprint(s.Check()), "needs expect") {
+	if err := s.Send(t.Context(), to("100")); !errors.Is(err, gateway.ErrUnchecked) || len(s.Accepted) != 1 || !strings.Contains(fmt.Sprint(s.Check()), "needs expect") {
 		t.Errorf("without expect: %v, %v", err, s.Check())
 	}
 }
@@ -105,7 +105,7 @@ func TestMailKeepsToItsRFCs(t *testing.T) {
 	for _, title := range []string{"Test", strings.Repeat("危急告警𠮷a", 30), strings.Repeat("long ", 30) + "end", "=?utf-8?b?b3RoZXI=?=", "bell\a"} {
 		l := gateway.Message{ID: "n-1", At: time.Unix(1e9, 0), Title: title, Text: strings.Repeat("一行\r\n二行\n", 40), To: []gateway.Contact{{Mail: "chen@example.cn"}}}
 		sure(0, s.Send(t.Context(), l))
-		raw := (<-s.Taken).Body
+		raw := (<-s.Accepted).Body
 		for line := range strings.SplitSeq(raw, "\r\n") {
 			if len(line) > 76 || strings.ContainsFunc(line, func(r rune) bool { return r < ' ' || r > '~' }) {
 				t.Errorf("a line of %d: %q", len(line), line)

@@ -26,13 +26,13 @@ type Request struct {
 // Server is a gateway that tells what it has taken.
 type Server struct {
 	gateway.Gateway
-	Taken  chan Request
-	Refuse atomic.Int32 // the code with which it refuses; 0: it takes all
+	Accepted chan Request
+	Refuse   atomic.Int32 // the code with which it refuses; 0: it takes all
 }
 
 func newServer(g gateway.Gateway) *Server {
 	g.Local, g.Secret = true, "open sesame"
-	return &Server{Gateway: g, Taken: make(chan Request, 64)}
+	return &Server{Gateway: g, Accepted: make(chan Request, 64)}
 }
 
 // HTTP starts a gateway of a kind that gives one answer to all it takes.
@@ -44,7 +44,7 @@ func HTTP(t testing.TB, kind, answer string) *Server {
 			return
 		}
 		body, _ := io.ReadAll(r.Body) // the test sees what is missing
-		s.Taken <- Request{r.RequestURI, string(body), r.Header}
+		s.Accepted <- Request{r.RequestURI, string(body), r.Header}
 		_, _ = io.WriteString(w, answer)
 	}))
 	t.Cleanup(web.Close)
@@ -54,16 +54,16 @@ func HTTP(t testing.TB, kind, answer string) *Server {
 
 // SMTP starts a mail server that asks for STARTTLS, a login and, like Postfix with reject_non_fqdn_helo_hostname, a full name in the greeting.
 func SMTP(t testing.TB) *Server {
-	lender := httptest.NewTLSServer(nil) // of its certificate
-	lender.Close()
+	certSource := httptest.NewTLSServer(nil) // of its certificate
+	certSource.Close()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	roots := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: lender.Certificate().Raw})
+	roots := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certSource.Certificate().Raw})
 	s := newServer(gateway.Gateway{Kind: gateway.Mail, Address: "smtp://" + l.Addr().String(), From: "soc@example.cn", User: "soc", Roots: string(roots)})
 	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) { return &session{Server: s, conn: c}, nil }))
-	server.TLSConfig = lender.TLS
+	server.TLSConfig = certSource.TLS
 	ended := make(chan error)
 	go func() { ended <- server.Serve(l) }()
 	t.Cleanup(func() {
@@ -75,9 +75,9 @@ func SMTP(t testing.TB) *Server {
 
 type session struct {
 	*Server
-	conn  *smtp.Conn
-	known bool
-	to    string
+	conn          *smtp.Conn
+	authenticated bool
+	to            string
 }
 
 func (*session) AuthMechanisms() []string { return []string{sasl.Plain} }
@@ -86,7 +86,7 @@ func (*session) Logout() error            { return nil }
 
 func (s *session) Auth(string) (sasl.Server, error) {
 	return sasl.NewPlainServer(func(_, user, password string) error {
-		if s.known = user == s.User && password == s.Secret; !s.known {
+		if s.authenticated = user == s.User && password == s.Secret; !s.authenticated {
 			return smtp.ErrAuthFailed
 		}
 		return nil
@@ -94,7 +94,7 @@ func (s *session) Auth(string) (sasl.Server, error) {
 }
 
 func (s *session) Mail(string, *smtp.MailOptions) error {
-	if !s.known {
+	if !s.authenticated {
 		return smtp.ErrAuthRequired
 	}
 	return nil
@@ -112,6 +112,6 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 
 func (s *session) Data(r io.Reader) error {
 	message, err := io.ReadAll(r)
-	s.Taken <- Request{Target: s.to, Body: string(message)}
+	s.Accepted <- Request{Target: s.to, Body: string(message)}
 	return err
 }

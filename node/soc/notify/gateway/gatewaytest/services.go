@@ -25,9 +25,9 @@ import (
 type Limit struct {
 	Kind string
 
-	mu     sync.Mutex
-	taken  []time.Time
-	banned time.Time // until
+	mu          sync.Mutex
+	admitted    []time.Time
+	bannedUntil time.Time // until
 }
 
 // Admit counts a message, and returns the robot's errcode.
@@ -35,17 +35,17 @@ func (l *Limit) Admit() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
-	l.taken = slices.DeleteFunc(l.taken, func(at time.Time) bool { return now.Sub(at) > time.Minute })
+	l.admitted = slices.DeleteFunc(l.admitted, func(at time.Time) bool { return now.Sub(at) > time.Minute })
 	switch {
-	case now.Before(l.banned):
+	case now.Before(l.bannedUntil):
 		return 410100
-	case len(l.taken) < 20:
-		l.taken = append(l.taken, now)
+	case len(l.admitted) < 20:
+		l.admitted = append(l.admitted, now)
 		return 0
 	case l.Kind == gateway.WeCom:
 		return 45009
 	}
-	l.banned = now.Add(10 * time.Minute)
+	l.bannedUntil = now.Add(10 * time.Minute)
 	return 130101
 }
 
@@ -91,7 +91,7 @@ func Robot(t testing.TB, kind string) *Server {
 		}
 		if code == 0 {
 			known := slices.DeleteFunc(m.Text.Mobiles, func(number string) bool { return !mobile.MatchString(number) })
-			s.Taken <- Request{Target: strings.Join(known, ","), Body: m.Text.Content}
+			s.Accepted <- Request{Target: strings.Join(known, ","), Body: m.Text.Content}
 		}
 		return fmt.Sprintf(`{"errcode":%d}`, code)
 	})
@@ -115,7 +115,7 @@ func MAS(t testing.TB) *Server {
 		case m["sign"] != account.Sign:
 			code = "IllegalSignId"
 		default:
-			s.Taken <- Request{Target: m["mobiles"], Body: m["content"]}
+			s.Accepted <- Request{Target: m["mobiles"], Body: m["content"]}
 		}
 		return fmt.Sprintf(`{"msgGroup":"","rspcod":%q,"success":%t}`, code, code == "success")
 	})
