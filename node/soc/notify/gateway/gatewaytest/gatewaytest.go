@@ -17,17 +17,17 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Request is what a server was sent: for mail, the recipient as Target and the whole message as Body.
+// Request is a request that a server received. For mail, Target is the recipient and Body is the whole message.
 type Request struct {
 	Target, Body string
 	Header       http.Header
 }
 
-// Server is a gateway that tells what it has taken.
+// Server is a test gateway that reports the requests it accepts.
 type Server struct {
 	gateway.Gateway
 	Accepted chan Request
-	Refuse   atomic.Int32 // the code with which it refuses; 0: it takes all
+	Refuse   atomic.Int32 // status code with which it rejects requests; 0 accepts all
 }
 
 func newServer(g gateway.Gateway) *Server {
@@ -35,7 +35,7 @@ func newServer(g gateway.Gateway) *Server {
 	return &Server{Gateway: g, Accepted: make(chan Request, 64)}
 }
 
-// HTTP starts a gateway of a kind that gives one answer to all it takes.
+// HTTP starts a gateway of the given kind that returns the same response to every accepted request.
 func HTTP(t testing.TB, kind, answer string) *Server {
 	s := newServer(gateway.Gateway{Kind: kind, Body: `{"to":"{phone}","text":"{text}"}`, Expect: "OK"})
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -43,7 +43,7 @@ func HTTP(t testing.TB, kind, answer string) *Server {
 			http.Redirect(w, r, "/elsewhere", int(code))
 			return
 		}
-		body, _ := io.ReadAll(r.Body) // the test sees what is missing
+		body, _ := io.ReadAll(r.Body) // a short read shows up in the test
 		s.Accepted <- Request{r.RequestURI, string(body), r.Header}
 		_, _ = io.WriteString(w, answer)
 	}))
@@ -54,7 +54,7 @@ func HTTP(t testing.TB, kind, answer string) *Server {
 
 // SMTP starts a mail server that asks for STARTTLS, a login and, like Postfix with reject_non_fqdn_helo_hostname, a full name in the greeting.
 func SMTP(t testing.TB) *Server {
-	certSource := httptest.NewTLSServer(nil) // of its certificate
+	certSource := httptest.NewTLSServer(nil) // started only for its certificate
 	certSource.Close()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

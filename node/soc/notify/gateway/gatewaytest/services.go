@@ -27,7 +27,7 @@ type Limit struct {
 
 	mu          sync.Mutex
 	admitted    []time.Time
-	bannedUntil time.Time // until
+	bannedUntil time.Time
 }
 
 // Admit counts a message, and returns the robot's errcode.
@@ -53,7 +53,7 @@ var mobile = regexp.MustCompile(`^1\d{10}$`)
 
 func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []byte) string) *Server {
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body) // the test sees what is missing
+		body, _ := io.ReadAll(r.Body) // a short read shows up in the test
 		_, _ = io.WriteString(w, answer(r, body))
 	}))
 	t.Cleanup(web.Close)
@@ -61,7 +61,8 @@ func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []b
 	return s
 }
 
-// Robot starts one of WeCom or DingTalk. A Request has the text as Body, and the numbers that were really mentioned as Target.
+// Robot starts a WeCom or DingTalk robot. Its Requests have the text as Body, and the numbers that were actually
+// mentioned as Target.
 func Robot(t testing.TB, kind string) *Server {
 	s, limit := newServer(gateway.Gateway{Kind: kind}), &Limit{Kind: kind}
 	secret := s.Secret
@@ -75,7 +76,7 @@ func Robot(t testing.TB, kind string) *Server {
 		}
 		q, mac, code := r.URL.Query(), hmac.New(sha256.New, []byte(secret)), 0
 		mac.Write([]byte(q.Get("timestamp") + "\n" + secret))
-		at, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // 0 is too old
+		at, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // on error it is 0, which is rejected as too old
 		switch {
 		case json.Unmarshal(body, &m) != nil || m.Text.Content == "":
 			code = 40035
