@@ -21,7 +21,7 @@ const operator = "(operator)"
 // manualRule returns the plan's rule for manual orders of this kind on this device, or nil.
 func (s *Service) manualRule(o *Order) *plan.Act {
 	rules := s.cfg.Plan().Linkage
-	if i := slices.IndexFunc(rules, func(a plan.Act) bool { return a.ByHand && a.Do == o.Act && a.Concerns(o.Device) }); i >= 0 {
+	if i := slices.IndexFunc(rules, func(a plan.Act) bool { return a.ByHand && a.Do == o.Act && a.AppliesTo(o.Device) }); i >= 0 {
 		return &rules[i]
 	}
 	return nil

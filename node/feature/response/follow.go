@@ -51,7 +51,7 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
 			target := targetOf(a, &g)
-			if target != "" && g.State != triage.StateFalse && g.State != triage.StateDone && a.Alert.Fits(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
+			if target != "" && g.State != triage.StateFalse && g.State != triage.StateDone && a.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
 				causes = append(causes, cause{Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)}, cmp.Or(g.Received, g.Last), &g})
 			}
 		}

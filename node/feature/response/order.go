@@ -133,8 +133,8 @@ type Request struct {
 
 // Submit gives an order to each applicable device, under the plan's rules for manual orders.
 func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*Order, error) {
-	if r.For < time.Second || r.For > plan.ActMost {
-		return nil, docstore.Invalidf("an act lasts from a second to %v", plan.ActMost)
+	if r.For < time.Second || r.For > plan.MaxActDuration {
+		return nil, docstore.Invalidf("an act lasts from a second to %v", plan.MaxActDuration)
 	}
 	for _, name := range r.Devices {
 		if _, err := s.devices.Get(name); err != nil {
@@ -186,7 +186,7 @@ func (s *Service) draftOrders(ctx context.Context, a plan.Act, template Order, c
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		switch v := devices[name]; {
-		case !a.Concerns(name) || !slices.Contains(v.Acts, a.Do) || causedAt.Before(v.Since) || containsAddr(v.Spare, target):
+		case !a.AppliesTo(name) || !slices.Contains(v.Acts, a.Do) || causedAt.Before(v.Since) || containsAddr(v.Spare, target):
 		case a.Do == plan.Block || len(v.Networks) == 0 || containsAddr(v.Networks, target):
 			o := template
 			o.ID, o.Act, o.Target, o.Device, o.For, o.Dry, o.Asked = docstore.NewID(), a.Do, target.String(), name, a.For, o.Dry || v.Dry, time.Now()

@@ -29,7 +29,7 @@ var requiredAttrs = map[string][]string{
 // parseEntry converts an entry to an event, with stored names and with defaults filled in. It validates the entry
 // itself, but not against the plan's rules.
 func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
-	e := &event{What: c.plan.Named("event", in.What), By: c.storedRoleName(in.By), Who: who.Person, Unit: c.unitOf(who), At: c.eventTime(in.At)}
+	e := &event{What: c.plan.StoredName("event", in.What), By: c.storedRoleName(in.By), Who: who.Person, Unit: c.unitOf(who), At: c.eventTime(in.At)}
 	e.Text, e.Stated = strings.TrimSpace(in.Text), strings.TrimSpace(in.Stated)
 	if !c.supportsEvent(e.What) {
 		return nil, invalidf("%q is nothing that can happen in this %s", in.What, c.Kind)
@@ -112,7 +112,7 @@ func (c *caseState) supportsEvent(what string) bool {
 func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, error) {
 	out := map[string]string{}
 	for _, given := range slices.Sorted(maps.Keys(attrs)) {
-		key, v := p.Named("fact", given), strings.TrimSpace(attrs[given])
+		key, v := p.StoredName("fact", given), strings.TrimSpace(attrs[given])
 		if v == "" {
 			continue
 		}
@@ -146,12 +146,12 @@ func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
 	case "finding":
 		return v, oneOf(v, "false", "withheld")
 	case "needs":
-		return p.Named("event", v), true
+		return p.StoredName("event", v), true
 	case "via", "result", "subject", "outcome":
-		name := p.Named(key, v)
+		name := p.StoredName(key, v)
 		return name, localize(p, key, name).ZH != name
 	case "form":
-		return p.Named(key, v), true
+		return p.StoredName(key, v), true
 	}
 	return v, true
 }

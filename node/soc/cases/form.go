@@ -154,7 +154,7 @@ func (c *caseState) fieldValue(from string, with *event) string {
 		}
 	default:
 		if name, ok := strings.CutPrefix(from, "经过."); ok {
-			add(c.formatMinute(c.first(c.plan.Named("event", name)).time()))
+			add(c.formatMinute(c.first(c.plan.StoredName("event", name)).time()))
 		}
 	}
 	return strings.Join(parts, "；")

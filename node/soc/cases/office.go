@@ -97,5 +97,5 @@ func (c *caseState) storedRoleName(name string) string {
 			}
 		}
 	}
-	return c.plan.Named("role", name)
+	return c.plan.StoredName("role", name)
 }

@@ -155,7 +155,7 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 			return nil, invalidf("a warning wants its colour")
 		}
 	case KindPeriod:
-		h.Mode, h.From, h.Until = cmp.Or(p.Named("mode", in.Mode), "key_period"), plan.Midnight(cmp.Or(in.From, h.Opened).In(p.Zone)), plan.Midnight(in.Until.In(p.Zone))
+		h.Mode, h.From, h.Until = cmp.Or(p.StoredName("mode", in.Mode), "key_period"), plan.Midnight(cmp.Or(in.From, h.Opened).In(p.Zone)), plan.Midnight(in.Until.In(p.Zone))
 		if !isPlausibleTime(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
 			return nil, invalidf("a period wants its last day, within a year of its first")
 		}

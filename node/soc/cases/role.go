@@ -50,7 +50,7 @@ func (c *caseState) isOffice(role string) bool {
 
 func (c *caseState) isUnitRole(role string) bool {
 	r, _ := c.plan.Role(role)
-	return r.Units()
+	return r.IsUnitKind()
 }
 
 // holdsRole reports whether the caller may act in a role. Staff record the actions of units and outside parties, and

@@ -106,7 +106,7 @@ const (
 
 // localize returns a stored name from one of the plan's chapters in both languages.
 func localize(p *plan.Plan, chapter, name string) Word {
-	if zh := p.Say(chapter, name); zh != name {
+	if zh := p.ChineseName(chapter, name); zh != name {
 		return Word{zh, name}
 	}
 	return Word{cmp.Or(builtinEvents[name], builtinTerms[name], name), name}

@@ -98,7 +98,7 @@ func (w *alertWatcher) notifyClass(ctx context.Context, class alertClass, rules 
 	}
 	messages, planned := class.messages(w.cfg.Site, open.Groups, rules, sent, now), w.notifyPlan()
 	for i := range messages {
-		w.applyPlanRules(&messages[i], planned.Fitting(plan.ForAlert, class.severity(), ""))
+		w.applyPlanRules(&messages[i], planned.MatchingRules(plan.ForAlert, class.severity(), ""))
 	}
 	return w.Notifier.Send(ctx, messages...)
 }

@@ -147,7 +147,7 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	}
 	planned := svc.notifyPlan()
 	m.Urgent = m.Urgent || n.Clock && planned.ClocksBreakQuiet
-	svc.applyPlanRules(&m, planned.Fitting(m.Kind, 0, n.Left))
+	svc.applyPlanRules(&m, planned.MatchingRules(m.Kind, 0, n.Left))
 	return m
 }
 

@@ -49,21 +49,21 @@ func (p *Plan) Answer(key, value string) (string, error) {
 	if i := slices.IndexFunc(known, func(w Word) bool { return w.ZH == value || w.EN == value }); i >= 0 {
 		return known[i].EN, nil
 	}
-	return "", fmt.Errorf("%.60q is no %.60s that the plan knows; it has: %s", value, key, listed(known))
+	return "", fmt.Errorf("%.60q is no %.60s that the plan knows; it has: %s", value, key, formatWordList(known))
 }
 
-// listedMax keeps the 77 classes out of an error.
-const listedMax = 16
+// maxListedWords keeps the 77 classes out of an error.
+const maxListedWords = 16
 
-func listed(words []Word) string {
+func formatWordList(words []Word) string {
 	var names []string
-	for _, w := range words[:min(len(words), listedMax)] {
+	for _, w := range words[:min(len(words), maxListedWords)] {
 		if w.ZH != w.EN {
 			w.ZH += " (" + w.EN + ")"
 		}
 		names = append(names, w.ZH)
 	}
-	if len(words) > listedMax {
+	if len(words) > maxListedWords {
 		names = append(names, "…")
 	}
 	return strings.Join(names, ", ")
@@ -80,7 +80,7 @@ func (p *Plan) Answers(given map[string]string) (map[string]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		out[p.Named(chapterFact, key)] = value
+		out[p.StoredName(chapterFact, key)] = value
 	}
 	return out, nil
 }

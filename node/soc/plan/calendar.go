@@ -16,7 +16,7 @@ type Calendar struct {
 	last string          // up to here the days are settled
 }
 
-const dateForm = "2006-01-02"
+const dateLayout = "2006-01-02"
 
 // ReadCalendar reads lines of date,weekday,off|work,occasion; the first line names the columns.
 func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
@@ -31,7 +31,7 @@ func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 		if len(cells) < 3 {
 			return nil, fmt.Errorf("%s:%d: %q is no day of the calendar; write date,weekday,off or work,occasion", file, n, text)
 		}
-		day, err := time.Parse(dateForm, cells[0])
+		day, err := time.Parse(dateLayout, cells[0])
 		if err != nil {
 			return nil, fmt.Errorf("%s:%d:1: %q is no date; write 2026-05-09", file, n, cells[0])
 		}
@@ -62,10 +62,10 @@ func (c *Calendar) Text() string {
 // Last is the last day that is settled.
 func (c *Calendar) Last() string { return c.last }
 
-// Worked tells whether a day is.
-func (c *Calendar) Worked(day time.Time) bool {
+// IsWorkday tells whether a day is.
+func (c *Calendar) IsWorkday(day time.Time) bool {
 	if c != nil {
-		if worked, ok := c.days[day.Format(dateForm)]; ok {
+		if worked, ok := c.days[day.Format(dateLayout)]; ok {
 			return worked
 		}
 	}
@@ -73,8 +73,8 @@ func (c *Calendar) Worked(day time.Time) bool {
 	return w != time.Saturday && w != time.Sunday
 }
 
-// Settled tells that the holidays of a day's year are known; else working days are counted as Monday to Friday, provisionally.
-func (c *Calendar) Settled(day time.Time) bool { return c != nil && day.Format(dateForm) <= c.last }
+// Covers tells that the holidays of a day's year are known; else working days are counted as Monday to Friday, provisionally.
+func (c *Calendar) Covers(day time.Time) bool { return c != nil && day.Format(dateLayout) <= c.last }
 
 // Due is when something is owed.
 type Due struct {
@@ -112,7 +112,7 @@ func (c *Calendar) After(start time.Time, s Span) Due {
 		return Due{At: day.AddDate(0, 0, s.N), Dated: true}
 	case Workdays:
 		for left := s.N; left > 0; {
-			if day = day.AddDate(0, 0, 1); c.Worked(day) {
+			if day = day.AddDate(0, 0, 1); c.IsWorkday(day) {
 				left--
 			}
 		}

@@ -6,75 +6,75 @@ import (
 	"strconv"
 )
 
-// combinationsMax bounds how many sets of answers are tried to find a gap in a decision table.
-const combinationsMax = 200_000
+// maxCombinations bounds how many sets of answers are tried to find a gap in a decision table.
+const maxCombinations = 200_000
 
 // check looks for what can only be seen in the whole plan.
 func (r *reader) check() {
 	p := r.plan
 	ids := map[string]bool{}
-	once := func(s Source, id string) {
+	requireUniqueID := func(s Source, id string) {
 		if id != "" && ids[id] {
-			r.wrong(s.at, "the id %s stands here for the second time", id)
+			r.addProblem(s.at, "the id %s stands here for the second time", id)
 		}
 		ids[id] = true
 	}
-	founded := func(s Source, what string) {
+	requireSource := func(s Source, what string) {
 		if s.Clause == "" && s.Product == "" {
-			r.wrong(s.at, "%s rests on no text: give its clause, or say product: and why it is there", what)
+			r.addProblem(s.at, "%s rests on no text: give its clause, or say product: and why it is there", what)
 		}
 	}
 	for _, c := range p.Clocks {
-		once(c.Source, c.ID)
-		founded(c.Source, "the clock "+c.ID)
+		requireUniqueID(c.Source, c.ID)
+		requireSource(c.Source, "the clock "+c.ID)
 	}
 	for _, g := range p.Registers {
-		once(g.Source, g.ID)
-		founded(g.Source, "the register "+g.ID)
+		requireUniqueID(g.Source, g.ID)
+		requireSource(g.Source, "the register "+g.ID)
 	}
 	for _, a := range p.Linkage {
-		once(a.Source, a.ID)
-		founded(a.Source, "the rule "+a.ID)
+		requireUniqueID(a.Source, a.ID)
+		requireSource(a.Source, "the rule "+a.ID)
 	}
 	for _, g := range p.Gates {
-		founded(g.Source, "the gate")
+		requireSource(g.Source, "the gate")
 	}
 	for _, c := range slices.Concat(p.Chains, p.Warning.Chains) {
-		founded(c.Source, "the chain")
+		requireSource(c.Source, "the chain")
 	}
 	r.checkTables()
-	r.checkCircles()
+	r.checkCycles()
 	r.checkStart()
 }
 
-// answers are those to one question that make a difference to some row.
-type answers struct {
+// factDomain are those to one question that make a difference to some row.
+type factDomain struct {
 	key    string
 	values []string
 }
 
 // checkTables tries every set of answers: each must get a level, and each row must be the answer to one.
 func (r *reader) checkTables() {
-	var asked []answers
-	all := 1
+	var domains []factDomain
+	combinations := 1
 	for _, t := range r.plan.Levels.Tables {
 		for _, row := range t {
 			for _, c := range row.If {
-				if !slices.ContainsFunc(asked, func(a answers) bool { return a.key == c.Key }) {
-					asked = append(asked, answers{c.Key, r.answersTo(c.Key)})
-					all *= len(asked[len(asked)-1].values)
+				if !slices.ContainsFunc(domains, func(a factDomain) bool { return a.key == c.Key }) {
+					domains = append(domains, factDomain{c.Key, r.possibleAnswers(c.Key)})
+					combinations *= len(domains[len(domains)-1].values)
 				}
 			}
 		}
 	}
-	if len(asked) == 0 || all > combinationsMax {
+	if len(domains) == 0 || combinations > maxCombinations {
 		return
 	}
 	used := map[*node]bool{}
 	gap := ""
 	given := map[string]string{}
-	for n := range all {
-		for _, a := range asked {
+	for n := range combinations {
+		for _, a := range domains {
 			given[a.key] = a.values[n%len(a.values)]
 			n /= len(a.values)
 		}
@@ -85,25 +85,25 @@ func (r *reader) checkTables() {
 			}
 		}
 		if !found && gap == "" {
-			for _, a := range asked {
+			for _, a := range domains {
 				f, _ := r.plan.Fact(a.key)
-				gap += fmt.Sprintf(" %s=%s", f.ZH, r.sayAnswer(f, given[a.key]))
+				gap += fmt.Sprintf(" %s=%s", f.ZH, r.answerLabel(f, given[a.key]))
 			}
 		}
 	}
 	if gap != "" {
-		r.wrong(r.plan.root.get("levels"), "no row gives a level for%s; add one, or else: true", gap)
+		r.addProblem(r.plan.root.get("levels"), "no row gives a level for%s; add one, or else: true", gap)
 	}
 	for _, t := range r.plan.Levels.Tables {
 		for _, row := range t {
 			if !used[row.at] {
-				r.wrong(row.at, "this row never decides: those above it take every case")
+				r.addProblem(row.at, "this row never decides: those above it take every case")
 			}
 		}
 	}
 }
 
-func (r *reader) sayAnswer(f Fact, value string) string {
+func (r *reader) answerLabel(f Fact, value string) string {
 	for _, w := range f.Values {
 		if w.EN == value {
 			return w.ZH
@@ -112,7 +112,7 @@ func (r *reader) sayAnswer(f Fact, value string) string {
 	return value
 }
 
-func (r *reader) answersTo(key string) []string {
+func (r *reader) possibleAnswers(key string) []string {
 	f, _ := r.plan.Fact(key)
 	switch f.Kind {
 	case FactBool:
@@ -148,8 +148,8 @@ func (c Cond) Holds(given ...string) bool {
 	})
 }
 
-// checkCircles finds events that wait for themselves.
-func (r *reader) checkCircles() {
+// checkCycles finds events that wait for themselves.
+func (r *reader) checkCycles() {
 	waits := map[string][]string{}
 	for _, g := range r.plan.Gates {
 		for _, f := range g.For {
@@ -165,7 +165,7 @@ func (r *reader) checkCircles() {
 			seen := map[string]bool{}
 			for todo := slices.Clone(waits[f.Event]); len(todo) > 0; todo = todo[1:] {
 				if todo[0] == f.Event && len(f.Where) == 0 {
-					r.wrong(g.at, "%s waits for itself: no step of the circle can ever be taken", r.plan.Say(chapterEvent, f.Event))
+					r.addProblem(g.at, "%s waits for itself: no step of the circle can ever be taken", r.plan.ChineseName(chapterEvent, f.Event))
 					return
 				}
 				if !seen[todo[0]] {
@@ -189,7 +189,7 @@ func (r *reader) checkStart() {
 		for i, n := range r.plan.Levels.Names {
 			l := Level(i + 1)
 			if len(chains) > 0 && !slices.ContainsFunc(chains, func(c Chain) bool { return len(c.Levels) == 0 || slices.Contains(c.Levels, l) }) {
-				r.wrong(chains[0].at, "nobody signs for %s at level %s: add a chain", chains[0].Subject.ZH, n.Key)
+				r.addProblem(chains[0].at, "nobody signs for %s at level %s: add a chain", chains[0].Subject.ZH, n.Key)
 			}
 		}
 	}

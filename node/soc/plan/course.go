@@ -7,7 +7,7 @@ import (
 )
 
 func (r *reader) gates(n *node) {
-	for _, rule := range spread(n) {
+	for _, rule := range expandRows(n) {
 		var g Gate
 		r.object(rule, "a gate", append(r.source(rule, &g.Source), []handler{
 			{"id", func(*node) {}},
@@ -22,11 +22,11 @@ func (r *reader) gates(n *node) {
 				}
 			}},
 			{"by", func(n *node) { g.By = r.role(n) }},
-			{"reason", func(n *node) { g.Reason = r.yes(n) }},
+			{"reason", func(n *node) { g.Reason = r.boolean(n) }},
 			{"say", func(n *node) { g.Say = r.word("say", n) }},
 		}...))
 		if g.For == nil || g.Needs == nil && g.NeedsAny == nil && g.By == nil && !g.Reason {
-			r.wrong(rule, "a gate wants for, and what it waits for: needs, needs_any, by or reason")
+			r.addProblem(rule, "a gate wants for, and what it waits for: needs, needs_any, by or reason")
 		}
 		r.plan.Gates = append(r.plan.Gates, g)
 	}
@@ -36,15 +36,15 @@ func (r *reader) gates(n *node) {
 func (r *reader) needs(n *node) []Need {
 	var all []Need
 	for _, i := range n.items() {
-		if f, ok := r.plan.Fact(i.text); ok && i.plain {
+		if f, ok := r.plan.Fact(i.text); ok && i.isScalar {
 			if f.Kind != FactBool {
-				r.wrong(i, "%s is not answered by yes or no", f.ZH)
+				r.addProblem(i, "%s is not answered by yes or no", f.ZH)
 			}
 			all = append(all, Need{Fact: f.EN, Word: f.Word})
 			continue
 		}
 		for _, p := range r.patterns(i) {
-			all = append(all, Need{Event: &p, Word: Word{r.plan.Say(chapterEvent, p.Event), p.Event}})
+			all = append(all, Need{Event: &p, Word: Word{r.plan.ChineseName(chapterEvent, p.Event), p.Event}})
 		}
 	}
 	return all
@@ -62,14 +62,14 @@ func (r *reader) flow(n *node) {
 	}
 }
 
-// signs reads steps of a chain: what is done, and by whom.
-func (r *reader) signs(n *node) []Sign {
+// chainSteps reads steps of a chain: what is done, and by whom.
+func (r *reader) chainSteps(n *node) []Sign {
 	var all []Sign
 	for _, i := range n.items() {
 		for _, m := range i.keys {
 			event := r.event(m.key)
 			for _, who := range r.role(m.value) {
-				all = append(all, Sign{Word{r.plan.Say(chapterEvent, event), event}, who})
+				all = append(all, Sign{Word{r.plan.ChineseName(chapterEvent, event), event}, who})
 			}
 		}
 	}
@@ -77,17 +77,17 @@ func (r *reader) signs(n *node) []Sign {
 }
 
 func (r *reader) chains(n *node) {
-	for _, rule := range spread(n) {
+	for _, rule := range expandRows(n) {
 		var c Chain
 		r.object(rule, "a chain", append(r.source(rule, &c.Source), []handler{
 			{"id", func(*node) {}},
 			{"subject", func(n *node) { c.Subject = r.word("subject", n) }},
 			{"levels", func(n *node) { c.Levels = r.levelList(n) }},
 			{"if", func(n *node) { c.If = r.conds(n) }},
-			{"steps", func(n *node) { c.Steps = r.signs(n) }},
-			{"then", func(n *node) { c.Then = r.signs(n) }},
+			{"steps", func(n *node) { c.Steps = r.chainSteps(n) }},
+			{"then", func(n *node) { c.Then = r.chainSteps(n) }},
 		}...))
-		r.wants(rule, "a chain", "subject", "steps")
+		r.requireKeys(rule, "a chain", "subject", "steps")
 		c.Event = r.plan.words[chapterEvent][c.Subject.ZH] // 启动响应 is what is asked for, and what then happens
 		r.plan.Chains = append(r.plan.Chains, c)
 	}
@@ -100,7 +100,7 @@ func (r *reader) warning(n *node) {
 		for _, i := range n.items() {
 			c, ok := r.plan.Colour(r.text(i))
 			if !ok {
-				r.wrong(i, "%s is no colour of this plan", i.text)
+				r.addProblem(i, "%s is no colour of this plan", i.text)
 			}
 			all = append(all, c.Level)
 		}
@@ -119,12 +119,12 @@ func (r *reader) warning(n *node) {
 			}
 		}},
 		{"chains", func(n *node) {
-			for _, rule := range spread(n) {
+			for _, rule := range expandRows(n) {
 				var c Chain
 				r.object(rule, "a chain of warnings", append(r.source(rule, &c.Source), []handler{
 					{"colours", func(n *node) { c.Levels = colours(n) }},
 					{"if", func(n *node) { c.If = r.conds(n) }},
-					{"steps", func(n *node) { c.Steps = r.signs(n) }},
+					{"steps", func(n *node) { c.Steps = r.chainSteps(n) }},
 				}...))
 				w.Chains = append(w.Chains, c)
 			}
@@ -143,7 +143,7 @@ func (p *Plan) Colour(name string) (Colour, bool) {
 }
 
 func (r *reader) tasks(n *node) {
-	for _, rule := range spread(n) {
+	for _, rule := range expandRows(n) {
 		var t Task
 		r.object(rule, "a task", append(r.source(rule, &t.Source), []handler{
 			{"id", func(*node) {}},
@@ -154,7 +154,7 @@ func (r *reader) tasks(n *node) {
 			{"do", func(n *node) { t.Do = r.words("task", n) }},
 		}...))
 		if t.After == nil && t.During == "" || t.Do == nil {
-			r.wrong(rule, "a task wants after or during, and do")
+			r.addProblem(rule, "a task wants after or during, and do")
 		}
 		r.plan.Tasks = append(r.plan.Tasks, t)
 	}
@@ -169,7 +169,7 @@ func (r *reader) procedures(n *node) {
 			{"if", func(n *node) { p.If = r.conds(n) }},
 			{"order", func(n *node) {
 				if p.Numbered = n.text == "numbered"; !p.Numbered {
-					r.wrong(n, "the order is numbered, or not given")
+					r.addProblem(n, "the order is numbered, or not given")
 				}
 			}},
 			{"steps", func(n *node) {
@@ -184,7 +184,7 @@ func (r *reader) procedures(n *node) {
 				}
 			}},
 		}...))
-		r.wants(rule, "a procedure", "id", "if", "steps")
+		r.requireKeys(rule, "a procedure", "id", "if", "steps")
 		r.plan.Procedures = append(r.plan.Procedures, p)
 	}
 }
@@ -192,7 +192,7 @@ func (r *reader) procedures(n *node) {
 // step reads one; what it waits for is a gate like any other.
 func (r *reader) step(n *node, p *Procedure, number int) Step {
 	var s Step
-	if n.plain {
+	if n.isScalar {
 		s.Do = r.word("step", n)
 		return s
 	}
@@ -202,7 +202,7 @@ func (r *reader) step(n *node, p *Procedure, number int) Step {
 		{"do", func(n *node) { s.Do = r.word("step", n) }},
 		{"for", func(n *node) { g.For = append(g.For, r.patterns(n)...) }},
 		{"act", func(n *node) { s.Act = r.stepAct(n, p, number) }},
-		{"may", func(n *node) { s.May = r.yes(n) }},
+		{"may", func(n *node) { s.May = r.boolean(n) }},
 		{"by", func(n *node) { s.By = r.role(n) }},
 		{"needs", func(n *node) { g.Needs = r.needs(n) }},
 		{"say", func(n *node) { g.Say = r.word("say", n) }},
@@ -233,7 +233,7 @@ func (r *reader) forms(n *node) {
 			}},
 			{"approve", func(n *node) { f.Approve = r.approvals(n) }},
 		}...))
-		r.wants(m.value, "a form", "for", "fields")
+		r.requireKeys(m.value, "a form", "for", "fields")
 		r.plan.Forms = append(r.plan.Forms, f)
 	}
 }
@@ -255,7 +255,7 @@ func (r *reader) approvals(n *node) []Sign {
 }
 
 func (r *reader) registers(n *node) {
-	for _, rule := range spread(n) {
+	for _, rule := range expandRows(n) {
 		var g RecordList
 		r.object(rule, "a register", append(r.source(rule, &g.Source), []handler{
 			{"id", func(n *node) { g.ID = r.text(n) }},
@@ -267,7 +267,7 @@ func (r *reader) registers(n *node) {
 			{"each", func(n *node) {
 				g.Each = map[string]Period{"日": EachDay, "月": EachMonth, "年": EachYear}[r.text(n)]
 				if g.Each == "" {
-					r.wrong(n, "a register is due each 日, 月 or 年")
+					r.addProblem(n, "a register is due each 日, 月 or 年")
 				}
 			}},
 			{"before", func(n *node) { g.Before = r.text(n) }},
@@ -278,10 +278,10 @@ func (r *reader) registers(n *node) {
 			{"settled", func(n *node) { g.Settled = r.text(n) }},
 			{"rules", func(*node) {}}, // read below, also when absent
 		}...))
-		r.wants(rule, "a register", "id", "what")
+		r.requireKeys(rule, "a register", "id", "what")
 		for _, name := range []string{g.Expires, g.Settled} {
 			if name != "" && !slices.Contains(g.Fields, name) {
-				r.wrong(rule, "%s is none of the register's fields", name)
+				r.addProblem(rule, "%s is none of the register's fields", name)
 			}
 		}
 		r.recordRules(rule, &g)

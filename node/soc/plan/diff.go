@@ -25,16 +25,16 @@ func (c Change) String() string {
 
 // Diff says what differs between two plans, however they were written: rules are told apart by their ids.
 func Diff(old, changed *Plan) []Change {
-	a, b := old.lines(), changed.lines()
-	was, is := a.values(), b.values()
+	a, b := old.flatLines(), changed.flatLines()
+	oldValues, newValues := a.values(), b.values()
 	var all []Change
 	for _, l := range a {
-		if now := is[l.where]; now != l.value {
+		if now := newValues[l.where]; now != l.value {
 			all = append(all, Change{l.where, l.value, now})
 		}
 	}
 	for _, l := range b {
-		if was[l.where] == "" {
+		if oldValues[l.where] == "" {
 			all = append(all, Change{l.where, "", l.value})
 		}
 	}
@@ -53,19 +53,19 @@ func (l lines) values() map[string]string {
 	return at
 }
 
-// lines writes a plan out, one value a line.
-func (p *Plan) lines() lines {
+// flatLines writes a plan out, one value a line.
+func (p *Plan) flatLines() lines {
 	var all lines
 	for _, m := range p.root.keys {
 		if !slices.Contains([]string{"take", "drop", "based_on"}, m.key.text) {
-			all = flatten(all, clean(m.key.text), m.value)
+			all = flatten(all, stripEnglishName(m.key.text), m.value)
 		}
 	}
 	return all
 }
 
-// clean leaves the English name out: it is the same word with and without it.
-func clean(text string) string {
+// stripEnglishName leaves the English name out: it is the same word with and without it.
+func stripEnglishName(text string) string {
 	zh, _, _ := strings.Cut(text, " | ")
 	return strings.TrimSpace(zh)
 }
@@ -75,11 +75,11 @@ func flatten(all lines, where string, n *node) lines {
 	case n.isMap:
 		for _, m := range n.keys {
 			if m.key.text != "id" {
-				all = flatten(all, where+"/"+clean(m.key.text), m.value)
+				all = flatten(all, where+"/"+stripEnglishName(m.key.text), m.value)
 			}
 		}
 	case n.isList && slices.ContainsFunc(n.list, func(i *node) bool { return i.isMap }):
-		for i, rule := range spread(n) {
+		for i, rule := range expandRows(n) {
 			name := strconv.Itoa(i + 1)
 			if id := rule.get("id"); id != nil {
 				name = id.text
@@ -89,7 +89,7 @@ func flatten(all lines, where string, n *node) lines {
 	default:
 		var values []string
 		for _, i := range n.items() {
-			values = append(values, clean(i.text))
+			values = append(values, stripEnglishName(i.text))
 		}
 		if len(values) > 0 {
 			all = append(all, line{where, strings.Join(values, ", ")})
@@ -98,39 +98,39 @@ func flatten(all lines, where string, n *node) lines {
 	return all
 }
 
-// asksLess tells that a row of levels lacks a condition of the fixed one and keeps another. Such a row reaches its level sooner. Earlier versions of the
+// omitsDataKindCondition tells that a row of levels lacks a condition of the fixed one and keeps another. Such a row reaches its level sooner. Earlier versions of the
 // default plan, and the copies that sites made of them, did not ask for the kind of data.
-func asksLess(mine map[string]string, where string) bool {
+func omitsDataKindCondition(mine map[string]string, where string) bool {
 	row, condition, _ := strings.Cut(where, "/if/")
 	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && mine[where] == "" && mine[row+"/if/数据威胁"] != ""
 }
 
-// Against checks a plan against that of the site above: what it fixed must come out the same, and its times may only be shorter.
-func (p *Plan) Against(above *Plan) error {
+// CheckAgainst checks a plan against that of the site above: what it fixed must come out the same, and its times may only be shorter.
+func (p *Plan) CheckAgainst(parent *Plan) error {
 	var problems Problems
-	mine, theirs := p.lines().values(), above.lines()
-	for _, chapter := range above.fixed {
+	mine, theirs := p.flatLines().values(), parent.flatLines()
+	for _, chapter := range parent.fixed {
 		where := strings.ReplaceAll(chapter, ".", "/")
 		for _, l := range theirs {
-			if (l.where == where || strings.HasPrefix(l.where, where+"/")) && mine[l.where] != l.value && !asksLess(mine, l.where) {
-				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q", l.where, above.ID, l.value, mine[l.where]))
+			if (l.where == where || strings.HasPrefix(l.where, where+"/")) && mine[l.where] != l.value && !omitsDataKindCondition(mine, l.where) {
+				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q", l.where, parent.ID, l.value, mine[l.where]))
 			}
 		}
 	}
-	for _, t := range above.Clocks {
-		if !slices.ContainsFunc(above.tighten, func(prefix string) bool { return t.ID == prefix || strings.HasPrefix(t.ID, prefix+".") }) {
+	for _, t := range parent.Clocks {
+		if !slices.ContainsFunc(parent.tighten, func(prefix string) bool { return t.ID == prefix || strings.HasPrefix(t.ID, prefix+".") }) {
 			continue
 		}
 		i := slices.IndexFunc(p.Clocks, func(c Clock) bool { return c.ID == t.ID })
 		switch {
 		case i < 0:
-			problems = append(problems, p.root.get("id").problem("the clock %s of %s is missing; its time may be shorter, but it must be there", t.ID, above.ID))
+			problems = append(problems, p.root.get("id").problem("the clock %s of %s is missing; its time may be shorter, but it must be there", t.ID, parent.ID))
 		case p.Clocks[i].Within.longerThan(t.Within):
-			problems = append(problems, p.Clocks[i].at.problem("%s allows %s; %s allows only %s", t.ID, p.Clocks[i].Within, above.ID, t.Within))
+			problems = append(problems, p.Clocks[i].at.problem("%s allows %s; %s allows only %s", t.ID, p.Clocks[i].Within, parent.ID, t.Within))
 		}
 	}
 	if len(problems) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the plan does not keep to the one above: %w", inOrder(problems))
+	return fmt.Errorf("the plan does not keep to the one above: %w", sortProblems(problems))
 }

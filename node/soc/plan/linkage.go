@@ -17,8 +17,8 @@ const (
 	Target   = "target"
 )
 
-// ActMost is the longest that an act lasts. What is to stay for good belongs into a block list.
-const ActMost = 90 * 24 * time.Hour
+// MaxActDuration is the longest that an act lasts. What is to stay for good belongs into a block list.
+const MaxActDuration = 90 * 24 * time.Hour
 
 // Values of Act.Logs. Without one, only an act on one of the site's own addresses waits.
 const (
@@ -44,8 +44,8 @@ type Act struct {
 	Source
 }
 
-// Concerns tells whether the act is for a device.
-func (a *Act) Concerns(device string) bool { return anyOr(a.On, device) }
+// AppliesTo tells whether the act is for a device.
+func (a *Act) AppliesTo(device string) bool { return emptyOrContains(a.On, device) }
 
 // Alerts says which ones set an act off.
 type Alerts struct {
@@ -57,27 +57,29 @@ type Alerts struct {
 // RuleAlertOnly is the rule of alerts on an indicator that only one other site has reported. Nothing acts on them automatically.
 const RuleAlertOnly = "intel-unconfirmed"
 
-// Fits judges a group of alerts.
-func (a *Alerts) Fits(level int, count uint64, detector, rule, category string) bool {
-	return rule != RuleAlertOnly && level <= a.Level && count >= uint64(a.Count) && anyOr(a.Detectors, detector) && anyOr(a.Rules, rule) && anyOr(a.Categories, category)
+// Matches judges a group of alerts.
+func (a *Alerts) Matches(level int, count uint64, detector, rule, category string) bool {
+	return rule != RuleAlertOnly && level <= a.Level && count >= uint64(a.Count) && emptyOrContains(a.Detectors, detector) && emptyOrContains(a.Rules, rule) && emptyOrContains(a.Categories, category)
 }
 
-func anyOr(list []string, value string) bool { return len(list) == 0 || slices.Contains(list, value) }
+func emptyOrContains(list []string, value string) bool {
+	return len(list) == 0 || slices.Contains(list, value)
+}
 
-func (r *reader) linkage(n *node) {
-	for _, rule := range spread(n) {
+func (r *reader) responseRules(n *node) {
+	for _, rule := range expandRows(n) {
 		var a Act
 		r.act(rule, &a, append(r.source(rule, &a.Source), []handler{
 			{"id", func(n *node) { a.ID = r.text(n) }},
 			{"alert", func(n *node) { a.Alert = r.alerts(n) }},
-			{"by_hand", func(n *node) { a.ByHand = r.yes(n) }},
+			{"by_hand", func(n *node) { a.ByHand = r.boolean(n) }},
 			{"logs", func(n *node) { a.Logs = r.choice(n, Word{"信任", TrustLogs}, Word{"确认", ConfirmLogs}) }},
 		}...))
 		if a.ID == "" || a.ByHand == (a.Alert != nil) {
-			r.wrong(rule, "a rule of linkage wants its id, and either alert or by_hand")
+			r.addProblem(rule, "a rule of linkage wants its id, and either alert or by_hand")
 		}
 		if a.Logs != "" && a.Alert == nil {
-			r.wrong(rule, "logs belongs to a rule with alert")
+			r.addProblem(rule, "logs belongs to a rule with alert")
 		}
 		r.plan.Linkage = append(r.plan.Linkage, a)
 	}
@@ -86,7 +88,7 @@ func (r *reader) linkage(n *node) {
 // stepAct reads the act of a step.
 func (r *reader) stepAct(n *node, p *Procedure, number int) *Act {
 	a := &Act{ID: p.ID + "/" + strconv.Itoa(number), Source: Source{Clause: StepClause(p.Clause, number), at: n}}
-	r.act(n, a, []handler{{"until", func(n *node) { a.Until = r.between(n, number+1, len(p.at.get("steps").items())) }}})
+	r.act(n, a, []handler{{"until", func(n *node) { a.Until = r.intBetween(n, number+1, len(p.at.get("steps").items())) }}})
 	return a
 }
 
@@ -102,26 +104,26 @@ func (r *reader) act(rule *node, a *Act, more []handler) {
 		{"on", func(n *node) { a.On = r.texts(n) }},
 		{"approve", func(n *node) {
 			for _, name := range r.role(n) {
-				a.Approve = append(a.Approve, Word{r.plan.Say(chapterRole, name), name})
+				a.Approve = append(a.Approve, Word{r.plan.ChineseName(chapterRole, name), name})
 			}
 		}},
-		{"most", func(n *node) { a.Most = r.between(n, 1, 1000) }},
-		{"inside", func(n *node) { a.Inside = r.yes(n) }},
-		{"dry", func(n *node) { a.Dry = r.yes(n) }},
+		{"most", func(n *node) { a.Most = r.intBetween(n, 1, 1000) }},
+		{"inside", func(n *node) { a.Inside = r.boolean(n) }},
+		{"dry", func(n *node) { a.Dry = r.boolean(n) }},
 	}...))
-	r.wants(rule, "an act", "do", "for")
+	r.requireKeys(rule, "an act", "do", "for")
 }
 
 func (r *reader) alerts(n *node) *Alerts {
 	a := &Alerts{}
 	r.object(n, "alert", []handler{
-		{"level", func(n *node) { a.Level = r.between(n, 1, 4) }},
-		{"count", func(n *node) { a.Count = r.between(n, 1, 1_000_000) }},
+		{"level", func(n *node) { a.Level = r.intBetween(n, 1, 4) }},
+		{"count", func(n *node) { a.Count = r.intBetween(n, 1, 1_000_000) }},
 		{"detector", func(n *node) { a.Detectors = r.texts(n) }},
 		{"rule", func(n *node) { a.Rules = r.texts(n) }},
 		{"category", func(n *node) { a.Categories = r.texts(n) }},
 	})
-	r.wants(n, "alert", "level")
+	r.requireKeys(n, "alert", "level")
 	return a
 }
 
@@ -133,28 +135,28 @@ func (r *reader) choice(n *node, words ...Word) string {
 		}
 		names = append(names, w.ZH+" ("+w.EN+")")
 	}
-	r.wrong(n, "write %s", strings.Join(names, " or "))
+	r.addProblem(n, "write %s", strings.Join(names, " or "))
 	return ""
 }
 
-func (r *reader) between(n *node, least, most int) int {
+func (r *reader) intBetween(n *node, low, high int) int {
 	v, err := strconv.Atoi(n.text)
-	if err != nil || v < least || v > most {
-		r.wrong(n, "a number from %d to %d is wanted here", least, most)
+	if err != nil || v < low || v > high {
+		r.addProblem(n, "a number from %d to %d is wanted here", low, high)
 	}
 	return v
 }
 
-var durationForm = regexp.MustCompile(`^([1-9]\d{0,3}) ?(秒|分钟|小时|天)$`)
+var durationPattern = regexp.MustCompile(`^([1-9]\d{0,3}) ?(秒|分钟|小时|天)$`)
 
 // duration reads a time that no calendar has a say in.
 func (r *reader) duration(n *node) (d time.Duration) {
-	if m := durationForm.FindStringSubmatch(n.text); m != nil {
+	if m := durationPattern.FindStringSubmatch(n.text); m != nil {
 		count, _ := strconv.Atoi(m[1]) // four digits
 		d = time.Duration(count) * map[string]time.Duration{"秒": time.Second, "分钟": time.Minute, "小时": time.Hour, "天": 24 * time.Hour}[m[2]]
 	}
-	if d == 0 || d > ActMost {
-		r.wrong(n, "%q is no time for an act; write 30秒, 20分钟, 24小时, or up to 90天", n.text)
+	if d == 0 || d > MaxActDuration {
+		r.addProblem(n, "%q is no time for an act; write 30秒, 20分钟, 24小时, or up to 90天", n.text)
 	}
 	return d
 }

@@ -41,19 +41,19 @@ const (
 	ViaInbox = "inbox"
 	ViaChat  = "instant message"
 
-	postOwner = "handler"     // always told
-	postAbove = "parent duty" // the site above calls its own duty room
+	postOwner  = "handler"     // always told
+	postParent = "parent duty" // the site above calls its own duty room
 )
 
 var (
-	notifyKinds = []Word{{"告警", ForAlert}, {"时限", ForClock}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"}}
-	notifyWays  = []Word{{"平台", ViaInbox}, {"短信", "sms"}, {"邮件", "mail"}, {"即时通讯", ViaChat}, {"接口", "webhook"}, {"文件", "file"}}
-	notifyPosts = []Word{{"值班人员", "officer"}, {"分析员", "analyst"}, {"备班", "backup"}, {"带班领导", "leader"}, {"经办人", postOwner}, {"上一级值班", postAbove}}
-	severities  = []Word{{"危急", "critical"}, {"高危", "high"}, {"中危", "medium"}, {"低危", "low"}}
+	notifyKinds    = []Word{{"告警", ForAlert}, {"时限", ForClock}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"}}
+	notifyChannels = []Word{{"平台", ViaInbox}, {"短信", "sms"}, {"邮件", "mail"}, {"即时通讯", ViaChat}, {"接口", "webhook"}, {"文件", "file"}}
+	notifyPosts    = []Word{{"值班人员", "officer"}, {"分析员", "analyst"}, {"备班", "backup"}, {"带班领导", "leader"}, {"经办人", postOwner}, {"上一级值班", postParent}}
+	severities     = []Word{{"危急", "critical"}, {"高危", "high"}, {"中危", "medium"}, {"低危", "low"}}
 )
 
-// Fitting returns the rules for a kind of message. severity is that of an alert, and left the moment of a deadline.
-func (n *Notify) Fitting(kind string, severity int, left string) []NotifyRule {
+// MatchingRules returns the rules for a kind of message. severity is that of an alert, and left the moment of a deadline.
+func (n *Notify) MatchingRules(kind string, severity int, left string) []NotifyRule {
 	return slices.DeleteFunc(slices.Clone(n.Rules), func(r NotifyRule) bool {
 		return r.For != kind || r.Severities != nil && !slices.Contains(r.Severities, severity) || r.Left != "" && r.Left != left
 	})
@@ -62,9 +62,9 @@ func (n *Notify) Fitting(kind string, severity int, left string) []NotifyRule {
 func (r *reader) notify(n *node) {
 	own, out := &reader{plan: r.plan}, &r.plan.Notify
 	own.object(n, "notify", []handler{
-		{"channels", func(n *node) { out.Channels = own.choices(n, notifyWays) }},
+		{"channels", func(n *node) { out.Channels = own.choices(n, notifyChannels) }},
 		{"rules", func(n *node) {
-			for _, rule := range spread(n) {
+			for _, rule := range expandRows(n) {
 				out.Rules = append(out.Rules, own.notifyRule(rule))
 			}
 		}},
@@ -82,13 +82,13 @@ func (r *reader) notify(n *node) {
 					out.ClocksBreakQuiet = slices.Contains(own.choices(n, []Word{severities[0], severities[1], {"时限", ForClock}}), ForClock)
 				}},
 			})
-			own.wants(n, "quiet", "from", "until")
+			own.requireKeys(n, "quiet", "from", "until")
 		}},
-		{"standing", func(n *node) { out.Standing = compacted(own.role(n)) }},
-		{"emergency", func(n *node) { out.Emergency = compacted(own.role(n)) }},
+		{"standing", func(n *node) { out.Standing = uniqueNonEmpty(own.role(n)) }},
+		{"emergency", func(n *node) { out.Emergency = uniqueNonEmpty(own.role(n)) }},
 	})
 	// A plan may take the chapter without the roles that it names.
-	out.Problems = slices.DeleteFunc(inOrder(own.problems), func(p Problem) bool { return p.File != r.plan.root.file })
+	out.Problems = slices.DeleteFunc(sortProblems(own.problems), func(p Problem) bool { return p.File != r.plan.root.file })
 }
 
 func (r *reader) notifyRule(n *node) (rule NotifyRule) {
@@ -111,12 +111,12 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 				}
 			}
 		}},
-		{"via", func(n *node) { rule.Via = r.choices(n, notifyWays) }},
+		{"via", func(n *node) { rule.Via = r.choices(n, notifyChannels) }},
 		{"ticket", func(n *node) { rule.Ticket = r.duration(n) }},
 	}...))
-	r.wants(n, "a rule of notify", "for")
+	r.requireKeys(n, "a rule of notify", "for")
 	if (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert || rule.Left != "" && rule.For != ForClock || rule.Ticket != 0 && rule.Severities == nil {
-		r.wrong(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")
+		r.addProblem(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")
 	}
 	if len(r.problems) > before { // half of a rule would fit more than was meant
 		return NotifyRule{}
@@ -129,11 +129,11 @@ func (r *reader) choices(n *node, words []Word) (all []string) {
 	for _, i := range n.items() {
 		all = append(all, r.choice(i, words...))
 	}
-	return compacted(all)
+	return uniqueNonEmpty(all)
 }
 
-// compacted leaves out empty and repeated names.
-func compacted(names []string) (all []string) {
+// uniqueNonEmpty leaves out empty and repeated names.
+func uniqueNonEmpty(names []string) (all []string) {
 	for _, name := range names {
 		if name != "" && !slices.Contains(all, name) {
 			all = append(all, name)
@@ -143,12 +143,12 @@ func compacted(names []string) (all []string) {
 }
 
 func dutyPosts(names []string) []string {
-	return slices.DeleteFunc(names, func(name string) bool { return name == postOwner || name == postAbove })
+	return slices.DeleteFunc(names, func(name string) bool { return name == postOwner || name == postParent })
 }
 
 func (r *reader) timeOfDay(n *node) string {
 	if _, err := time.Parse("15:04", n.text); err != nil {
-		r.wrong(n, "%q is no time of day; write \"22:00\"", n.text)
+		r.addProblem(n, "%q is no time of day; write \"22:00\"", n.text)
 		return ""
 	}
 	return n.text

@@ -20,12 +20,12 @@ func TestNotifyIsReadAndItsMistakesDoNotCloseThePlan(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := p.Notify
-	rule := n.Fitting(ForAlert, 3, "")[0]
+	rule := n.MatchingRules(ForAlert, 3, "")[0]
 	got := fmt.Sprintln(n.Channels, n.Ring, n.Then, n.QuietFrom, n.ClocksBreakQuiet, n.Emergency, rule.Posts, rule.Roles, rule.Via, rule.Ticket)
 	if want := "[inbox sms] 5m0s [leader] 23:00 true [county office] [analyst] [county office] [sms] 5m0s\n"; got != want {
 		t.Errorf("got %swant %s", got, want)
 	}
-	if len(n.Fitting(ForAlert, 2, ""))+len(n.Fitting(ForClock, 0, HalfLeft)) != 0 {
+	if len(n.MatchingRules(ForAlert, 2, ""))+len(n.MatchingRules(ForClock, 0, HalfLeft)) != 0 {
 		t.Error("a rule fits another severity, or one with a mistake is used")
 	}
 	if text := n.Problems.Error(); len(n.Problems) != 2 || !strings.Contains(text, "small.yaml:25:") || !strings.Contains(text, "一半") {
@@ -48,7 +48,7 @@ func TestACopyOfTheEarlierDefaultPlanKeepsToTheNewOne(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := p.Against(now); (err == nil) != holds {
+		if err := p.CheckAgainst(now); (err == nil) != holds {
 			t.Errorf("with %q: %v", old, err)
 		}
 	}

@@ -55,8 +55,8 @@ type Role struct {
 	Tier string // here, up1, up2 …, units, outside
 }
 
-// Units tells that a role is a kind of unit, each of which owes its own.
-func (r Role) Units() bool { return r.Tier == tierUnits }
+// IsUnitKind tells that a role is a kind of unit, each of which owes its own.
+func (r Role) IsUnitKind() bool { return r.Tier == tierUnits }
 
 const tierUnits = "units"
 
@@ -304,7 +304,7 @@ type Text struct {
 // Level returns the level that a key (III) stands for.
 func (p *Plan) Level(key string) (Level, bool) {
 	for i, n := range p.Levels.Names {
-		if n.Key == key || n.ZH == key || n.EN == key || roman(key) == n.Key {
+		if n.Key == key || n.ZH == key || n.EN == key || normalizeRoman(key) == n.Key {
 			return Level(i + 1), true
 		}
 	}
@@ -319,8 +319,8 @@ func (p *Plan) LevelKey(l Level) string {
 	return p.Levels.Names[l-1].Key
 }
 
-// roman turns the single characters for Roman numerals into letters.
-func roman(key string) string {
+// normalizeRoman turns the single characters for Roman numerals into letters.
+func normalizeRoman(key string) string {
 	switch key {
 	case "Ⅰ":
 		return "I"
@@ -362,8 +362,8 @@ func (p *Plan) Fact(name string) (Fact, bool) {
 	return p.Facts[i], true
 }
 
-// Named returns the stored name of a word of some chapter, which may already be one.
-func (p *Plan) Named(chapter, word string) string {
+// StoredName returns the stored name of a word of some chapter, which may already be one.
+func (p *Plan) StoredName(chapter, word string) string {
 	if en, ok := p.words[chapter][word]; ok {
 		return en
 	}
@@ -375,8 +375,8 @@ func (p *Plan) Named(chapter, word string) string {
 	return word
 }
 
-// Say returns what people read for a stored name of some chapter.
-func (p *Plan) Say(chapter, name string) string {
+// ChineseName returns what people read for a stored name of some chapter.
+func (p *Plan) ChineseName(chapter, name string) string {
 	found := ""
 	for zh, en := range p.words[chapter] {
 		if en == name && (found == "" || zh < found) {

@@ -99,7 +99,7 @@ func TestAPlanBelowAnother(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Against(up); err != nil {
+	if err := p.CheckAgainst(up); err != nil {
 		t.Error(err)
 	}
 	if changes := Diff(up, p); len(changes) != 6 || changes[4].String() != "~ clocks/first/within: 1小时 → 30分钟" {
@@ -114,7 +114,7 @@ func TestAPlanBelowAnother(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := p.Against(up); want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
+		if err := p.CheckAgainst(up); want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%s: %v", mistake, err)
 		}
 	}
@@ -123,7 +123,7 @@ func TestAPlanBelowAnother(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Against(up); err == nil || !strings.Contains(err.Error(), "is fixed by above") {
+	if err := p.CheckAgainst(up); err == nil || !strings.Contains(err.Error(), "is fixed by above") {
 		t.Errorf("levels of its own are taken: %v", err)
 	}
 }
@@ -156,7 +156,7 @@ func TestDaysAreCountedAsTheTextSays(t *testing.T) {
 	f("2026-01-31 10:00", "1个月", "2026-02-28 00:00")
 	f("2028-02-29 10:00", "1年", "2029-02-28 00:00")
 	f("2026-12-20 10:00", "30天", "2027-01-19 00:00")
-	if c.Settled(time.Date(2027, 1, 4, 0, 0, 0, 0, zone)) {
+	if c.Covers(time.Date(2027, 1, 4, 0, 0, 0, 0, zone)) {
 		t.Error("the holidays of 2027 are said to be known")
 	}
 }

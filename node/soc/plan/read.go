@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// language is the newest way of writing a plan that this program reads.
-const language = 1
+// languageVersion is the newest way of writing a plan that this program reads.
+const languageVersion = 1
 
 // Resolver finds the plan that another is based on.
 type Resolver func(id string) (*Plan, error)
@@ -23,22 +23,22 @@ type reader struct {
 }
 
 // Read reads a plan and checks it whole. The error is Problems, each with its place.
-func Read(file string, text []byte, based Resolver) (*Plan, error) {
+func Read(file string, text []byte, resolve Resolver) (*Plan, error) {
 	root, err := parse(file, text)
 	if err != nil {
 		return nil, err
 	}
 	r := &reader{plan: &Plan{Document: text, root: root, words: map[string]map[string]string{}}}
-	if err := r.inherit(based); err != nil {
+	if err := r.inherit(resolve); err != nil {
 		return nil, err
 	}
 	r.object(r.plan.root, "the plan", r.chapters())
-	r.wants(r.plan.root, "the plan", "id", "plan", "roles", "events", "levels", "clocks")
+	r.requireKeys(r.plan.root, "the plan", "id", "plan", "roles", "events", "levels", "clocks")
 	if len(r.problems) == 0 {
 		r.check()
 	}
 	if len(r.problems) > 0 {
-		return nil, inOrder(r.problems)
+		return nil, sortProblems(r.problems)
 	}
 	return r.plan, nil
 }
@@ -56,8 +56,8 @@ func (r *reader) chapters() []handler {
 	return []handler{
 		{"id", func(n *node) { p.ID = r.text(n) }},
 		{"language", func(n *node) {
-			if v := r.number(n); v > language {
-				r.wrong(n, "the plan is written in language %d; this program reads up to %d: upgrade it first", v, language)
+			if v := r.number(n); v > languageVersion {
+				r.addProblem(n, "the plan is written in language %d; this program reads up to %d: upgrade it first", v, languageVersion)
 			}
 		}},
 		{"plan", func(n *node) { p.Name = r.word("plan", n) }},
@@ -83,7 +83,7 @@ func (r *reader) chapters() []handler {
 		{"forms", r.forms},
 		{"clocks", func(n *node) { p.Clocks = append(p.Clocks, r.clocks(n)...) }},
 		{"procedures", r.procedures},
-		{"linkage", r.linkage},
+		{"linkage", r.responseRules},
 		{"gates", r.gates},
 		{"flow", r.flow},
 		{"chains", r.chains},
@@ -99,22 +99,22 @@ func (r *reader) chapters() []handler {
 	}
 }
 
-func (r *reader) wrong(n *node, format string, args ...any) {
+func (r *reader) addProblem(n *node, format string, args ...any) {
 	r.problems = append(r.problems, n.problem(format, args...))
 }
 
 // object reads the members of a map, each by its handler.
 func (r *reader) object(n *node, what string, known []handler) {
-	if n == nil || n.plain && n.text == "" {
+	if n == nil || n.isScalar && n.text == "" {
 		return
 	}
 	if !n.isMap {
-		r.wrong(n, "%s wants members: %s", what, keysOf(known))
+		r.addProblem(n, "%s wants members: %s", what, keysOf(known))
 		return
 	}
 	for _, m := range n.keys {
 		if !slices.ContainsFunc(known, func(h handler) bool { return h.key == m.key.text }) {
-			r.wrong(m.key, "%s knows no %q; it has %s", what, m.key.text, keysOf(known))
+			r.addProblem(m.key, "%s knows no %q; it has %s", what, m.key.text, keysOf(known))
 		}
 	}
 	for _, h := range known {
@@ -124,11 +124,11 @@ func (r *reader) object(n *node, what string, known []handler) {
 	}
 }
 
-// wants names the members that a rule cannot do without.
-func (r *reader) wants(rule *node, what string, keys ...string) {
+// requireKeys names the members that a rule cannot do without.
+func (r *reader) requireKeys(rule *node, what string, keys ...string) {
 	for _, key := range keys {
 		if rule.get(key) == nil {
-			r.wrong(rule, "%s wants %s", what, key)
+			r.addProblem(rule, "%s wants %s", what, key)
 		}
 	}
 }
@@ -142,8 +142,8 @@ func keysOf(known []handler) string {
 }
 
 func (r *reader) text(n *node) string {
-	if !n.plain {
-		r.wrong(n, "a text is wanted here")
+	if !n.isScalar {
+		r.addProblem(n, "a text is wanted here")
 	}
 	return n.text
 }
@@ -159,14 +159,14 @@ func (r *reader) texts(n *node) []string {
 func (r *reader) number(n *node) int {
 	v, err := strconv.Atoi(r.text(n))
 	if err != nil {
-		r.wrong(n, "%q is no whole number", n.text)
+		r.addProblem(n, "%q is no whole number", n.text)
 	}
 	return v
 }
 
-func (r *reader) yes(n *node) bool {
+func (r *reader) boolean(n *node) bool {
 	if n.text != "true" && n.text != "false" {
-		r.wrong(n, "write true or false")
+		r.addProblem(n, "write true or false")
 	}
 	return n.text == "true"
 }
@@ -175,7 +175,7 @@ func (r *reader) zone(n *node) {
 	at, err := time.Parse("-07:00", r.text(n))
 	_, offset := at.Zone()
 	if err != nil || max(offset, -offset) >= 24*60*60 { // no time could be written with it
-		r.wrong(n, "%q is no fixed difference; write \"+08:00\". Names of zones are not taken: their rules differ between machines", n.text)
+		r.addProblem(n, "%q is no fixed difference; write \"+08:00\". Names of zones are not taken: their rules differ between machines", n.text)
 		return
 	}
 	r.plan.Zone = time.FixedZone(n.text, offset)
@@ -187,20 +187,20 @@ func (r *reader) word(chapter string, n *node) Word {
 	w := Word{strings.TrimSpace(zh), strings.TrimSpace(en)}
 	known := r.plan.words[chapter]
 	switch {
-	case !n.plain:
+	case !n.isScalar:
 		return w
 	case w.ZH == "" || defines && w.EN == "":
-		r.wrong(n, "a word and its English name are wanted: 核实 | verified")
+		r.addProblem(n, "a word and its English name are wanted: 核实 | verified")
 	case !defines && known[w.ZH] != "":
 		w.EN = known[w.ZH]
 	case !defines && isASCII(w.ZH):
 		w.EN = w.ZH
 	case !defines:
-		r.wrong(n, "%s has no English name yet; write \"%s | …\" where it stands first", w.ZH, w.ZH)
+		r.addProblem(n, "%s has no English name yet; write \"%s | …\" where it stands first", w.ZH, w.ZH)
 	default:
 		for zh, en := range known {
-			if en == w.EN && zh != w.ZH && slices.Contains(unique, chapter) {
-				r.wrong(n, "%q already stands for %s", en, zh)
+			if en == w.EN && zh != w.ZH && slices.Contains(uniqueNameChapters, chapter) {
+				r.addProblem(n, "%q already stands for %s", en, zh)
 			}
 		}
 	}
@@ -226,8 +226,8 @@ const (
 	chapterAlias = "alias" // a second English name of a word of any chapter
 )
 
-// unique are the chapters in which one English name stands for one Chinese word: events and offices are stored by it.
-var unique = []string{chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock, chapterAlias}
+// uniqueNameChapters are the chapters in which one English name stands for one Chinese word: events and offices are stored by it.
+var uniqueNameChapters = []string{chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock, chapterAlias}
 
 func isASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r > 126 })
@@ -244,7 +244,7 @@ func (r *reader) words(chapter string, n *node) []Word {
 func (r *reader) roles(n *node) {
 	for _, m := range n.keys {
 		if !slices.Contains([]string{"here", "up1", "up2", "up3", tierUnits, "outside"}, m.key.text) {
-			r.wrong(m.key, "%q is no place of a role; there are here, up1, up2, up3, units and outside", m.key.text)
+			r.addProblem(m.key, "%q is no place of a role; there are here, up1, up2, up3, units and outside", m.key.text)
 		}
 		for _, w := range r.words(chapterRole, m.value) {
 			r.plan.Roles = append(r.plan.Roles, Role{w, m.key.text})
@@ -258,7 +258,7 @@ func (r *reader) role(n *node) []string {
 	for _, i := range n.items() {
 		name, ok := r.plan.Role(r.text(i))
 		if !ok {
-			r.wrong(i, "%s is no role of this plan; name it under roles", i.text)
+			r.addProblem(i, "%s is no role of this plan; name it under roles", i.text)
 		}
 		all = append(all, name.EN)
 	}
@@ -285,7 +285,7 @@ func (r *reader) span(n *node) Span {
 	if en := r.plan.words[chapterDue][n.text]; en != "" {
 		return Span{Word: en}
 	}
-	r.wrong(n, "%q is no span; write 20分钟, 72小时, 30天, 7个工作日, 1个月, 1年, or one of the words under words.due", n.text)
+	r.addProblem(n, "%q is no span; write 20分钟, 72小时, 30天, 7个工作日, 1个月, 1年, or one of the words under words.due", n.text)
 	return Span{}
 }
 
@@ -299,16 +299,16 @@ func (r *reader) source(rule *node, s *Source) []handler {
 }
 
 // inherit puts the chapters of another plan under those of this one.
-func (r *reader) inherit(based Resolver) error {
+func (r *reader) inherit(resolve Resolver) error {
 	root := r.plan.root
 	from := root.get("based_on")
 	if from == nil {
 		return nil
 	}
-	if based == nil {
+	if resolve == nil {
 		return Problems{from.problem("the plan is based on %s, which is not at hand", from.text)}
 	}
-	base, err := based(from.text)
+	base, err := resolve(from.text)
 	if err != nil {
 		return Problems{from.problem("the plan is based on %s: %v", from.text, err)}
 	}
@@ -316,19 +316,19 @@ func (r *reader) inherit(based Resolver) error {
 	for chapter, words := range base.words {
 		r.plan.words[chapter] = maps.Clone(words)
 	}
-	take, drop := r.texts(root.get("take").orNone()), r.texts(root.get("drop").orNone())
+	take, drop := r.texts(root.get("take").orEmpty()), r.texts(root.get("drop").orEmpty())
 	merged := &node{file: root.file, line: root.line, column: root.column, isMap: true, keys: slices.Clone(root.keys)}
 	var errs []error
 	for _, m := range base.root.keys {
-		if !slices.Contains(take, m.key.text) && (!slices.Contains(take, "all") || slices.Contains(ownChapters, m.key.text)) {
+		if !slices.Contains(take, m.key.text) && (!slices.Contains(take, "all") || slices.Contains(nonInheritedChapters, m.key.text)) {
 			continue
 		}
-		above := without(m.value, drop)
+		inherited := withoutRules(m.value, drop)
 		if own := root.get(m.key.text); own != nil {
 			i := slices.IndexFunc(merged.keys, func(o member) bool { return o.key.text == m.key.text })
-			merged.keys[i].value = join(above, own, m.key.text)
+			merged.keys[i].value = mergeNodes(inherited, own, m.key.text)
 		} else {
-			merged.keys = append(merged.keys, member{m.key, above})
+			merged.keys = append(merged.keys, member{m.key, inherited})
 		}
 	}
 	for _, name := range take {
@@ -340,12 +340,12 @@ func (r *reader) inherit(based Resolver) error {
 	return errors.Join(errs...)
 }
 
-// ownChapters are never taken from another plan.
-var ownChapters = []string{"id", "language", "plan", "version", "based_on", "take", "drop", "fixed", "tighten"}
+// nonInheritedChapters are never taken from another plan.
+var nonInheritedChapters = []string{"id", "language", "plan", "version", "based_on", "take", "drop", "fixed", "tighten"}
 
-func (n *node) orNone() *node {
+func (n *node) orEmpty() *node {
 	if n == nil {
-		return &node{plain: true}
+		return &node{isScalar: true}
 	}
 	return n
 }

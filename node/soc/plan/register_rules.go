@@ -80,17 +80,17 @@ type Attachment struct {
 }
 
 // Column returns what a field takes. Its Kind is empty for plain text.
-func (g *RecordRules) Column(field string) Column {
-	if i := slices.IndexFunc(g.Columns, func(c Column) bool { return c.Field == field }); i >= 0 {
-		return g.Columns[i]
+func (r *RecordRules) Column(field string) Column {
+	if i := slices.IndexFunc(r.Columns, func(c Column) bool { return c.Field == field }); i >= 0 {
+		return r.Columns[i]
 	}
 	return Column{Field: field}
 }
 
 // UnitField is the field that says whose a record is; "" when there is none.
-func (g *RecordRules) UnitField() string {
-	if i := slices.IndexFunc(g.Columns, func(c Column) bool { return c.Kind == ColumnUnit }); i >= 0 {
-		return g.Columns[i].Field
+func (r *RecordRules) UnitField() string {
+	if i := slices.IndexFunc(r.Columns, func(c Column) bool { return c.Kind == ColumnUnit }); i >= 0 {
+		return r.Columns[i].Field
 	}
 	return ""
 }
@@ -98,8 +98,8 @@ func (g *RecordRules) UnitField() string {
 // rulesReader reads the rules of one register, and notes each field that they name.
 type rulesReader struct {
 	*reader
-	rules RecordRules
-	named []*node
+	rules     RecordRules
+	fieldRefs []*node
 }
 
 func (r *reader) readRules(n *node) *rulesReader {
@@ -122,145 +122,145 @@ func (r *reader) readRules(n *node) *rulesReader {
 		{"attach", x.attach},
 		{"units", func(n *node) {
 			if g.Units = x.fields(n); g.UnitField() == "" || len(g.Key) > 0 {
-				r.wrong(n, "a register that units write into wants a column of the kind 单位, and no key")
+				r.addProblem(n, "a register that units write into wants a column of the kind 单位, and no key")
 			}
 		}},
-		{"files_plan", func(n *node) { g.FilesPlan = r.yes(n) }},
+		{"files_plan", func(n *node) { g.FilesPlan = r.boolean(n) }},
 	})
 	return x
 }
 
-func (x *rulesReader) field(n *node) string {
-	x.named = append(x.named, n)
-	return x.text(n)
+func (r *rulesReader) field(n *node) string {
+	r.fieldRefs = append(r.fieldRefs, n)
+	return r.text(n)
 }
 
-func (x *rulesReader) fields(n *node) (all []string) {
+func (r *rulesReader) fields(n *node) (all []string) {
 	for _, i := range n.items() {
-		all = append(all, x.field(i))
+		all = append(all, r.field(i))
 	}
 	return all
 }
 
-// typed reads a field that must be a column of one kind.
-func (x *rulesReader) typed(n *node, kind, word string) string {
-	if x.rules.Column(n.text).Kind != kind {
-		x.wrong(n, "%s must stand under columns as %s", n.text, word)
+// typedField reads a field that must be a column of one kind.
+func (r *rulesReader) typedField(n *node, kind, word string) string {
+	if r.rules.Column(n.text).Kind != kind {
+		r.addProblem(n, "%s must stand under columns as %s", n.text, word)
 	}
-	return x.field(n)
+	return r.field(n)
 }
 
-func (x *rulesReader) pairs(n *node, each func(field string, value *node)) {
+func (r *rulesReader) pairs(n *node, each func(field string, value *node)) {
 	if !n.isMap {
-		x.wrong(n, "fields with their values are wanted here: {结论: [通过]}")
+		r.addProblem(n, "fields with their values are wanted here: {结论: [通过]}")
 	}
 	for _, m := range n.keys {
-		each(x.field(m.key), m.value)
+		each(r.field(m.key), m.value)
 	}
 }
 
-func (x *rulesReader) match(n *node) (m Match) {
-	x.pairs(n, func(field string, n *node) { m = append(m, Cond{Key: field, In: x.texts(n)}) })
+func (r *rulesReader) match(n *node) (m Match) {
+	r.pairs(n, func(field string, n *node) { m = append(m, Cond{Key: field, In: r.texts(n)}) })
 	return m
 }
 
-func (x *rulesReader) column(field string, n *node) {
+func (r *rulesReader) column(field string, n *node) {
 	c := Column{Field: field}
 	if n.isList {
-		c.Kind, c.Values = ColumnChoice, x.texts(n)
+		c.Kind, c.Values = ColumnChoice, r.texts(n)
 	} else if register, other, ok := strings.Cut(n.text, "/"); ok {
 		c.Kind, c.Register, c.Other = ColumnReference, register, other
 	} else {
-		c.Kind = x.choice(n, Word{"数", ColumnNumber}, Word{"日期", ColumnDate}, Word{"地址", ColumnAddress}, Word{"单位", ColumnUnit})
+		c.Kind = r.choice(n, Word{"数", ColumnNumber}, Word{"日期", ColumnDate}, Word{"地址", ColumnAddress}, Word{"单位", ColumnUnit})
 	}
-	x.rules.Columns = append(x.rules.Columns, c)
+	r.rules.Columns = append(r.rules.Columns, c)
 }
 
-// length reads a span with a number.
-func (x *rulesReader) length(n *node) Span {
-	s, ok := readSpan(x.text(n))
+// numericSpan reads a span with a number.
+func (r *rulesReader) numericSpan(n *node) Span {
+	s, ok := readSpan(r.text(n))
 	if !ok || s.N == 0 {
-		x.wrong(n, "%q is no length of time; write 24小时, 30天, 7个工作日 or 1个月", n.text)
+		r.addProblem(n, "%q is no length of time; write 24小时, 30天, 7个工作日 or 1个月", n.text)
 	}
 	return s
 }
 
-func (x *rulesReader) deadlines(n *node) {
+func (r *rulesReader) deadlines(n *node) {
 	for _, rule := range n.items() {
 		var d Deadline
-		x.object(rule, "deadlines", []handler{
-			{"after", func(n *node) { d.After = x.typed(n, ColumnDate, "日期") }},
-			{"fill", func(n *node) { d.Fill = x.field(n) }},
-			{"within", func(n *node) { d.Within = x.length(n) }},
+		r.object(rule, "deadlines", []handler{
+			{"after", func(n *node) { d.After = r.typedField(n, ColumnDate, "日期") }},
+			{"fill", func(n *node) { d.Fill = r.field(n) }},
+			{"within", func(n *node) { d.Within = r.numericSpan(n) }},
 		})
-		x.wants(rule, "deadlines", "within")
-		x.rules.Deadlines = append(x.rules.Deadlines, d)
+		r.requireKeys(rule, "deadlines", "within")
+		r.rules.Deadlines = append(r.rules.Deadlines, d)
 	}
 }
 
-func (x *rulesReader) approve(n *node) {
-	if n.plain {
-		x.rules.Approval = x.yes(n)
+func (r *rulesReader) approve(n *node) {
+	if n.isScalar {
+		r.rules.Approval = r.boolean(n)
 		return
 	}
-	x.rules.Approval = true
+	r.rules.Approval = true
 	for _, rule := range n.items() {
 		var q Requirement
-		x.object(rule, "approve", []handler{
-			{"if", func(n *node) { q.If = x.match(n) }},
-			{"is", func(n *node) { q.Is = x.match(n) }},
-			{"filled", func(n *node) { q.Filled = x.fields(n) }},
+		r.object(rule, "approve", []handler{
+			{"if", func(n *node) { q.If = r.match(n) }},
+			{"is", func(n *node) { q.Is = r.match(n) }},
+			{"filled", func(n *node) { q.Filled = r.fields(n) }},
 		})
-		x.rules.Needs = append(x.rules.Needs, q)
+		r.rules.Needs = append(r.rules.Needs, q)
 	}
 }
 
-func (x *rulesReader) sums(n *node) {
+func (r *rulesReader) sums(n *node) {
 	for _, rule := range n.items() {
 		var s Sum
-		x.object(rule, "sums", []handler{
-			{"by", func(n *node) { s.By = x.field(n) }},
-			{"of", func(n *node) { s.Of = x.typed(n, ColumnNumber, "数") }},
-			{"above", func(n *node) { s.Above = x.between(n, 1, 1_000_000_000); x.wants(rule, "sums", "of") }},
+		r.object(rule, "sums", []handler{
+			{"by", func(n *node) { s.By = r.field(n) }},
+			{"of", func(n *node) { s.Of = r.typedField(n, ColumnNumber, "数") }},
+			{"above", func(n *node) { s.Above = r.intBetween(n, 1, 1_000_000_000); r.requireKeys(rule, "sums", "of") }},
 		})
-		x.wants(rule, "sums", "by")
-		x.rules.Sums = append(x.rules.Sums, s)
+		r.requireKeys(rule, "sums", "by")
+		r.rules.Sums = append(r.rules.Sums, s)
 	}
 }
 
-func (x *rulesReader) escalate(n *node) {
+func (r *rulesReader) escalate(n *node) {
 	for _, rule := range n.items() {
 		var e Escalation
-		x.object(rule, "escalate", []handler{
-			{"name", func(n *node) { e.Name = x.text(n) }},
-			{"every", func(n *node) { e.Every = x.length(n) }},
-			{"to", func(n *node) { e.To = x.texts(n) }},
+		r.object(rule, "escalate", []handler{
+			{"name", func(n *node) { e.Name = r.text(n) }},
+			{"every", func(n *node) { e.Every = r.numericSpan(n) }},
+			{"to", func(n *node) { e.To = r.texts(n) }},
 		})
-		x.wants(rule, "escalate", "name", "every", "to")
-		x.rules.Escalate = append(x.rules.Escalate, e)
+		r.requireKeys(rule, "escalate", "name", "every", "to")
+		r.rules.Escalate = append(r.rules.Escalate, e)
 	}
 }
 
-func (x *rulesReader) attach(n *node) {
+func (r *rulesReader) attach(n *node) {
 	reports := []Word{{"日报", "daily"}, {"周报", "week"}, {"月报", "month"}, {"半年报", "half"}, {"年报", "year"}, {"重保专报", "key"}, {"首次报告", "first"}, {"验收报告", "accept"}}
 	for _, rule := range n.items() {
 		var a Attachment
-		x.object(rule, "attach", []handler{
+		r.object(rule, "attach", []handler{
 			{"to", func(n *node) {
 				for _, i := range n.items() {
-					a.To = append(a.To, x.choice(i, reports...))
+					a.To = append(a.To, r.choice(i, reports...))
 				}
 			}},
-			{"if", func(n *node) { a.If = x.match(n) }},
+			{"if", func(n *node) { a.If = r.match(n) }},
 		})
-		x.wants(rule, "attach", "to")
-		x.rules.Attach = append(x.rules.Attach, a)
+		r.requireKeys(rule, "attach", "to")
+		r.rules.Attach = append(r.rules.Attach, a)
 	}
 }
 
-// absent returns where the rules name a field that a register has not.
-func (x *rulesReader) absent(g *RecordList) []*node {
-	return slices.DeleteFunc(slices.Clone(x.named), func(n *node) bool { return slices.Contains(g.Fields, n.text) })
+// unknownFields returns where the rules name a field that a register has not.
+func (r *rulesReader) unknownFields(g *RecordList) []*node {
+	return slices.DeleteFunc(slices.Clone(r.fieldRefs), func(n *node) bool { return slices.Contains(g.Fields, n.text) })
 }
 
 // builtinRules are those of the shipped registers, by id. They stand outside the plan's text, which travels with each case: release e345e9c0 refuses a
@@ -289,17 +289,17 @@ var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 func (r *reader) recordRules(rule *node, g *RecordList) {
 	if own := rule.get("rules"); own != nil {
 		x := r.readRules(own)
-		for _, n := range x.absent(g) {
-			r.wrong(n, "%s is none of the register's fields", n.text)
+		for _, n := range x.unknownFields(g) {
+			r.addProblem(n, "%s is none of the register's fields", n.text)
 		}
 		g.RecordRules = x.rules
 		return
 	}
 	all, err := builtinRules()
 	if err != nil {
-		r.wrong(rule, "%v", err)
+		r.addProblem(rule, "%v", err)
 	}
-	if x := all[g.ID]; x != nil && len(x.absent(g)) == 0 {
+	if x := all[g.ID]; x != nil && len(x.unknownFields(g)) == 0 {
 		g.RecordRules = x.rules
 	}
 }

@@ -28,7 +28,7 @@ func (r *reader) event(n *node) string {
 	name := r.text(n)
 	i := slices.IndexFunc(r.plan.Events, func(w Word) bool { return w.ZH == name || w.EN == name })
 	if i < 0 {
-		r.wrong(n, "%s is nothing that can happen in this plan; name it under events", name)
+		r.addProblem(n, "%s is nothing that can happen in this plan; name it under events", name)
 		return name
 	}
 	return r.plan.Events[i].EN
@@ -38,7 +38,7 @@ func (r *reader) event(n *node) string {
 func (r *reader) conds(n *node) []Cond {
 	var all []Cond
 	if !n.isMap {
-		r.wrong(n, "conditions are wanted here: {影响对象: 其他}")
+		r.addProblem(n, "conditions are wanted here: {影响对象: 其他}")
 	}
 	for _, m := range n.keys {
 		c := Cond{Key: m.key.text}
@@ -46,7 +46,7 @@ func (r *reader) conds(n *node) []Cond {
 			c.Key = f.EN
 			r.factValues(&c, f, m.value)
 		} else {
-			r.knownValues(&c, m)
+			r.builtinKeyValues(&c, m)
 		}
 		all = append(all, c)
 	}
@@ -58,10 +58,10 @@ func (r *reader) factValues(c *Cond, f Fact, n *node) {
 		text := r.text(i)
 		switch {
 		case f.Kind == FactNumber:
-			least, ok := strings.CutPrefix(text, ">=")
-			v, err := strconv.Atoi(strings.TrimSpace(least))
+			bound, ok := strings.CutPrefix(text, ">=")
+			v, err := strconv.Atoi(strings.TrimSpace(bound))
 			if err != nil {
-				r.wrong(i, "%s is a number; write \">=2\" or 2", f.ZH)
+				r.addProblem(i, "%s is a number; write \">=2\" or 2", f.ZH)
 			}
 			if ok {
 				c.Least = v
@@ -69,12 +69,12 @@ func (r *reader) factValues(c *Cond, f Fact, n *node) {
 				c.In = append(c.In, text)
 			}
 		case f.Kind == FactBool:
-			r.yes(i)
+			r.boolean(i)
 			c.In = append(c.In, text)
 		default:
 			j := slices.IndexFunc(f.Values, func(w Word) bool { return w.ZH == text || w.EN == text })
 			if j < 0 {
-				r.wrong(i, "%s is no answer to %s; there are %s", text, f.ZH, joinWords(f.Values))
+				r.addProblem(i, "%s is no answer to %s; there are %s", text, f.ZH, joinWords(f.Values))
 				continue
 			}
 			c.In = append(c.In, f.Values[j].EN)
@@ -82,7 +82,7 @@ func (r *reader) factValues(c *Cond, f Fact, n *node) {
 	}
 }
 
-func (r *reader) knownValues(c *Cond, m member) {
+func (r *reader) builtinKeyValues(c *Cond, m member) {
 	values := m.value.items()
 	switch c.Key {
 	case "by", "to":
@@ -91,7 +91,7 @@ func (r *reader) knownValues(c *Cond, m member) {
 		for _, i := range values {
 			class, ok := r.plan.Class(r.text(i))
 			if !ok {
-				r.wrong(i, "%s is no class of incidents; they stand under classes", i.text)
+				r.addProblem(i, "%s is no class of incidents; they stand under classes", i.text)
 			}
 			c.In = append(c.In, class.EN)
 		}
@@ -103,7 +103,7 @@ func (r *reader) knownValues(c *Cond, m member) {
 		for _, i := range values {
 			change, ok := map[string]string{"升": Up, "降": Down}[r.text(i)]
 			if !ok {
-				r.wrong(i, "a level changes by 升 or 降")
+				r.addProblem(i, "a level changes by 升 or 降")
 			}
 			c.In = append(c.In, change)
 		}
@@ -111,14 +111,14 @@ func (r *reader) knownValues(c *Cond, m member) {
 		c.In = r.texts(m.value)
 	default:
 		if !slices.Contains(eventKeys, c.Key) {
-			r.wrong(m.key, "%s is no question of this plan (facts), and events do not say it", c.Key)
+			r.addProblem(m.key, "%s is no question of this plan (facts), and events do not say it", c.Key)
 			return
 		}
 		for _, i := range values {
 			text := r.text(i)
 			en := r.plan.words[c.Key][text]
 			if en == "" {
-				r.wrong(i, "%s is no %s of this plan; name it under words", text, c.Key)
+				r.addProblem(i, "%s is no %s of this plan; name it under words", text, c.Key)
 			}
 			c.In = append(c.In, en)
 		}
@@ -143,14 +143,14 @@ func (r *reader) facts(n *node) {
 	for _, m := range n.keys {
 		f := Fact{Word: r.word(chapterFact, m.key), Kind: FactChoice}
 		switch {
-		case m.value.plain && m.value.text == "是否":
+		case m.value.isScalar && m.value.text == "是否":
 			f.Kind = FactBool
-		case m.value.plain && m.value.text == "数":
+		case m.value.isScalar && m.value.text == "数":
 			f.Kind = FactNumber
 		case m.value.isList:
 			f.Values = r.words(chapterValue, m.value)
 		default:
-			r.wrong(m.value, "%s wants its answers: a list, 是否 or 数", f.ZH)
+			r.addProblem(m.value, "%s wants its answers: a list, 是否 or 数", f.ZH)
 		}
 		r.plan.Facts = append(r.plan.Facts, f)
 	}
@@ -160,13 +160,13 @@ func (r *reader) classes(n *node) {
 	class := func(w, group Word, codes *node) {
 		code, sub, _ := strings.Cut(r.text(codes), " ")
 		if code == "" {
-			r.wrong(codes, "%s wants its letters in LD/T 04-2022, such as MI CV", w.ZH)
+			r.addProblem(codes, "%s wants its letters in LD/T 04-2022, such as MI CV", w.ZH)
 		}
 		r.plan.Classes = append(r.plan.Classes, Class{w, group, code, sub})
 	}
 	for _, m := range n.keys {
 		group := r.word(chapterClass, m.key)
-		if m.value.plain {
+		if m.value.isScalar {
 			class(group, group, m.value)
 			continue
 		}
@@ -189,14 +189,14 @@ func (r *reader) levels(n *node) {
 		{"tables", func(n *node) { l.Tables = r.tables(n, r.level) }},
 	})
 	if len(l.Names) == 0 {
-		r.wrong(n, "name the levels, the gravest first: names: {I: 特别重大 | especially major, …}")
+		r.addProblem(n, "name the levels, the gravest first: names: {I: 特别重大 | especially major, …}")
 	}
 }
 
 func (r *reader) level(n *node) Level {
 	l, ok := r.plan.Level(r.text(n))
 	if !ok {
-		r.wrong(n, "%s is no level of this plan", n.text)
+		r.addProblem(n, "%s is no level of this plan", n.text)
 	}
 	return l
 }
@@ -218,10 +218,10 @@ func (r *reader) tables(n *node, level func(*node) Level) []Table {
 			r.object(row, "a row", append(r.source(row, &out.Source), []handler{
 				{"level", func(n *node) { out.Level = level(n) }},
 				{"if", func(n *node) { out.If = r.conds(n) }},
-				{"else", func(n *node) { out.Else = r.yes(n) }},
+				{"else", func(n *node) { out.Else = r.boolean(n) }},
 			}...))
 			if out.Level == 0 || out.If == nil && !out.Else {
-				r.wrong(row, "a row wants a level, and when it holds: if, or else: true")
+				r.addProblem(row, "a row wants a level, and when it holds: if, or else: true")
 			}
 			table = append(table, out)
 		}
@@ -232,7 +232,7 @@ func (r *reader) tables(n *node, level func(*node) Level) []Table {
 
 func (r *reader) clocks(n *node) []Clock {
 	var all []Clock
-	for _, rule := range spread(n) {
+	for _, rule := range expandRows(n) {
 		var c Clock
 		r.object(rule, "a clock", append(r.source(rule, &c.Source), []handler{
 			{"id", func(n *node) { c.ID = r.text(n) }},
@@ -247,7 +247,7 @@ func (r *reader) clocks(n *node) []Clock {
 			{"within", func(n *node) { c.Within = r.span(n) }},
 			{"levels", func(n *node) { c.Levels = r.levelList(n) }},
 			{"if", func(n *node) { c.If = r.conds(n) }},
-			{"may", func(n *node) { c.May = r.yes(n) }},
+			{"may", func(n *node) { c.May = r.boolean(n) }},
 			{"remind", func(n *node) { c.Remind = r.span(n) }},
 			{"again", func(n *node) { c.Again = r.span(n) }},
 			{"tell", func(n *node) { c.Tell = r.role(n) }},
@@ -255,7 +255,7 @@ func (r *reader) clocks(n *node) []Clock {
 			{"extend", func(n *node) {
 				c.Extend = &Extend{}
 				r.object(n, "extend", []handler{
-					{"reason", func(n *node) { c.Extend.Reason = r.yes(n) }},
+					{"reason", func(n *node) { c.Extend.Reason = r.boolean(n) }},
 					{"by", func(n *node) { c.Extend.By = r.role(n) }},
 				})
 			}},
@@ -266,7 +266,7 @@ func (r *reader) clocks(n *node) []Clock {
 				})
 			}},
 		}...))
-		r.wants(rule, "a clock", "id", "what", "after", "within")
+		r.requireKeys(rule, "a clock", "id", "what", "after", "within")
 		all = append(all, c)
 	}
 	return all

@@ -66,8 +66,8 @@ func Open(name string) (*Plan, error) {
 	return open(name, 0)
 }
 
-// basesMax is how many plans may stand on one another.
-const basesMax = 4
+// maxBaseDepth is how many plans may stand on one another.
+const maxBaseDepth = 4
 
 func open(file string, depth int) (*Plan, error) {
 	text, err := os.ReadFile(file)
@@ -75,13 +75,13 @@ func open(file string, depth int) (*Plan, error) {
 		return nil, fmt.Errorf("read the plan: %w", err)
 	}
 	return Read(file, text, func(id string) (*Plan, error) {
-		beside := filepath.Join(filepath.Dir(file), filepath.Base(id)+".yaml")
-		if _, err := os.Stat(beside); err != nil || beside == filepath.Clean(file) {
+		sibling := filepath.Join(filepath.Dir(file), filepath.Base(id)+".yaml")
+		if _, err := os.Stat(sibling); err != nil || sibling == filepath.Clean(file) {
 			return Load(id)
 		}
-		if depth == basesMax {
-			return nil, fmt.Errorf("%s stands on more than %d plans, or on itself", file, basesMax)
+		if depth == maxBaseDepth {
+			return nil, fmt.Errorf("%s stands on more than %d plans, or on itself", file, maxBaseDepth)
 		}
-		return open(beside, depth+1)
+		return open(sibling, depth+1)
 	})
 }

@@ -42,14 +42,14 @@ func (s Span) Dated() bool {
 	return s.Unit == Days || s.Unit == Workdays || s.Unit == Months || s.Unit == Years
 }
 
-// yearsMax keeps due dates within the years that JSON can hold.
-const yearsMax = 999
+// maxYears keeps due dates within the years that JSON can hold.
+const maxYears = 999
 
-var spanForm = regexp.MustCompile(`^(\d{1,4}) ?(分钟|小时|天|日|个工作日|工作日|个月|月|年)$`)
+var spanPattern = regexp.MustCompile(`^(\d{1,4}) ?(分钟|小时|天|日|个工作日|工作日|个月|月|年)$`)
 
 // readSpan reads 20分钟, 7个工作日, 1年; everything else is a word.
 func readSpan(text string) (Span, bool) {
-	m := spanForm.FindStringSubmatch(text)
+	m := spanPattern.FindStringSubmatch(text)
 	if m == nil {
 		return Span{}, false
 	}
@@ -57,7 +57,7 @@ func readSpan(text string) (Span, bool) {
 	units := map[string]Unit{
 		"分钟": Minutes, "小时": Hours, "天": Days, "日": Days, "个工作日": Workdays, "工作日": Workdays, "个月": Months, "月": Months, "年": Years,
 	}
-	return Span{N: n, Unit: units[m[2]]}, err == nil && (units[m[2]] != Years || n <= yearsMax)
+	return Span{N: n, Unit: units[m[2]]}, err == nil && (units[m[2]] != Years || n <= maxYears)
 }
 
 // shorterThan compares two spans of a plan: a number is shorter than a word, and working days are at least as long as days.

@@ -14,9 +14,9 @@ import (
 
 // Limits of one document.
 const (
-	fileMax  = 4 << 20 // bytes
-	depthMax = 24      // of YAML within YAML
-	nodesMax = 1 << 17
+	maxFileSize = 4 << 20 // bytes
+	maxDepth    = 24      // of YAML within YAML
+	maxNodes    = 1 << 17
 )
 
 // Problem is something wrong with a plan, and where.
@@ -46,7 +46,7 @@ type node struct {
 	file         string
 	line, column int
 	text         string // of a scalar
-	plain        bool   // a scalar
+	isScalar     bool   // a scalar
 	list         []*node
 	isList       bool
 	keys         []member
@@ -73,7 +73,7 @@ func (n *node) get(key string) *node {
 // items are the values of a list; one value is a list of one.
 func (n *node) items() []*node {
 	switch {
-	case n == nil || n.plain && n.text == "":
+	case n == nil || n.isScalar && n.text == "":
 		return nil
 	case n.isList:
 		return n.list
@@ -93,27 +93,27 @@ type builder struct {
 
 // parse reads one YAML document.
 func parse(file string, text []byte) (*node, error) {
-	wrong := func(line, column int, format string, args ...any) error {
+	errorAt := func(line, column int, format string, args ...any) error {
 		return Problems{{file, line, column, fmt.Sprintf(format, args...)}}
 	}
-	if len(text) > fileMax {
-		return nil, wrong(1, 1, "the file has %d bytes; a plan may have %d", len(text), fileMax)
+	if len(text) > maxFileSize {
+		return nil, errorAt(1, 1, "the file has %d bytes; a plan may have %d", len(text), maxFileSize)
 	}
 	if !utf8.Valid(text) {
-		return nil, wrong(1, 1, "the file is not UTF-8; save it as UTF-8 and try again")
+		return nil, errorAt(1, 1, "the file is not UTF-8; save it as UTF-8 and try again")
 	}
 	f, bad := yamltext.Parse(text)
 	if bad != nil {
-		return nil, wrong(bad.Line, bad.Column, "%s", bad.Reason)
+		return nil, errorAt(bad.Line, bad.Column, "%s", bad.Reason)
 	}
 	docs := slices.DeleteFunc(f.Docs, func(d *ast.DocumentNode) bool { return d.Body == nil })
 	if len(docs) != 1 {
-		return nil, wrong(1, 1, "there are %d documents in the file; a plan is one", len(docs))
+		return nil, errorAt(1, 1, "there are %d documents in the file; a plan is one", len(docs))
 	}
-	b := builder{file: file, budget: nodesMax}
+	b := builder{file: file, budget: maxNodes}
 	n, err := b.node(docs[0].Body, 0)
 	if err == nil && !n.isMap {
-		err = wrong(n.line, n.column, "a plan is chapters with their names: id, plan, roles, …")
+		err = errorAt(n.line, n.column, "a plan is chapters with their names: id, plan, roles, …")
 	}
 	return n, err
 }
@@ -123,8 +123,8 @@ func (b *builder) node(from ast.Node, depth int) (*node, error) {
 	if t := from.GetToken(); t != nil && t.Position != nil {
 		n.line, n.column = t.Position.Line, t.Position.Column
 	}
-	if b.budget--; b.budget < 0 || depth > depthMax {
-		return nil, Problems{n.problem("too much YAML: %d levels and %d values are allowed", depthMax, nodesMax)}
+	if b.budget--; b.budget < 0 || depth > maxDepth {
+		return nil, Problems{n.problem("too much YAML: %d levels and %d values are allowed", maxDepth, maxNodes)}
 	}
 	switch v := from.(type) {
 	case *ast.MappingNode:
@@ -141,13 +141,13 @@ func (b *builder) node(from ast.Node, depth int) (*node, error) {
 			n.list = append(n.list, sub)
 		}
 	case *ast.NullNode:
-		n.plain = true
+		n.isScalar = true
 	case *ast.StringNode:
-		n.plain, n.text = true, v.Value
+		n.isScalar, n.text = true, v.Value
 	case *ast.LiteralNode:
-		n.plain, n.text = true, v.Value.Value
+		n.isScalar, n.text = true, v.Value.Value
 	case *ast.BoolNode, *ast.IntegerNode, *ast.FloatNode:
-		n.plain, n.text = true, from.GetToken().Value
+		n.isScalar, n.text = true, from.GetToken().Value
 	default:
 		return nil, Problems{n.problem("%s has no meaning in a plan: write the value out", strings.ToLower(from.Type().String()))}
 	}
@@ -161,7 +161,7 @@ func (b *builder) members(n *node, values []*ast.MappingValueNode, depth int) er
 		if err != nil {
 			return err
 		}
-		if !key.plain {
+		if !key.isScalar {
 			return Problems{key.problem("a key is a word")}
 		}
 		if n.get(key.text) != nil {
@@ -171,7 +171,7 @@ func (b *builder) members(n *node, values []*ast.MappingValueNode, depth int) er
 		if err != nil {
 			return err
 		}
-		if value.plain && value.text == "" { // nothing stands there, so it has no place
+		if value.isScalar && value.text == "" { // nothing stands there, so it has no place
 			value.line, value.column = key.line, key.column
 		}
 		n.keys = append(n.keys, member{key, value})
@@ -179,8 +179,8 @@ func (b *builder) members(n *node, values []*ast.MappingValueNode, depth int) er
 	return nil
 }
 
-// inOrder sorts problems by their place in the text.
-func inOrder(all Problems) Problems {
+// sortProblems sorts problems by their place in the text.
+func sortProblems(all Problems) Problems {
 	slices.SortStableFunc(all, func(a, b Problem) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
 	})

@@ -95,7 +95,7 @@ func businessCheckCommand() command.Command {
 			}
 			progress := e.Progress()
 			progress.Show("reading %d files or folders …", len(f.Args)-1)
-			t, err := trial.Try(ctx, list, business.Site{Worked: shipped.Calendar().Worked}, f.Args[1:], columns)
+			t, err := trial.Try(ctx, list, business.Site{Worked: shipped.Calendar().IsWorkday}, f.Args[1:], columns)
 			progress.Done()
 			if printReadErrors(e, t.Notes); err != nil {
 				return err

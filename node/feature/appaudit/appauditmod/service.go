@@ -31,7 +31,7 @@ import (
 func (m *Module) openBusiness() {
 	m.svc = appaudit.New(appaudit.Config{
 		Site: business.Site{
-			Worked: func(day time.Time) bool { return m.cases.Engine.Plans.Calendar().Worked(day) },
+			Worked: func(day time.Time) bool { return m.cases.Engine.Plans.Calendar().IsWorkday(day) },
 			Mask: func(account string) string {
 				return masking.MaskField(m.masking.Answers(), event.UserName, account)
 			},

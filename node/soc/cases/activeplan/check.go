@@ -29,7 +29,7 @@ func (s *Service) Check(attached *Edition) error {
 		return nil
 	}
 	for _, above := range append(slices.Clone(here.above), here) {
-		if err := attached.Against(above.Plan); err != nil && (here.Issuer != "" || !slices.Contains(shippedDigests(), attached.Digest)) {
+		if err := attached.CheckAgainst(above.Plan); err != nil && (here.Issuer != "" || !slices.Contains(shippedDigests(), attached.Digest)) {
 			return fmt.Errorf("checked against %s: %w", above.ID, err)
 		}
 	}

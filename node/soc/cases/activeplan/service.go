@@ -82,7 +82,7 @@ func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
 	}
 	e.Issuer, e.key, e.policyVersion, e.above = d.Issuer, d.Key, d.Version, above
 	for _, a := range above {
-		if err := e.Against(a.Plan); err != nil && a.Issuer != d.Issuer {
+		if err := e.CheckAgainst(a.Plan); err != nil && a.Issuer != d.Issuer {
 			return nil, fmt.Errorf("the plan of %s does not allow it: %w", a.Issuer, err)
 		}
 	}

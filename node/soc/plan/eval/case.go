@@ -162,7 +162,7 @@ func (g *game) is(name, role string) bool {
 		return true
 	}
 	_, other := g.Role(name)
-	return r.Units() && !other && name != ""
+	return r.IsUnitKind() && !other && name != ""
 }
 
 func (g *game) isOne(name string, roles []string) bool {
@@ -192,7 +192,7 @@ func (g *game) says(e *Event, c plan.Cond, i int) bool {
 		return c.Holds(g.change(e, i))
 	}
 	if v, ok := e.Said[c.Key]; ok {
-		return c.Holds(v, g.Named(c.Key, v))
+		return c.Holds(v, g.StoredName(c.Key, v))
 	}
 	if _, ok := g.Fact(c.Key); ok {
 		return g.holds([]plan.Cond{c}, i)

@@ -17,7 +17,7 @@ func (g *game) subjectOf(i int) string {
 			return c.Subject.EN
 		}
 	}
-	return g.Named("subject", e.Said["subject"])
+	return g.StoredName("subject", e.Said["subject"])
 }
 
 // asked returns the level at which a subject stands at event i. During approval the case may have no level yet: the first signature names it.
@@ -130,7 +130,7 @@ func (g *game) refuseChain(i int) (role, order *Refusal) {
 
 // does says who does what, as people read it.
 func (g *game) does(s plan.Sign) string {
-	return g.Say("role", s.Who) + g.Say("event", s.Event.EN) + " | " + s.Who + " " + Verb(s.Event.EN)
+	return g.ChineseName("role", s.Who) + g.ChineseName("event", s.Event.EN) + " | " + s.Who + " " + Verb(s.Event.EN)
 }
 
 // Verb is what somebody does in an event: "reviewed" is what happened, "reviews" is what they do.

@@ -116,7 +116,7 @@ func (g *game) run(rule *plan.Clock, from string, start, end int) run {
 	if !rule.Remind.IsZero() {
 		r.Remind = g.calendar.After(began, rule.Remind)
 	}
-	r.provisional = rule.Within.Unit == plan.Workdays && !g.calendar.Settled(r.Due.At)
+	r.provisional = rule.Within.Unit == plan.Workdays && !g.calendar.Covers(r.Due.At)
 	g.moved(&r)
 	receivers := rule.To
 	if len(receivers) == 0 {
@@ -169,7 +169,7 @@ func (g *game) moved(r *run) {
 // means tells whether an event that names a clock, by id or name, names this one.
 func (g *game) means(e *Event, rule *plan.Clock) bool {
 	name := e.Said["clock"]
-	return name == "" || name == rule.ID || g.Named("clock", name) == rule.What.EN
+	return name == "" || name == rule.ID || g.StoredName("clock", name) == rule.What.EN
 }
 
 // later moves a due time by a pause: hours by its length, days by those that it took away.
@@ -183,7 +183,7 @@ func (g *game) later(d plan.Due, s plan.Span, from, until time.Time) plan.Due {
 	}
 	lost := 0
 	for day := plan.Midnight(from).AddDate(0, 0, 1); !day.After(plan.Midnight(until)); day = day.AddDate(0, 0, 1) {
-		if s.Unit != plan.Workdays || g.calendar.Worked(day) {
+		if s.Unit != plan.Workdays || g.calendar.IsWorkday(day) {
 			lost++
 		}
 	}

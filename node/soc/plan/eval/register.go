@@ -32,7 +32,7 @@ func (g *game) registers(now time.Time) []run {
 func (g *game) eachOf(roles []string) []string {
 	var all []string
 	for _, name := range owners(roles) {
-		if r, ok := g.Role(name); ok && r.Units() && len(g.units) > 0 {
+		if r, ok := g.Role(name); ok && r.IsUnitKind() && len(g.units) > 0 {
 			all = append(all, g.units...)
 		} else {
 			all = append(all, name)

@@ -238,7 +238,7 @@ func event(p *plan.Plan, said map[string]any, number int) (eval.Event, error) {
 		case "at":
 			e.At, err = moment(text)
 		case "what":
-			e.What = p.Named("event", text)
+			e.What = p.StoredName("event", text)
 		case "id":
 			e.ID = text
 		case "by":
@@ -250,7 +250,7 @@ func event(p *plan.Plan, said map[string]any, number int) (eval.Event, error) {
 		case "lacks":
 			e.Lacks = many(v)
 		default:
-			e.Said[p.Named("fact", key)], err = p.Answer(key, text)
+			e.Said[p.StoredName("fact", key)], err = p.Answer(key, text)
 		}
 		if err != nil {
 			return e, fmt.Errorf("event %d: %w", number, err)
@@ -264,9 +264,9 @@ func event(p *plan.Plan, said map[string]any, number int) (eval.Event, error) {
 
 // role returns the stored name of a role. A kind of units may stand in the plural. Any other name is that of a unit or a person.
 func role(p *plan.Plan, name string) string {
-	name = p.Named("role", name)
+	name = p.StoredName("role", name)
 	if _, ok := p.Role(name); !ok {
-		if r, ok := p.Role(strings.TrimSuffix(name, "s")); ok && r.Units() {
+		if r, ok := p.Role(strings.TrimSuffix(name, "s")); ok && r.IsUnitKind() {
 			return r.EN
 		}
 	}

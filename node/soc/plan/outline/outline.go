@@ -165,7 +165,7 @@ func join(zh, en string, words ...Word) (all Word) {
 
 func say(p *plan.Plan, chapter string, names ...string) (all Word) {
 	for _, name := range names {
-		all = join("、", ", ", all, Word{p.Say(chapter, name), name})
+		all = join("、", ", ", all, Word{p.ChineseName(chapter, name), name})
 	}
 	return all
 }

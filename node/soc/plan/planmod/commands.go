@@ -104,7 +104,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 				if err == nil && *above != "" {
 					var up *plan.Plan
 					if up, err = plan.Open(*above); err == nil {
-						err = p.Against(up)
+						err = p.CheckAgainst(up)
 					}
 				}
 				if err != nil {
@@ -261,7 +261,7 @@ func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
 		if !k.Start.IsZero() {
 			start = k.Start.Format("01-02 15:04")
 		}
-		clocks.Row(k.What.ZH, cmp.Or(p.Say("role", k.From), "-"), roleNames(p, k.To), p.Say("via", k.Via), start, dueText(p, k.Due), clockState(e, k, c.Now), k.Clause)
+		clocks.Row(k.What.ZH, cmp.Or(p.ChineseName("role", k.From), "-"), roleNames(p, k.To), p.ChineseName("via", k.Via), start, dueText(p, k.Due), clockState(e, k, c.Now), k.Clause)
 	}
 	if _, err := fmt.Fprintln(e.Stdout); err != nil {
 		return err
@@ -272,7 +272,7 @@ func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
 	var b strings.Builder
 	for _, event := range c.Case.Events {
 		if verdict, ok := v.Verdicts[event.ID]; ok && verdict.Late {
-			b.WriteString(e.Sprintf("late     %s %s: %s\n", event.At.Format("01-02 15:04"), p.Say("event", event.What), verdict.By.Round(time.Minute)))
+			b.WriteString(e.Sprintf("late     %s %s: %s\n", event.At.Format("01-02 15:04"), p.ChineseName("event", event.What), verdict.By.Round(time.Minute)))
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(c.Refused)) {
@@ -302,7 +302,7 @@ func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
 func roleNames(p *plan.Plan, names []string) string {
 	var all []string
 	for _, n := range names {
-		all = append(all, p.Say("role", n))
+		all = append(all, p.ChineseName("role", n))
 	}
 	return strings.Join(all, "、")
 }
@@ -310,7 +310,7 @@ func roleNames(p *plan.Plan, names []string) string {
 func dueText(p *plan.Plan, d plan.Due) string {
 	switch {
 	case d.Word != "":
-		return p.Say("due", d.Word)
+		return p.ChineseName("due", d.Word)
 	case d.Dated:
 		return d.At.Format("2006-01-02")
 	}
