@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// Answer returns the stored form of an answer to one of the plan's questions, or of a class, code, level or colour. A value that the plan does not list is
-// an error that names those it does: it would match no row, and the case would be graded too low. Under any other key the value is returned as it is.
+// Answer returns the stored form of the value of a fact, or of a class, code, level or colour. A value that the plan
+// does not list would match no row, and the case would be graded too low, so Answer returns an error that names the
+// valid values. Under any other key the value is returned unchanged.
 func (p *Plan) Answer(key, value string) (string, error) {
 	var known []Word
 	switch f, isFact := p.Fact(key); {
@@ -52,7 +53,7 @@ func (p *Plan) Answer(key, value string) (string, error) {
 	return "", fmt.Errorf("%.60q is no %.60s that the plan knows; it has: %s", value, key, formatWordList(known))
 }
 
-// maxListedWords keeps the 77 classes out of an error.
+// maxListedWords keeps an error message from listing all 77 classes.
 const maxListedWords = 16
 
 func formatWordList(words []Word) string {
@@ -69,7 +70,7 @@ func formatWordList(words []Word) string {
 	return strings.Join(names, ", ")
 }
 
-// Answers returns answers by their stored names and in their stored form. Empty ones are left out.
+// Answers converts the keys and values of given to their stored form. Empty values are left out.
 func (p *Plan) Answers(given map[string]string) (map[string]string, error) {
 	out := make(map[string]string, len(given))
 	for _, key := range slices.Sorted(maps.Keys(given)) {

@@ -10,15 +10,15 @@ import (
 	"time"
 )
 
-// Calendar knows which days are worked: Monday to Friday, but for the days that it names.
+// Calendar defines the working days: Monday to Friday, except for the dates that it lists.
 type Calendar struct {
-	days map[string]bool // date: worked
-	last string          // up to here the days are settled
+	days map[string]bool // by date; true for a working day
+	last string          // last date whose holidays are known
 }
 
 const dateLayout = "2006-01-02"
 
-// ReadCalendar reads lines of date,weekday,off|work,occasion; the first line names the columns.
+// ReadCalendar parses lines of date,weekday,off|work,occasion. The first line may be a header.
 func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 	c := &Calendar{days: map[string]bool{}}
 	lines := bufio.NewScanner(r)
@@ -50,7 +50,7 @@ func ReadCalendar(file string, r io.Reader) (*Calendar, error) {
 	return c, nil
 }
 
-// Text returns what ReadCalendar reads.
+// Text returns the calendar in the format that ReadCalendar parses.
 func (c *Calendar) Text() string {
 	var b strings.Builder
 	for _, day := range slices.Sorted(maps.Keys(c.days)) {
@@ -59,10 +59,10 @@ func (c *Calendar) Text() string {
 	return b.String()
 }
 
-// Last is the last day that is settled.
+// Last returns the last date whose holidays are known.
 func (c *Calendar) Last() string { return c.last }
 
-// IsWorkday tells whether a day is.
+// IsWorkday reports whether day is a working day.
 func (c *Calendar) IsWorkday(day time.Time) bool {
 	if c != nil {
 		if worked, ok := c.days[day.Format(dateLayout)]; ok {
@@ -73,17 +73,18 @@ func (c *Calendar) IsWorkday(day time.Time) bool {
 	return w != time.Saturday && w != time.Sunday
 }
 
-// Covers tells that the holidays of a day's year are known; else working days are counted as Monday to Friday, provisionally.
+// Covers reports whether the holidays of day's year are known. If not, Monday to Friday provisionally count as working
+// days.
 func (c *Calendar) Covers(day time.Time) bool { return c != nil && day.Format(dateLayout) <= c.last }
 
-// Due is when something is owed.
+// Due is a deadline.
 type Due struct {
-	At    time.Time // the hour, or the start of the day
-	Dated bool      // until the end of that day
-	Word  string    // where no number is printed
+	At    time.Time // the exact time, or the start of the day
+	Dated bool      // due at the end of that day
+	Word  string    // a term such as "at once", if the plan gives no number
 }
 
-// Ends is the last moment; zero where there is none.
+// Ends returns the last instant before the deadline is missed, or zero if there is no fixed time.
 func (d Due) Ends() time.Time {
 	if d.Word != "" || d.At.IsZero() {
 		return time.Time{}
@@ -94,13 +95,14 @@ func (d Due) Ends() time.Time {
 	return d.At
 }
 
-// Midnight is the start of a moment's day.
+// Midnight returns the start of t's day.
 func Midnight(t time.Time) time.Time {
 	y, m, d := t.Date()
 	return time.Date(y, m, d, 0, 0, 0, 0, t.Location())
 }
 
-// After counts a span from a moment. Hours run through nights and holidays. Of days the first does not count, and the last counts to its end.
+// After returns the deadline that lies s after start. Hours run through nights and holidays. In a span of days, the
+// first day does not count, and the last counts to its end.
 func (c *Calendar) After(start time.Time, s Span) Due {
 	day := Midnight(start)
 	switch s.Unit {
@@ -125,7 +127,7 @@ func (c *Calendar) After(start time.Time, s Span) Due {
 	return Due{Word: s.Word}
 }
 
-// addMonths gives the last day of the month where it has no such day: 31 January and a month is 28 February.
+// addMonths adds n months to day, clamping to the end of the month: 31 January plus a month is 28 February.
 func addMonths(day time.Time, n int) time.Time {
 	first := time.Date(day.Year(), day.Month(), 1, 0, 0, 0, 0, day.Location()).AddDate(0, n, 0)
 	last := first.AddDate(0, 1, -1).Day()

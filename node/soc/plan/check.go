@@ -9,7 +9,7 @@ import (
 // maxCombinations bounds how many sets of answers are tried to find a gap in a decision table.
 const maxCombinations = 200_000
 
-// check looks for what can only be seen in the whole plan.
+// check runs the validations that need the complete plan.
 func (r *reader) check() {
 	p := r.plan
 	ids := map[string]bool{}
@@ -47,13 +47,14 @@ func (r *reader) check() {
 	r.checkStart()
 }
 
-// factDomain are those to one question that make a difference to some row.
+// factDomain holds the values to try for one fact that a decision table uses.
 type factDomain struct {
 	key    string
 	values []string
 }
 
-// checkTables tries every set of answers: each must get a level, and each row must be the answer to one.
+// checkTables tries every combination of answers. Each combination must get a level, and each row must decide at least
+// one combination.
 func (r *reader) checkTables() {
 	var domains []factDomain
 	combinations := 1
@@ -137,7 +138,7 @@ func (t Table) Row(holds func(Cond) bool) *Row {
 	return nil
 }
 
-// Holds tells whether one of some answers fits.
+// Holds reports whether any of the given values satisfies the condition.
 func (c Cond) Holds(given ...string) bool {
 	return slices.ContainsFunc(given, func(v string) bool {
 		if len(c.In) == 0 {
@@ -148,7 +149,7 @@ func (c Cond) Holds(given ...string) bool {
 	})
 }
 
-// checkCycles finds events that wait for themselves.
+// checkCycles finds events that depend on themselves through gates.
 func (r *reader) checkCycles() {
 	waits := map[string][]string{}
 	for _, g := range r.plan.Gates {
@@ -177,7 +178,8 @@ func (r *reader) checkCycles() {
 	}
 }
 
-// checkStart finds a level at which nobody may start the response, in a plan that says who may at others.
+// checkStart finds levels that have no approval chain for starting or ending the response, if the plan has such chains
+// for other levels.
 func (r *reader) checkStart() {
 	for _, event := range []string{"response started", "response ended"} {
 		var chains []Chain

@@ -32,7 +32,8 @@ func (r *reader) gates(n *node) {
 	}
 }
 
-// needs reads events that must have happened and facts that must be true: names are unique, so the reader need not know which is which.
+// needs reads a list of events that must have happened and facts that must be true. Names are unique, so the plan's
+// author need not mark which is which.
 func (r *reader) needs(n *node) []Need {
 	var all []Need
 	for _, i := range n.items() {
@@ -62,7 +63,7 @@ func (r *reader) flow(n *node) {
 	}
 }
 
-// chainSteps reads steps of a chain: what is done, and by whom.
+// chainSteps reads the steps of an approval chain, each an event and a role.
 func (r *reader) chainSteps(n *node) []Sign {
 	var all []Sign
 	for _, i := range n.items() {
@@ -88,7 +89,7 @@ func (r *reader) chains(n *node) {
 			{"then", func(n *node) { c.Then = r.chainSteps(n) }},
 		}...))
 		r.requireKeys(rule, "a chain", "subject", "steps")
-		c.Event = r.plan.words[chapterEvent][c.Subject.ZH] // 启动响应 is what is asked for, and what then happens
+		c.Event = r.plan.words[chapterEvent][c.Subject.ZH] // a subject such as 启动响应 is also the event that the chain allows
 		r.plan.Chains = append(r.plan.Chains, c)
 	}
 }
@@ -132,7 +133,7 @@ func (r *reader) warning(n *node) {
 	})
 }
 
-// Colour returns the colour of a name, in either language.
+// Colour looks up a warning colour by its Chinese or English name.
 func (p *Plan) Colour(name string) (Colour, bool) {
 	for _, c := range p.Warning.Colours {
 		if c.ZH == name || c.EN == name {
@@ -189,7 +190,7 @@ func (r *reader) procedures(n *node) {
 	}
 }
 
-// step reads one; what it waits for is a gate like any other.
+// step reads one step of a procedure. Its preconditions become an ordinary gate.
 func (r *reader) step(n *node, p *Procedure, number int) Step {
 	var s Step
 	if n.isScalar {
@@ -213,12 +214,12 @@ func (r *reader) step(n *node, p *Procedure, number int) Step {
 	return s
 }
 
-// StepClause is how the step of a procedure is quoted: J2-5.1 (6).
+// StepClause returns the citation for a step of a procedure, such as J2-5.1 (6).
 func StepClause(clause string, number int) string {
 	return strings.TrimSpace(clause + " (" + strconv.Itoa(number) + ")")
 }
 
-// StepDone is the event 步骤完成, which the program itself knows.
+// StepDone is the built-in event 步骤完成.
 const StepDone = "step done"
 
 func (r *reader) forms(n *node) {
@@ -238,7 +239,8 @@ func (r *reader) forms(n *node) {
 	}
 }
 
-// approvals reads who agrees to a paper. The first step may name who drafts it, which takes no role and no signature.
+// approvals reads the approval steps of a form. The first step may name the drafter, which needs no role and no
+// signature.
 func (r *reader) approvals(n *node) []Sign {
 	var all []Sign
 	for i, item := range n.items() {

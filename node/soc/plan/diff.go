@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// Change is what differs between two plans at one place.
+// Change is a difference between two plans at one path.
 type Change struct {
-	Where    string `json:"where"` // clocks/report.first/within
+	Where    string `json:"where"` // such as clocks/report.first/within
 	Old, New string
 }
 
@@ -23,7 +23,7 @@ func (c Change) String() string {
 	return "~ " + c.Where + ": " + c.Old + " → " + c.New
 }
 
-// Diff says what differs between two plans, however they were written: rules are told apart by their ids.
+// Diff returns the differences between two plans, regardless of formatting. Rules are matched by their ids.
 func Diff(old, changed *Plan) []Change {
 	a, b := old.flatLines(), changed.flatLines()
 	oldValues, newValues := a.values(), b.values()
@@ -53,7 +53,7 @@ func (l lines) values() map[string]string {
 	return at
 }
 
-// flatLines writes a plan out, one value a line.
+// flatLines flattens the plan into pairs of path and value.
 func (p *Plan) flatLines() lines {
 	var all lines
 	for _, m := range p.root.keys {
@@ -64,7 +64,7 @@ func (p *Plan) flatLines() lines {
 	return all
 }
 
-// stripEnglishName leaves the English name out: it is the same word with and without it.
+// stripEnglishName removes the English name from a term, so that the term compares equal with and without it.
 func stripEnglishName(text string) string {
 	zh, _, _ := strings.Cut(text, " | ")
 	return strings.TrimSpace(zh)
@@ -98,14 +98,16 @@ func flatten(all lines, where string, n *node) lines {
 	return all
 }
 
-// omitsDataKindCondition tells that a row of levels lacks a condition of the fixed one and keeps another. Such a row reaches its level sooner. Earlier versions of the
-// default plan, and the copies that sites made of them, did not ask for the kind of data.
+// omitsDataKindCondition reports whether a row of a level table omits the fixed condition on the kind of data (受害数据)
+// but keeps the one on the threat (数据威胁). Such a row is stricter, since it reaches its level sooner. Earlier versions
+// of the default plan, and the copies that sites made of them, have such rows.
 func omitsDataKindCondition(mine map[string]string, where string) bool {
 	row, condition, _ := strings.Cut(where, "/if/")
 	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && mine[where] == "" && mine[row+"/if/数据威胁"] != ""
 }
 
-// CheckAgainst checks a plan against that of the site above: what it fixed must come out the same, and its times may only be shorter.
+// CheckAgainst validates p against the parent site's plan. Values that the parent has fixed must be equal, and the time
+// limits that it lists under tighten must not be longer.
 func (p *Plan) CheckAgainst(parent *Plan) error {
 	var problems Problems
 	mine, theirs := p.flatLines().values(), parent.flatLines()

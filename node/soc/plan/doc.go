@@ -1,10 +1,12 @@
-// Package plan reads emergency plans: documents that say how bad an incident is, who owes what to whom by when, what may not happen yet, and who must
-// agree to it.
+// Package plan parses emergency plans: documents that define incident levels, reporting deadlines, the preconditions of
+// each action, and the approvals that it needs.
 //
-// It owns the language in which a plan is written (docs/en/plan.md), checks a plan whole, says what differs between two, and holds the four that ship with
-// the program. It deliberately knows no county's rules, and nothing of cases: node/soc/plan/eval plays a plan over what has happened.
+// It defines the plan language (docs/en/plan.md), validates a plan as a whole, compares two plans, and embeds the four
+// that ship with the program. It deliberately hard-codes no county's rules and knows nothing of cases:
+// node/soc/plan/eval evaluates a plan against the events of a case.
 //
-// A word is defined once, "核实 | verified", and written in Chinese from there on; what is stored and compared is the English name, which never changes.
+// A term is defined once, as in "核实 | verified", and is written in Chinese from there on. The English name, which never
+// changes, is the one that is stored and compared.
 //
 // Concurrency: a Plan does not change once it has been read.
 package plan

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// What devices do, and to whom.
+// Device actions, and the addresses to which they apply.
 const (
 	Block   = "block"
 	Isolate = "isolate"
@@ -17,47 +17,48 @@ const (
 	Target   = "target"
 )
 
-// MaxActDuration is the longest that an act lasts. What is to stay for good belongs into a block list.
+// MaxActDuration is the longest that an action lasts. Permanent blocks belong in a block list.
 const MaxActDuration = 90 * 24 * time.Hour
 
-// Values of Act.Logs. Without one, only an act on one of the site's own addresses waits.
+// Values of Act.Logs. If it is empty, only an action on one of the site's own addresses waits for confirmation.
 const (
 	TrustLogs   = "trust"
 	ConfirmLogs = "confirm"
 )
 
-// Act is something that devices do: for an alert, when a step is ticked off, or when somebody asks.
+// Act is a response action that devices carry out. It is triggered by an alert, by a completed step, or manually.
 type Act struct {
 	ID      string
 	Alert   *Alerts
-	ByHand  bool // it bounds what people ask for
+	ByHand  bool // the rule limits manual requests
 	Do      string
 	Whom    string
 	For     time.Duration
-	Until   int      // the later step that ends it
-	On      []string // devices; none: all that can
+	Until   int      // number of the later step that ends it
+	On      []string // devices; empty means all capable ones
 	Approve []Word   // roles, in this order
-	Most    int      // addresses within an hour
-	Inside  bool     // the site's own addresses are blocked too
-	Logs    string   // whether an alert from logs waits for a person where Approve names nobody
+	Most    int      // maximum addresses per hour
+	Inside  bool     // also block the site's own addresses
+	Logs    string   // whether an alert from logs needs confirmation if Approve is empty
 	Dry     bool
 	Source
 }
 
-// AppliesTo tells whether the act is for a device.
+// AppliesTo reports whether the action applies to the named device.
 func (a *Act) AppliesTo(device string) bool { return emptyOrContains(a.On, device) }
 
-// Alerts says which ones set an act off.
+// Alerts selects the alerts that trigger an action.
 type Alerts struct {
-	Level                        int // and graver
+	Level                        int // this level or a more severe one
 	Count                        int
 	Detectors, Rules, Categories []string
 }
 
-// RuleAlertOnly is the rule of alerts on an indicator that only one other site has reported. Nothing acts on them automatically.
+// RuleAlertOnly is the rule of alerts on an indicator that only one other site has reported. They never trigger an
+// automatic action.
 const RuleAlertOnly = "intel-unconfirmed"
 
-// Matches judges a group of alerts.
+// Matches reports whether an alert group with these properties triggers the action.
 func (a *Alerts) Matches(level int, count uint64, detector, rule, category string) bool {
 	return rule != RuleAlertOnly && level <= a.Level && count >= uint64(a.Count) && emptyOrContains(a.Detectors, detector) && emptyOrContains(a.Rules, rule) && emptyOrContains(a.Categories, category)
 }
@@ -85,7 +86,7 @@ func (r *reader) responseRules(n *node) {
 	}
 }
 
-// stepAct reads the act of a step.
+// stepAct reads the response action of a procedure step.
 func (r *reader) stepAct(n *node, p *Procedure, number int) *Act {
 	a := &Act{ID: p.ID + "/" + strconv.Itoa(number), Source: Source{Clause: StepClause(p.Clause, number), at: n}}
 	r.act(n, a, []handler{{"until", func(n *node) { a.Until = r.intBetween(n, number+1, len(p.at.get("steps").items())) }}})
@@ -149,7 +150,7 @@ func (r *reader) intBetween(n *node, low, high int) int {
 
 var durationPattern = regexp.MustCompile(`^([1-9]\d{0,3}) ?(秒|分钟|小时|天)$`)
 
-// duration reads a time that no calendar has a say in.
+// duration reads a fixed duration, which does not depend on the calendar.
 func (r *reader) duration(n *node) (d time.Duration) {
 	if m := durationPattern.FindStringSubmatch(n.text); m != nil {
 		count, _ := strconv.Atoi(m[1]) // four digits

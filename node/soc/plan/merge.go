@@ -4,7 +4,8 @@ import (
 	"slices"
 )
 
-// expandRows writes out rules that share what stands beside their rows: each row becomes a rule of its own.
+// expandRows returns the rules in n. A rule with a "rows" key expands to one rule for each row, which inherits the
+// rule's other keys.
 func expandRows(n *node) []*node {
 	var all []*node
 	for _, rule := range n.items() {
@@ -26,7 +27,7 @@ func expandRows(n *node) []*node {
 	return all
 }
 
-// withoutRules leaves out the rules with some ids.
+// withoutRules returns n without the rules that have one of the ids.
 func withoutRules(n *node, ids []string) *node {
 	if !n.isList || len(ids) == 0 {
 		return n
@@ -39,8 +40,9 @@ func withoutRules(n *node, ids []string) *node {
 	return &remaining
 }
 
-// mergeNodes puts a plan's own words and rules over those it took. A rule with the same id takes the place of the other; a new one stands before them, since
-// of several that fit the first one counts. Answers to a question are not added up: a plan that asks it anew says all of them.
+// mergeNodes overlays a plan's own terms and rules on those inherited from its base. A rule replaces the one with the
+// same id. The plan's own rules come first, since the first match wins. The values of a fact are not merged: a plan
+// that redefines a fact lists all of them.
 func mergeNodes(base, own *node, chapter string) *node {
 	merged := *own
 	switch {
@@ -66,7 +68,7 @@ func mergeNodes(base, own *node, chapter string) *node {
 			return id != nil && slices.ContainsFunc(mine, func(o *node) bool { i := o.get("id"); return i != nil && i.text == id.text })
 		})
 		merged.list = slices.Concat(mine, remaining)
-		if chapter == "flow" { // there the last one counts
+		if chapter == "flow" { // in flow, the last match wins
 			merged.list = slices.Concat(remaining, mine)
 		}
 	}

@@ -5,34 +5,35 @@ import (
 	"time"
 )
 
-// Notify says who is told of what, and how. What is empty is left to the program.
+// Notify defines the recipients and channels of notifications. Empty fields take the program's defaults.
 type Notify struct {
 	Channels              []string // for messages without a rule
 	Rules                 []NotifyRule
 	Ring                  time.Duration // how long an urgent call waits for a confirmation
 	Then                  []string      // the posts that are called next, in this order
-	QuietFrom, QuietUntil string        // 22:00
+	QuietFrom, QuietUntil string        // such as 22:00
 	ClocksBreakQuiet      bool
 	Standing, Emergency   []string // the roles in charge of an incident: before and after a response, and during it
 
-	// Problems are the mistakes in this chapter of the plan's own text. Earlier releases did not read it, and their plans must still open, so a mistake
-	// costs only the value in which it stands.
+	// Problems are the errors in this chapter of the plan's own text. Plans written for releases that ignored the
+	// chapter must still open, so an error discards only the value that contains it.
 	Problems Problems
 }
 
-// NotifyRule is for alerts of some severities, for a moment of a deadline, or for the news of a kind of case.
+// NotifyRule routes the notifications for alerts of some severities, for a stage of a deadline, or for updates to a
+// kind of case.
 type NotifyRule struct {
 	For        string
 	Severities []int  // 1 critical to 4 low
-	Left       string // HalfLeft, NoneLeft, or both
+	Left       string // HalfLeft, NoneLeft, or empty for both
 	Posts      []string
 	Roles      []string
 	Via        []string
-	Ticket     time.Duration // after which alerts that nobody has taken become a ticket
+	Ticket     time.Duration // delay after which unclaimed alerts become a ticket
 	Source
 }
 
-// Words of the chapter that others look for.
+// Terms of the notify chapter that the program looks for.
 const (
 	ForAlert = "alert"
 	ForClock = "clock"
@@ -41,7 +42,7 @@ const (
 	ViaInbox = "inbox"
 	ViaChat  = "instant message"
 
-	postOwner  = "handler"     // always told
+	postOwner  = "handler"     // always notified
 	postParent = "parent duty" // the site above calls its own duty room
 )
 
@@ -52,7 +53,8 @@ var (
 	severities     = []Word{{"危急", "critical"}, {"高危", "high"}, {"中危", "medium"}, {"低危", "low"}}
 )
 
-// MatchingRules returns the rules for a kind of message. severity is that of an alert, and left the moment of a deadline.
+// MatchingRules returns the rules for a kind of message. severity applies to alerts, and left is the stage of a
+// deadline.
 func (n *Notify) MatchingRules(kind string, severity int, left string) []NotifyRule {
 	return slices.DeleteFunc(slices.Clone(n.Rules), func(r NotifyRule) bool {
 		return r.For != kind || r.Severities != nil && !slices.Contains(r.Severities, severity) || r.Left != "" && r.Left != left
@@ -87,7 +89,7 @@ func (r *reader) notify(n *node) {
 		{"standing", func(n *node) { out.Standing = uniqueNonEmpty(own.role(n)) }},
 		{"emergency", func(n *node) { out.Emergency = uniqueNonEmpty(own.role(n)) }},
 	})
-	// A plan may take the chapter without the roles that it names.
+	// A plan may inherit this chapter without the roles that it names, so problems in inherited text are dropped.
 	out.Problems = slices.DeleteFunc(sortProblems(own.problems), func(p Problem) bool { return p.File != r.plan.root.file })
 }
 
@@ -118,13 +120,13 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 	if (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert || rule.Left != "" && rule.For != ForClock || rule.Ticket != 0 && rule.Severities == nil {
 		r.addProblem(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")
 	}
-	if len(r.problems) > before { // half of a rule would fit more than was meant
+	if len(r.problems) > before { // a partly read rule would match more than intended
 		return NotifyRule{}
 	}
 	return rule
 }
 
-// choices reads a list of some fixed words, without those that are none of them.
+// choices reads a list of terms, and drops those that are not among words.
 func (r *reader) choices(n *node, words []Word) (all []string) {
 	for _, i := range n.items() {
 		all = append(all, r.choice(i, words...))
@@ -132,7 +134,7 @@ func (r *reader) choices(n *node, words []Word) (all []string) {
 	return uniqueNonEmpty(all)
 }
 
-// uniqueNonEmpty leaves out empty and repeated names.
+// uniqueNonEmpty returns names without empty and repeated entries.
 func uniqueNonEmpty(names []string) (all []string) {
 	for _, name := range names {
 		if name != "" && !slices.Contains(all, name) {

@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// Word is one term of a plan: what people read, and the name that is stored.
+// Word is a term of a plan: ZH is displayed, and EN is the name that is stored.
 type Word struct {
 	ZH, EN string
 }
 
-// Level is how grave something is: 1 is the gravest, 0 is none.
+// Level is a severity: 1 is the most severe, and 0 means none.
 type Level int
 
 // Plan is an emergency plan.
@@ -19,7 +19,7 @@ type Plan struct {
 	ID      string
 	Name    Word
 	Version int
-	Zone    *time.Location // a fixed difference: every node must count alike
+	Zone    *time.Location // a fixed offset, so that all nodes compute the same deadlines
 	BasedOn string
 
 	Roles      []Role
@@ -39,14 +39,14 @@ type Plan struct {
 	Registers  []RecordList
 	Notify     Notify
 	Texts      []Text
-	Alarm      Span // when a clock without a number turns red
-	SignWithin Span // how long the signature under an approval by telephone may take
+	Alarm      Span // when a deadline without a number turns red
+	SignWithin Span // time allowed for signing an approval given by telephone
 
-	Document []byte // as written
+	Document []byte // the source text
 
 	fixed, tighten []string
-	root           *node                        // as written, with what was taken from the plan it is based on
-	words          map[string]map[string]string // chapter, Chinese word: English name
+	root           *node                        // syntax tree, merged with the chapters inherited from the base plan
+	words          map[string]map[string]string // English names, by chapter and Chinese term
 }
 
 // Role is an office or a kind of unit.
@@ -55,25 +55,26 @@ type Role struct {
 	Tier string // here, up1, up2 …, units, outside
 }
 
-// IsUnitKind tells that a role is a kind of unit, each of which owes its own.
+// IsUnitKind reports whether the role stands for a kind of unit. Each such unit must meet the role's obligations
+// separately.
 func (r Role) IsUnitKind() bool { return r.Tier == tierUnits }
 
 const tierUnits = "units"
 
 // Roles to which the program gives a meaning.
 const (
-	NoticeApprover = "notice approver" // approves a ticket's notice only where somebody holds the role, so it is never vacant
+	NoticeApprover = "notice approver" // approves a ticket's notice only if the role is assigned, so it never counts as vacant
 	AllUnits       = "units concerned" // every unit of the directory
 )
 
-// Fact is a question that grading asks.
+// Fact is an input to grading, which the user answers for each case.
 type Fact struct {
 	Word
 	Kind   FactKind
-	Values []Word // of a choice
+	Values []Word // for FactChoice
 }
 
-// FactKind says how a fact is answered.
+// FactKind is the type of a fact's value.
 type FactKind string
 
 // Kinds of facts.
@@ -83,16 +84,16 @@ const (
 	FactNumber FactKind = "number"    // 数
 )
 
-// Class is a class of incidents, with its letters in LD/T 04-2022.
+// Class is a class of incidents, with its letter codes from LD/T 04-2022.
 type Class struct {
 	Word
-	Group     Word // the class above it
+	Group     Word // the parent class
 	Code, Sub string
 }
 
-// Levels says how bad an incident is.
+// Levels defines the severity levels of incidents and how they are decided.
 type Levels struct {
-	Names        []LevelName // from the gravest down
+	Names        []LevelName // most severe first
 	DecidedBy    []Pattern
 	UntilDecided Level
 	Tables       []Table
@@ -104,10 +105,10 @@ type LevelName struct {
 	Word
 }
 
-// Table gives the level of the first row that fits.
+// Table is a decision table. The first matching row gives the level.
 type Table []Row
 
-// Row of a decision table.
+// Row is a row of a decision table.
 type Row struct {
 	Level Level
 	If    []Cond
@@ -115,34 +116,35 @@ type Row struct {
 	Source
 }
 
-// Source says what a rule rests on: a clause, a reading of an unclear one, or on no text at all.
+// Source records the basis of a rule: a Clause of a regulation, a Reading (interpretation) of an unclear clause, or a
+// Product decision that rests on no text.
 type Source struct {
 	Clause, Reading string
 	Product         string
 	at              *node
 }
 
-// Cond asks for one of some values, or for a number that is reached.
+// Cond is a condition: the value of Key is one of In, or is a number of at least Least.
 type Cond struct {
 	Key   string
 	In    []string
-	Least int // with In empty
+	Least int // minimum, used if In is empty
 }
 
-// Pattern fits events of a kind.
+// Pattern matches events of one kind that meet the conditions in Where.
 type Pattern struct {
 	Event string
 	Where []Cond
 }
 
-// Clock says who owes what to whom by when.
+// Clock is a deadline rule: an obligation of some roles towards others, with a time limit that an event starts.
 type Clock struct {
 	ID        string
 	What      Word
 	After     []Pattern
-	Done      []Pattern // none: the report
-	Until     []Pattern // ends it for good
-	From, To  []string  // roles; each of From owes its own
+	Done      []Pattern // events that fulfil it; empty means a report
+	Until     []Pattern // events that end it permanently
+	From, To  []string  // roles; each of From has its own deadline
 	Any       bool      // one of To is enough
 	Via       string
 	Within    Span
@@ -155,25 +157,25 @@ type Clock struct {
 	SetBy     []Pattern
 	PauseFrom []Pattern
 	PauseTo   []Pattern
-	Tell      []string // who is told by itself when it runs out
-	Procedure string   // whose clock it is
+	Tell      []string // roles notified automatically when it expires
+	Procedure string   // ID of the procedure that it belongs to
 	Source
 }
 
-// Extend says who may lengthen a clock.
+// Extend defines which roles may extend a deadline, and whether they must give a reason.
 type Extend struct {
 	Reason bool
 	By     []string
 }
 
-// Gate says what may not happen yet, or not by you.
+// Gate is a precondition on events: the earlier events, facts, role or reason that they require.
 type Gate struct {
 	For       []Pattern
-	After     []Pattern // it stands only after one of these
-	Since     []Pattern // each of these undoes the events that it needs
+	After     []Pattern // the gate applies only after one of these
+	Since     []Pattern // each of these invalidates earlier events that satisfied it
 	Levels    []Level
 	Needs     []Need   // all of them
-	NeedsAny  [][]Need // all of one of these
+	NeedsAny  [][]Need // all needs of any one list
 	By        []string
 	Reason    bool
 	Say       Word
@@ -189,48 +191,48 @@ type Need struct {
 	Word
 }
 
-// State is what a case is in after an event.
+// State gives the state of a case after one of the events in After.
 type State struct {
 	After []Pattern
 	State Word
 	Next  Word
 }
 
-// Chain is signed from top to bottom.
+// Chain is an approval chain. Its steps are signed in order.
 type Chain struct {
-	Subject Word // what is asked for; "" for warnings
+	Subject Word // the action to approve; "" for warnings
 	Event   string
 	Levels  []Level
 	If      []Cond
 	Steps   []Sign
-	Then    []Sign // what the signatures allow
+	Then    []Sign // events allowed once all steps are signed
 	Source
 }
 
-// Sign is one step of a chain.
+// Sign is one step of an approval chain: an event, and the role that performs it.
 type Sign struct {
 	Event Word
 	Who   string
 }
 
-// Warning says who issues which colour.
+// Warning defines the warning colours, and the roles that issue each.
 type Warning struct {
-	Colours []Colour // from the gravest down
+	Colours []Colour // most severe first
 	Tables  []Table
 	Chains  []Chain // Levels are those of the colours
-	Remind  Span    // of who has not confirmed
+	Remind  Span    // when to remind of recipients that have not confirmed
 }
 
-// Colour of a warning.
+// Colour is the colour of a warning, with its level.
 type Colour struct {
 	Word
 	Level Level
 }
 
-// Task opens in every site below.
+// Task is a list of duties that opens in every site below.
 type Task struct {
 	After, Until []Pattern
-	During       string // a mode
+	During       string // a mode, such as a key period
 	Levels       []Level
 	Do           []Word
 	Source
@@ -246,47 +248,47 @@ type Procedure struct {
 	Source
 }
 
-// Step of a procedure.
+// Step is a step of a procedure.
 type Step struct {
 	Do  Word
 	May bool
 	By  []string
-	Act *Act // what devices do when it is ticked off
+	Act *Act // response action triggered when the step is completed
 }
 
-// Form names the fields that an event must bring.
+// Form lists the fields that an event must include.
 type Form struct {
 	Word
 	For     []Pattern
 	Fields  []FormItem
-	Approve []Sign // before it leaves the site, in this order
+	Approve []Sign // approvals needed before it leaves the site, in order
 	Source
 }
 
-// FormItem of a form, and where it is filled from.
+// FormItem is a field of a form, and the source from which it is filled.
 type FormItem struct {
 	Name, From string
 }
 
-// RecordList is a list that is kept, with its clock.
+// RecordList is a register: a list of records that a site must keep, with its deadline.
 type RecordList struct {
 	ID       string
 	What     Word
-	Done     []Pattern // none: a new record
+	Done     []Pattern // events that fulfil it; empty means a new record
 	From, To []string
-	Every    Span   // from the last time on
-	Each     Period // once in each
-	Before   string // its last day: MM-DD of a year, a day of the next month
+	Every    Span   // interval since it was last fulfilled
+	Each     Period // due once in each period
+	Before   string // due day: MM-DD for a year, or a day of the next month
 	During   string
 	Fields   []string
-	Expires  string // the field with the day on which a record runs out
-	Lasts    Span   // or, without such a day, how long it holds from its last change on
-	Settled  string // the field that ends a record's clock once it is filled
+	Expires  string // the field that holds a record's expiry date
+	Lasts    Span   // without an expiry date, validity since the last change
+	Settled  string // the field that ends a record's deadline once it is filled
 	RecordRules
 	Source
 }
 
-// Period is one that the calendar counts.
+// Period is a calendar period.
 type Period string
 
 // Periods.
@@ -296,12 +298,12 @@ const (
 	EachYear  Period = "year"
 )
 
-// Text of a paper, with {fields}.
+// Text is the template of an official document, with {fields} as placeholders.
 type Text struct {
 	Form, Body string
 }
 
-// Level returns the level that a key (III) stands for.
+// Level looks up a level by its key, such as III, or by its name.
 func (p *Plan) Level(key string) (Level, bool) {
 	for i, n := range p.Levels.Names {
 		if n.Key == key || n.ZH == key || n.EN == key || normalizeRoman(key) == n.Key {
@@ -311,7 +313,7 @@ func (p *Plan) Level(key string) (Level, bool) {
 	return 0, false
 }
 
-// LevelKey is how a level is printed; "" for none.
+// LevelKey returns the printed key of a level, or "" for none.
 func (p *Plan) LevelKey(l Level) string {
 	if l < 1 || int(l) > len(p.Levels.Names) {
 		return ""
@@ -319,7 +321,7 @@ func (p *Plan) LevelKey(l Level) string {
 	return p.Levels.Names[l-1].Key
 }
 
-// normalizeRoman turns the single characters for Roman numerals into letters.
+// normalizeRoman converts the Unicode characters for Roman numerals to ASCII letters.
 func normalizeRoman(key string) string {
 	switch key {
 	case "Ⅰ":
@@ -334,7 +336,7 @@ func normalizeRoman(key string) string {
 	return key
 }
 
-// Role returns the role of a name, in either language.
+// Role looks up a role by its Chinese or English name.
 func (p *Plan) Role(name string) (Role, bool) {
 	for _, r := range p.Roles {
 		if r.EN == name || r.ZH == name {
@@ -344,7 +346,7 @@ func (p *Plan) Role(name string) (Role, bool) {
 	return Role{}, false
 }
 
-// Class returns the class of incidents of a name.
+// Class looks up a class of incidents by its Chinese or English name.
 func (p *Plan) Class(name string) (Class, bool) {
 	i := slices.IndexFunc(p.Classes, func(c Class) bool { return c.ZH == name || c.EN == name })
 	if i < 0 {
@@ -353,7 +355,7 @@ func (p *Plan) Class(name string) (Class, bool) {
 	return p.Classes[i], true
 }
 
-// Fact returns a question by its name.
+// Fact looks up a fact by its Chinese or English name.
 func (p *Plan) Fact(name string) (Fact, bool) {
 	i := slices.IndexFunc(p.Facts, func(f Fact) bool { return f.EN == name || f.ZH == name })
 	if i < 0 {
@@ -362,7 +364,8 @@ func (p *Plan) Fact(name string) (Fact, bool) {
 	return p.Facts[i], true
 }
 
-// StoredName returns the stored name of a word of some chapter, which may already be one.
+// StoredName returns the stored English name for a Chinese term or an alias in a chapter. Any other word is returned
+// unchanged.
 func (p *Plan) StoredName(chapter, word string) string {
 	if en, ok := p.words[chapter][word]; ok {
 		return en
@@ -375,7 +378,7 @@ func (p *Plan) StoredName(chapter, word string) string {
 	return word
 }
 
-// ChineseName returns what people read for a stored name of some chapter.
+// ChineseName returns the Chinese term for a stored name in a chapter, or name itself if there is none.
 func (p *Plan) ChineseName(chapter, name string) string {
 	found := ""
 	for zh, en := range p.words[chapter] {

@@ -10,19 +10,19 @@ import (
 	"time"
 )
 
-// languageVersion is the newest way of writing a plan that this program reads.
+// languageVersion is the newest version of the plan language that this program reads.
 const languageVersion = 1
 
-// Resolver finds the plan that another is based on.
+// Resolver looks up a base plan by its id.
 type Resolver func(id string) (*Plan, error)
 
-// reader turns a document into a plan, and gathers everything that is wrong with it.
+// reader converts a document into a plan, and collects all its problems.
 type reader struct {
 	plan     *Plan
 	problems Problems
 }
 
-// Read reads a plan and checks it whole. The error is Problems, each with its place.
+// Read parses and validates a plan. The error is of type Problems, which gives the position of each problem.
 func Read(file string, text []byte, resolve Resolver) (*Plan, error) {
 	root, err := parse(file, text)
 	if err != nil {
@@ -49,7 +49,8 @@ type handler struct {
 	read func(*node)
 }
 
-// chapters are read in this order, wherever they stand: rules use the words that the first ones define.
+// chapters returns the handlers of the top-level keys. They run in this order, regardless of the order in the file,
+// because rules use the terms that the first chapters define.
 func (r *reader) chapters() []handler {
 	p := r.plan
 	ignore := func(*node) {}
@@ -124,7 +125,7 @@ func (r *reader) object(n *node, what string, known []handler) {
 	}
 }
 
-// requireKeys names the members that a rule cannot do without.
+// requireKeys adds a problem for each of the keys that rule lacks.
 func (r *reader) requireKeys(rule *node, what string, keys ...string) {
 	for _, key := range keys {
 		if rule.get(key) == nil {
@@ -174,14 +175,14 @@ func (r *reader) boolean(n *node) bool {
 func (r *reader) zone(n *node) {
 	at, err := time.Parse("-07:00", r.text(n))
 	_, offset := at.Zone()
-	if err != nil || max(offset, -offset) >= 24*60*60 { // no time could be written with it
+	if err != nil || max(offset, -offset) >= 24*60*60 { // times with such an offset cannot be serialized
 		r.addProblem(n, "%q is no fixed difference; write \"+08:00\". Names of zones are not taken: their rules differ between machines", n.text)
 		return
 	}
 	r.plan.Zone = time.FixedZone(n.text, offset)
 }
 
-// word reads "中文 | English", or 中文 where the word was defined above.
+// word reads a definition, "中文 | English", or just 中文 if the term is already defined.
 func (r *reader) word(chapter string, n *node) Word {
 	zh, en, defines := strings.Cut(r.text(n), "|")
 	w := Word{strings.TrimSpace(zh), strings.TrimSpace(en)}
@@ -212,7 +213,7 @@ func (r *reader) word(chapter string, n *node) Word {
 	return w
 }
 
-// Chapters of words that others look up.
+// Chapters (namespaces) of terms that other code looks up.
 const (
 	chapterRole  = "role"
 	chapterEvent = "event"
@@ -223,10 +224,11 @@ const (
 	chapterMode  = "mode"
 	chapterDue   = "due"
 	chapterClock = "clock"
-	chapterAlias = "alias" // a second English name of a word of any chapter
+	chapterAlias = "alias" // a second English name for a term of any chapter
 )
 
-// uniqueNameChapters are the chapters in which one English name stands for one Chinese word: events and offices are stored by it.
+// uniqueNameChapters are the chapters in which an English name may belong to only one Chinese term, because events and
+// roles are stored by that name.
 var uniqueNameChapters = []string{chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock, chapterAlias}
 
 func isASCII(s string) bool {
@@ -252,7 +254,7 @@ func (r *reader) roles(n *node) {
 	}
 }
 
-// role reads offices that the plan has.
+// role reads a list of roles that the plan defines, and returns their English names.
 func (r *reader) role(n *node) []string {
 	var all []string
 	for _, i := range n.items() {
@@ -298,7 +300,7 @@ func (r *reader) source(rule *node, s *Source) []handler {
 	}
 }
 
-// inherit puts the chapters of another plan under those of this one.
+// inherit merges the chapters that the plan takes from its base plan into its own.
 func (r *reader) inherit(resolve Resolver) error {
 	root := r.plan.root
 	from := root.get("based_on")
@@ -340,7 +342,7 @@ func (r *reader) inherit(resolve Resolver) error {
 	return errors.Join(errs...)
 }
 
-// nonInheritedChapters are never taken from another plan.
+// nonInheritedChapters are left out when a plan takes "all" chapters of its base plan.
 var nonInheritedChapters = []string{"id", "language", "plan", "version", "based_on", "take", "drop", "fixed", "tighten"}
 
 func (n *node) orEmpty() *node {
@@ -350,7 +352,7 @@ func (n *node) orEmpty() *node {
 	return n
 }
 
-// String is where a node stands.
+// String returns the node's position as file:line:column.
 func (n *node) String() string { return fmt.Sprintf("%s:%d:%d", n.file, n.line, n.column) }
 
 func (p Problem) Error() string { return p.String() }

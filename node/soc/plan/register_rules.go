@@ -6,80 +6,83 @@ import (
 	"sync"
 )
 
-// RecordRules say what the records of a register hold, and what follows from them.
+// RecordRules define the contents of a register's records, and the deadlines, approvals and summaries derived from
+// them.
 type RecordRules struct {
 	Key       []string // a new record replaces the one that has the same values in these fields
 	Required  []string
 	Checklist []string // shown as missing while they are empty
 	Columns   []Column
 	Deadlines []Deadline
-	Approval  bool // somebody else approves each version, once it has its checklist and its Needs
+	Approval  bool // another user approves each version, once it meets Checklist and Needs
 	Needs     []Requirement
 	Sums      []Sum
 	Escalate  []Escalation
 	Attach    []Attachment
 	Units     []string // the fields that a unit's user may write, in the unit's own records
-	FilesPlan bool     // each record takes the plan in force to the sites above
+	FilesPlan bool     // each record sends the current plan to the sites above
 }
 
 // Kinds of columns.
 const (
 	ColumnNumber    = "number"
 	ColumnDate      = "date"    // a day, or a day with a time
-	ColumnAddress   = "address" // or a network
+	ColumnAddress   = "address" // an IP address or a network
 	ColumnUnit      = "unit"
 	ColumnChoice    = "choice"
-	ColumnSuggested = "suggested" // any text
+	ColumnSuggested = "suggested" // any text, with suggested values
 	ColumnReference = "reference" // a value of another register
 )
 
-// Column says what a field takes.
+// Column defines the type of a field.
 type Column struct {
 	Field, Kind     string
 	Values          []string
-	Register, Other string // of a reference: the register and its field
+	Register, Other string // for ColumnReference: the register and its field
 }
 
-// Deadline runs from the time in one field until another is filled. Without Fill it runs until After is moved on.
+// Deadline runs from the time in the field After until the field Fill is filled. Without Fill, it runs until After is
+// set to a later time.
 type Deadline struct {
 	After, Fill string
 	Within      Span
 }
 
-// Match holds for a record whose fields each have one of the values.
+// Match is a set of conditions, all of which a record's fields must meet.
 type Match []Cond
 
-// Holds tells whether a record matches.
+// Holds reports whether a record's fields meet all conditions.
 func (m Match) Holds(fields map[string]string) bool {
 	return !slices.ContainsFunc(m, func(c Cond) bool { return !c.Holds(fields[c.Key]) })
 }
 
-// Requirement is what the records that match If need before they are approved.
+// Requirement is a precondition for approving the records that match If: they must match Is, and have the fields in
+// Filled.
 type Requirement struct {
 	If, Is Match
 	Filled []string
 }
 
-// Sum counts records by one field, with the mean and maximum of another.
+// Sum counts records grouped by the field By, with the mean and maximum of the field Of.
 type Sum struct {
 	By, Of string
-	Above  int // what the maximum of each group must exceed; 0: nothing
+	Above  int // threshold that each group's maximum must exceed; 0 for none
 }
 
-// Escalation tells the first of To when a record is overdue, and the next after each further Every.
+// Escalation notifies the first of To when a record is overdue, and the next one after each further interval of Every.
 type Escalation struct {
 	Name  string
 	Every Span
 	To    []string // roles of the plan, or titles
 }
 
-// Attachment puts the matching records into some kinds of periodic report.
+// Attachment includes the matching records in some kinds of periodic report.
 type Attachment struct {
 	To []string
 	If Match
 }
 
-// Column returns what a field takes. Its Kind is empty for plain text.
+// Column returns the definition of a field. Its Kind is empty for plain text.
 func (r *RecordRules) Column(field string) Column {
 	if i := slices.IndexFunc(r.Columns, func(c Column) bool { return c.Field == field }); i >= 0 {
 		return r.Columns[i]
@@ -87,7 +90,7 @@ func (r *RecordRules) Column(field string) Column {
 	return Column{Field: field}
 }
 
-// UnitField is the field that says whose a record is; "" when there is none.
+// UnitField returns the field that names the unit that owns a record, or "" if there is none.
 func (r *RecordRules) UnitField() string {
 	if i := slices.IndexFunc(r.Columns, func(c Column) bool { return c.Kind == ColumnUnit }); i >= 0 {
 		return r.Columns[i].Field
@@ -142,7 +145,7 @@ func (r *rulesReader) fields(n *node) (all []string) {
 	return all
 }
 
-// typedField reads a field that must be a column of one kind.
+// typedField reads the name of a field that must be a column of the given kind.
 func (r *rulesReader) typedField(n *node, kind, word string) string {
 	if r.rules.Column(n.text).Kind != kind {
 		r.addProblem(n, "%s must stand under columns as %s", n.text, word)
@@ -176,7 +179,7 @@ func (r *rulesReader) column(field string, n *node) {
 	r.rules.Columns = append(r.rules.Columns, c)
 }
 
-// numericSpan reads a span with a number.
+// numericSpan reads a span that must have a number other than zero.
 func (r *rulesReader) numericSpan(n *node) Span {
 	s, ok := readSpan(r.text(n))
 	if !ok || s.N == 0 {
@@ -258,13 +261,14 @@ func (r *rulesReader) attach(n *node) {
 	}
 }
 
-// unknownFields returns where the rules name a field that a register has not.
+// unknownFields returns the references to fields that the register does not have.
 func (r *rulesReader) unknownFields(g *RecordList) []*node {
 	return slices.DeleteFunc(slices.Clone(r.fieldRefs), func(n *node) bool { return slices.Contains(g.Fields, n.text) })
 }
 
-// builtinRules are those of the shipped registers, by id. They stand outside the plan's text, which travels with each case: release e345e9c0 refuses a
-// plan with a key that it does not know, and would lose the cases of every site below it.
+// builtinRules returns the rules of the shipped registers, by id. They are kept outside the plan's text, which is sent
+// with each case, because release e345e9c0 rejects a plan with an unknown key, and would lose the cases of every site
+// below it.
 var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 	const file = "plans/register-rules.yml"
 	text, err := files.ReadFile(file)

@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// eventKeys are what an event may say of itself besides the facts of the plan.
+// eventKeys are the attributes that an event may have besides the plan's facts.
 var eventKeys = []string{"by", "to", "via", "subject", "level", "result", "outcome", "change", "step", "form", "colour", "reason"}
 
-// patterns reads events: 核实, [核实, 重新定级], {报告: {to: 市网安办}}.
+// patterns reads event patterns, such as 核实, [核实, 重新定级] or {报告: {to: 市网安办}}.
 func (r *reader) patterns(n *node) []Pattern {
 	var all []Pattern
 	for _, i := range n.items() {
@@ -34,7 +34,7 @@ func (r *reader) event(n *node) string {
 	return r.plan.Events[i].EN
 }
 
-// conds reads what must hold: {影响对象: [关键信息基础设施], 重要系统家数: ">=2"}.
+// conds reads conditions, such as {影响对象: [关键信息基础设施], 重要系统家数: ">=2"}.
 func (r *reader) conds(n *node) []Cond {
 	var all []Cond
 	if !n.isMap {
@@ -125,7 +125,7 @@ func (r *reader) builtinKeyValues(c *Cond, m member) {
 	}
 }
 
-// Changes of a level.
+// Directions in which a level changes.
 const (
 	Up   = "up"
 	Down = "down"

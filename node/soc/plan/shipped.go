@@ -16,7 +16,7 @@ var files embed.FS
 
 // Shipped lists the plans that come with the program.
 func Shipped() []string {
-	entries, _ := files.ReadDir("plans") // embedded: it is there
+	entries, _ := files.ReadDir("plans") // cannot fail: the directory is embedded
 	var ids []string
 	for _, e := range entries {
 		if id, ok := strings.CutSuffix(e.Name(), ".yaml"); ok {
@@ -36,20 +36,20 @@ func Load(id string) (*Plan, error) {
 	return Read(id+".yaml", text, Load)
 }
 
-// ShippedText returns one as it is written.
+// ShippedText returns the source text of a plan that comes with the program.
 func ShippedText(id string) ([]byte, error) {
 	text, err := files.ReadFile(path.Join("plans", id+".yaml"))
 	if err != nil {
 		return nil, fmt.Errorf("there is no plan %q; with the program come %s", id, strings.Join(Shipped(), ", "))
 	}
-	// A plan's registers may stand in a file of their own. Users get one text.
+	// A plan's registers may be in a separate file. Users get a single text.
 	if registers, err := files.ReadFile(path.Join("plans", id+".registers.yml")); err == nil {
 		text = slices.Concat(text, []byte("\n"), registers)
 	}
 	return text, nil
 }
 
-// Holidays is the calendar that comes with the program: the days that the State Council's notices name.
+// Holidays returns the built-in calendar, which holds the days listed in the State Council's notices.
 func Holidays() (*Calendar, error) {
 	text, err := files.ReadFile("plans/workdays.csv")
 	if err != nil {
@@ -58,7 +58,8 @@ func Holidays() (*Calendar, error) {
 	return ReadCalendar("workdays.csv", bytes.NewReader(text))
 }
 
-// Open reads a plan from a file, or one that comes with the program by its id. What a file is based on is looked for beside it first.
+// Open reads a plan from a file, or a built-in plan by its id. The base plan of a file is looked for in the same
+// directory first.
 func Open(name string) (*Plan, error) {
 	if !strings.ContainsAny(name, "./") {
 		return Load(name)
@@ -66,7 +67,7 @@ func Open(name string) (*Plan, error) {
 	return open(name, 0)
 }
 
-// maxBaseDepth is how many plans may stand on one another.
+// maxBaseDepth limits the length of a chain of base plans.
 const maxBaseDepth = 4
 
 func open(file string, depth int) (*Plan, error) {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Unit in which a span is counted.
+// Unit is the unit of a Span.
 type Unit string
 
 // Units.
@@ -20,14 +20,14 @@ const (
 	Years    Unit = "years"
 )
 
-// Span is how long something may take: a number, or a word where none is printed. The zero Span is none.
+// Span is a time limit: a number of units, or a term if the plan gives no number. The zero Span means no limit is set.
 type Span struct {
 	N    int
 	Unit Unit
 	Word string // at once, promptly …
 }
 
-// IsZero tells that there is none.
+// IsZero reports whether the span is unset.
 func (s Span) IsZero() bool { return s == Span{} }
 
 func (s Span) String() string {
@@ -37,7 +37,7 @@ func (s Span) String() string {
 	return fmt.Sprintf("%d %s", s.N, s.Unit)
 }
 
-// Dated tells that the span ends with a day, not at an hour.
+// Dated reports whether the span ends at the end of a day rather than at an exact time.
 func (s Span) Dated() bool {
 	return s.Unit == Days || s.Unit == Workdays || s.Unit == Months || s.Unit == Years
 }
@@ -47,7 +47,7 @@ const maxYears = 999
 
 var spanPattern = regexp.MustCompile(`^(\d{1,4}) ?(分钟|小时|天|日|个工作日|工作日|个月|月|年)$`)
 
-// readSpan reads 20分钟, 7个工作日, 1年; everything else is a word.
+// readSpan parses a numeric span, such as 20分钟, 7个工作日 or 1年. It returns false for any other text.
 func readSpan(text string) (Span, bool) {
 	m := spanPattern.FindStringSubmatch(text)
 	if m == nil {
@@ -60,7 +60,8 @@ func readSpan(text string) (Span, bool) {
 	return Span{N: n, Unit: units[m[2]]}, err == nil && (units[m[2]] != Years || n <= maxYears)
 }
 
-// shorterThan compares two spans of a plan: a number is shorter than a word, and working days are at least as long as days.
+// longerThan reports whether s is longer than o. AtOnce is the shortest span, and any other term is longer than every
+// number. Five working days count as seven days.
 func (s Span) longerThan(o Span) bool {
 	length := func(s Span) time.Duration {
 		day := 24 * time.Hour
@@ -86,5 +87,5 @@ func (s Span) longerThan(o Span) bool {
 	return length(s) > length(o)
 }
 
-// AtOnce is the name of 立即, where no number is printed.
+// AtOnce is the stored name of 立即, a time limit without a number.
 const AtOnce = "at once"

@@ -15,11 +15,11 @@ import (
 // Limits of one document.
 const (
 	maxFileSize = 4 << 20 // bytes
-	maxDepth    = 24      // of YAML within YAML
+	maxDepth    = 24      // levels of YAML nesting
 	maxNodes    = 1 << 17
 )
 
-// Problem is something wrong with a plan, and where.
+// Problem is an error in a plan, with its position.
 type Problem struct {
 	File         string
 	Line, Column int
@@ -30,7 +30,7 @@ func (p Problem) String() string {
 	return fmt.Sprintf("%s:%d:%d: %s", p.File, p.Line, p.Column, p.What)
 }
 
-// Problems is everything that is wrong with a plan, in the order of its text.
+// Problems lists all errors in a plan, in the order of its text.
 type Problems []Problem
 
 func (p Problems) Error() string {
@@ -41,19 +41,19 @@ func (p Problems) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// node is a piece of the document with its place.
+// node is a YAML value with its position.
 type node struct {
 	file         string
 	line, column int
 	text         string // of a scalar
-	isScalar     bool   // a scalar
+	isScalar     bool
 	list         []*node
 	isList       bool
 	keys         []member
 	isMap        bool
 }
 
-// member is a pair of a map, in the order of the text.
+// member is a key and value of a map. Members keep the order of the text.
 type member struct {
 	key   *node
 	value *node
@@ -70,7 +70,7 @@ func (n *node) get(key string) *node {
 	return nil
 }
 
-// items are the values of a list; one value is a list of one.
+// items returns the elements of a list. A single value counts as a list of one.
 func (n *node) items() []*node {
 	switch {
 	case n == nil || n.isScalar && n.text == "":
@@ -171,7 +171,7 @@ func (b *builder) members(n *node, values []*ast.MappingValueNode, depth int) er
 		if err != nil {
 			return err
 		}
-		if value.isScalar && value.text == "" { // nothing stands there, so it has no place
+		if value.isScalar && value.text == "" { // an empty value has no position of its own
 			value.line, value.column = key.line, key.column
 		}
 		n.keys = append(n.keys, member{key, value})
@@ -179,7 +179,7 @@ func (b *builder) members(n *node, values []*ast.MappingValueNode, depth int) er
 	return nil
 }
 
-// sortProblems sorts problems by their place in the text.
+// sortProblems sorts problems by position and removes duplicates.
 func sortProblems(all Problems) Problems {
 	slices.SortStableFunc(all, func(a, b Problem) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
