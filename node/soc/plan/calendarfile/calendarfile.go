@@ -20,8 +20,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// rowsMax bounds rows, and days: every day of 50 years fits.
-const rowsMax = 20_000
+// maxRows bounds rows, and days: every day of 50 years fits.
+const maxRows = 20_000
 
 const (
 	off  = "off"
@@ -31,7 +31,7 @@ const (
 // Format reads calendars.
 func Format() listfile.Format {
 	return listfile.Format{
-		RowsMax: rowsMax, Template: []string{"date", "weekday", "day", "occasion"},
+		RowsMax: maxRows, Template: []string{"date", "weekday", "day", "occasion"},
 		Fields: []table.Field{
 			{Name: "date", ZH: "日期", Example: "2027-01-01", Aliases: []string{"时间", "起止日期", "起止时间", "开始日期", "起始日期", "开始时间", "公历日期", "start", "from", "dates"}},
 			{Name: "end", ZH: "结束日期", Aliases: []string{"截止日期", "终止日期", "结束时间", "to", "until"}},
@@ -46,7 +46,7 @@ func Format() listfile.Format {
 			{Name: "is_worked", ZH: "是否上班", Aliases: []string{"是否工作日", "is_workday"}},
 		},
 		Canonical: func(text []byte) bool {
-			if bytes.Count(text, []byte("\n")) > rowsMax+1 {
+			if bytes.Count(text, []byte("\n")) > maxRows+1 {
 				return false
 			}
 			_, err := plan.ReadCalendar("", bytes.NewReader(text))
@@ -67,8 +67,8 @@ type calendar struct {
 func convert(r *listfile.Reading) []byte {
 	c := &calendar{Reading: r, days: map[time.Time]day{}}
 	for s := range r.Files {
-		if bytes.Count(s.Text, []byte("\n")) > 2*rowsMax { // blank lines may be between the rows
-			r.AddError("", "a calendar has at most %d rows", rowsMax)
+		if bytes.Count(s.Text, []byte("\n")) > 2*maxRows { // blank lines may be between the rows
+			r.AddError("", "a calendar has at most %d rows", maxRows)
 			break
 		}
 		c.year = 0
@@ -198,7 +198,7 @@ func (c *calendar) lines(text []byte) {
 		var dates, words []string
 		d, weekday := day{place: place}, ""
 		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return strings.ContainsRune(`,;" `, r) }) {
-			_, isWeekday := weekdayOf(word)
+			_, isWeekday := parseWeekday(word)
 			switch kind := kindOf(word); {
 			case kind != "" && d.kind != "" && kind != d.kind:
 				c.AddError(place, "it says both off and work: write one of them a line")
@@ -223,7 +223,7 @@ func (c *calendar) lines(text []byte) {
 }
 
 func (c *calendar) add(d day, text, weekday string, year int) {
-	dates, err := datesOf(text, year)
+	dates, err := parseDates(text, year)
 	if err == nil && len(dates) == 1 && !listfile.Blank(weekday) {
 		err = checkWeekday(dates[0], weekday)
 	}
@@ -238,8 +238,8 @@ func (c *calendar) add(d day, text, weekday string, year int) {
 			c.AddError(d.place, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind, other.place)
 		case known:
 			c.Skip(d.place, "%s stands in %s already", date.Format(time.DateOnly), other.place)
-		case c.Entry() > rowsMax:
-			c.AddError(d.place, "a calendar has at most %d days", rowsMax)
+		case c.Entry() > maxRows:
+			c.AddError(d.place, "a calendar has at most %d days", maxRows)
 		default:
 			c.days[date] = d
 		}

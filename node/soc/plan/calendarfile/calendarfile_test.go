@@ -74,7 +74,7 @@ func TestRefusals(t *testing.T) {
 		"节日,放假安排\n元旦,2027年1月1日放假，1月9日上班\n":             "together",
 		"2027/1/1,Fri,maybe\n":                         "line 1",
 		"放假安排待定\n":                                     "no entry",
-		strings.Repeat("2027/1/1,,off\n", 2*rowsMax+1): "at most 20000 rows",
+		strings.Repeat("2027/1/1,,off\n", 2*maxRows+1): "at most 20000 rows",
 	} {
 		if got, err := read(t, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.80q: %q, %v; want %s", text, got, err, want)

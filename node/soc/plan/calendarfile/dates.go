@@ -12,17 +12,17 @@ import (
 )
 
 const (
-	rangeDaysMax = 31  // no holiday is longer: a longer range has a mistyped month or year
-	cellBytesMax = 500 // of the dates in one cell
+	maxRangeDays = 31  // no holiday is longer: a longer range has a mistyped month or year
+	maxCellBytes = 500 // of the dates in one cell
 )
 
 var (
 	titledYear = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
 	rangeMark  = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
-	// aside is what notices write beside dates.
-	aside    = regexp.MustCompile(`\([^()]*\)|共? ?\d+ ?天|放假|调休|上班|补班|。| 0?0:00(?::00)?`)
-	monthDay = regexp.MustCompile(`^(\d\d?)[月/.-](\d\d?)[日号]?$`)
-	dayAlone = regexp.MustCompile(`^(\d\d?)[日号]?$`)
+	// dateAnnotation is what notices write beside dates.
+	dateAnnotation = regexp.MustCompile(`\([^()]*\)|共? ?\d+ ?天|放假|调休|上班|补班|。| 0?0:00(?::00)?`)
+	monthDay       = regexp.MustCompile(`^(\d\d?)[月/.-](\d\d?)[日号]?$`)
+	dayAlone       = regexp.MustCompile(`^(\d\d?)[日号]?$`)
 	// inBrackets finds a date with its weekday, as in 1月4日(周日).
 	inBrackets = regexp.MustCompile(`\(([^()]*)\)`)
 )
@@ -35,23 +35,23 @@ func yearIn(text string) (year int) {
 	return year
 }
 
-// datesOf reads dates and ranges of dates. year is for those that have none; 0 if it is not known.
-func datesOf(text string, year int) (list []time.Time, err error) {
-	if len(text) > cellBytesMax {
+// parseDates reads dates and ranges of dates. year is for those that have none; 0 if it is not known.
+func parseDates(text string, year int) (list []time.Time, err error) {
+	if len(text) > maxCellBytes {
 		return nil, fmt.Errorf("%.40q is too long for dates", text)
 	}
 	if strings.Contains(text, "放假") && (strings.Contains(text, "上班") || strings.Contains(text, "补班")) {
 		return nil, fmt.Errorf("%.40q names days off and working days together: give each their own row or column", text)
 	}
 	var previous time.Time
-	plain := rangeMark.ReplaceAllString(aside.ReplaceAllString(text, ""), "~")
+	plain := rangeMark.ReplaceAllString(dateAnnotation.ReplaceAllString(text, ""), "~")
 	for item := range strings.FieldsFuncSeq(plain, func(r rune) bool { return strings.ContainsRune("、,; \n和及", r) }) {
-		first, last, err := rangeOf(item, previous, year)
+		first, last, err := parseRange(item, previous, year)
 		if err != nil {
 			return nil, err
 		}
-		if last.Before(first) || last.After(first.AddDate(0, 0, rangeDaysMax-1)) {
-			return nil, fmt.Errorf("%.40q is no range of 1 to %d days", item, rangeDaysMax)
+		if last.Before(first) || last.After(first.AddDate(0, 0, maxRangeDays-1)) {
+			return nil, fmt.Errorf("%.40q is no range of 1 to %d days", item, maxRangeDays)
 		}
 		for date := first; !date.After(last); date = date.AddDate(0, 0, 1) {
 			list = append(list, date)
@@ -62,33 +62,33 @@ func datesOf(text string, year int) (list []time.Time, err error) {
 		return nil, fmt.Errorf("%.40q is no date; write 2027-05-08", text)
 	}
 	if m := inBrackets.FindStringSubmatch(text); m != nil && len(list) == 1 {
-		if _, is := weekdayOf(m[1]); is {
+		if _, is := parseWeekday(m[1]); is {
 			err = checkWeekday(list[0], m[1])
 		}
 	}
 	return list, err
 }
 
-func rangeOf(item string, previous time.Time, year int) (first, last time.Time, err error) {
+func parseRange(item string, previous time.Time, year int) (first, last time.Time, err error) {
 	from, to, isRange := strings.Cut(item, "~")
-	if first, err = dateOf(from, previous, year); !isRange && err == nil {
+	if first, err = parseDate(from, previous, year); !isRange && err == nil {
 		return first, first, nil
 	}
 	for i := range len(item) { // a hyphen joins a range, and also the parts of a date
 		if !isRange && item[i] == '-' {
-			if date, wrong := dateOf(item[:i], previous, year); wrong == nil && !dayAlone.MatchString(item[:i]) {
+			if date, parseErr := parseDate(item[:i], previous, year); parseErr == nil && !dayAlone.MatchString(item[:i]) {
 				first, to, isRange, err = date, item[i+1:], true, nil
 			}
 		}
 	}
 	if err == nil {
-		last, err = dateOf(to, first, year)
+		last, err = parseDate(to, first, year)
 	}
 	return first, last, err
 }
 
-// dateOf reads one date. What it leaves out is taken from the date before it, or from year.
-func dateOf(text string, previous time.Time, year int) (time.Time, error) {
+// parseDate reads one date. What it leaves out is taken from the date before it, or from year.
+func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 	short := true
 	if m := dayAlone.FindStringSubmatch(text); m != nil {
 		if previous.IsZero() {
@@ -121,7 +121,7 @@ func dateOf(text string, previous time.Time, year int) (time.Time, error) {
 	return time.Date(d.Year(), d.Month(), d.Day(), 0, 0, 0, 0, time.UTC), nil
 }
 
-func weekdayOf(word string) (time.Weekday, bool) {
+func parseWeekday(word string) (time.Weekday, bool) {
 	word = strings.ToLower(strings.TrimSuffix(word, "."))
 	for _, prefix := range []string{"星期", "礼拜", "周"} {
 		word = strings.TrimPrefix(word, prefix)
@@ -136,10 +136,10 @@ func weekdayOf(word string) (time.Weekday, bool) {
 
 // checkWeekday catches a wrong year or day.
 func checkWeekday(date time.Time, word string) error {
-	if w, ok := weekdayOf(word); ok && w == date.Weekday() {
+	if w, ok := parseWeekday(word); ok && w == date.Weekday() {
 		return nil
 	}
-	if same, err := dateOf(word, time.Time{}, 0); err == nil && same.Equal(date) { // a workbook shows the date itself as a weekday
+	if same, err := parseDate(word, time.Time{}, 0); err == nil && same.Equal(date) { // a workbook shows the date itself as a weekday
 		return nil
 	}
 	return fmt.Errorf("%s is a %s, not %.20q", date.Format(time.DateOnly), date.Format("Mon"), word)
