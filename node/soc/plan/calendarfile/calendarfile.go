@@ -1,4 +1,4 @@
-// Package calendarfile reads holiday calendars as spreadsheets save them, and writes the lines that plan.ReadCalendar reads.
+// Package calendarfile converts holiday calendars saved by spreadsheets into the lines that plan.ReadCalendar parses.
 //
 // Concurrency: there is no shared state.
 package calendarfile
@@ -20,7 +20,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// maxRows bounds rows, and days: every day of 50 years fits.
+// maxRows limits both rows and days. It is enough for every day of 50 years.
 const maxRows = 20_000
 
 const (
@@ -28,7 +28,7 @@ const (
 	work = "work"
 )
 
-// Format reads calendars.
+// Format returns the list file format for holiday calendars.
 func Format() listfile.Format {
 	return listfile.Format{
 		RowsMax: maxRows, Template: []string{"date", "weekday", "day", "occasion"},
@@ -61,7 +61,7 @@ type day struct{ kind, occasion, place string }
 type calendar struct {
 	*listfile.Reading
 	days map[time.Time]day
-	year int // that a title names; 0: none
+	year int // year named in a title; 0 if none
 }
 
 func convert(r *listfile.Reading) []byte {
@@ -72,7 +72,7 @@ func convert(r *listfile.Reading) []byte {
 			break
 		}
 		c.year = 0
-		if beginsWithDate.MatchString(document.Fold(string(s.Text[:min(len(s.Text), 64)]))) { // 节假日 in its first row is no heading
+		if beginsWithDate.MatchString(document.Fold(string(s.Text[:min(len(s.Text), 64)]))) { // a first row that begins with a date is no header, even if it contains 节假日
 			c.lines(s.Text)
 		} else if t, text := r.Table(s); t != nil {
 			c.table(t)
@@ -129,7 +129,8 @@ func (c *calendar) table(t *table.Table) {
 	}
 }
 
-// titleYear is the one year that the titles of a sheet name. A date among them is when the table was made.
+// titleYear returns the year named in the titles of a sheet, or 0 unless there is exactly one. A full date in a title
+// is the table's creation date, and is ignored.
 func titleYear(t *table.Table, sheet string) (year int) {
 	for _, skip := range t.Summary.Skipped {
 		if y := yearIn(document.Fold(skip.Text)); y != 0 && skip.Sheet == sheet {
@@ -171,7 +172,7 @@ func kindOfRow(row table.Row) (string, error) {
 	if kind := cmp.Or(kindOf(listfile.Cell(row, "remark")), kindOf(listfile.Cell(row, "occasion"))); kind != "" {
 		return kind, nil
 	}
-	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" { // the days to work have their own column
+	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" { // working days have their own column
 		return off, nil
 	}
 	return "", errors.New("no column says whether the day is off or worked: name it with --column HEADING=day, or the dates with --column HEADING=days_off")

@@ -12,18 +12,18 @@ import (
 )
 
 const (
-	maxRangeDays = 31  // no holiday is longer: a longer range has a mistyped month or year
+	maxRangeDays = 31  // no holiday is longer, so a longer range has a mistyped month or year
 	maxCellBytes = 500 // of the dates in one cell
 )
 
 var (
 	titledYear = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
 	rangeMark  = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
-	// dateAnnotation is what notices write beside dates.
+	// dateAnnotation matches the remarks that holiday notices write next to dates.
 	dateAnnotation = regexp.MustCompile(`\([^()]*\)|共? ?\d+ ?天|放假|调休|上班|补班|。| 0?0:00(?::00)?`)
 	monthDay       = regexp.MustCompile(`^(\d\d?)[月/.-](\d\d?)[日号]?$`)
 	dayAlone       = regexp.MustCompile(`^(\d\d?)[日号]?$`)
-	// inBrackets finds a date with its weekday, as in 1月4日(周日).
+	// inBrackets matches the weekday after a date, as in 1月4日(周日).
 	inBrackets = regexp.MustCompile(`\(([^()]*)\)`)
 )
 
@@ -35,7 +35,7 @@ func yearIn(text string) (year int) {
 	return year
 }
 
-// parseDates reads dates and ranges of dates. year is for those that have none; 0 if it is not known.
+// parseDates parses dates and ranges of dates. year is the default for dates without one, or 0 if it is unknown.
 func parseDates(text string, year int) (list []time.Time, err error) {
 	if len(text) > maxCellBytes {
 		return nil, fmt.Errorf("%.40q is too long for dates", text)
@@ -87,7 +87,7 @@ func parseRange(item string, previous time.Time, year int) (first, last time.Tim
 	return first, last, err
 }
 
-// parseDate reads one date. What it leaves out is taken from the date before it, or from year.
+// parseDate parses one date. A missing month or year is taken from previous, or else from year.
 func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 	short := true
 	if m := dayAlone.FindStringSubmatch(text); m != nil {
@@ -134,12 +134,12 @@ func parseWeekday(word string) (time.Weekday, bool) {
 	return 0, false
 }
 
-// checkWeekday catches a wrong year or day.
+// checkWeekday verifies that date falls on the named weekday, to catch a mistyped year or day.
 func checkWeekday(date time.Time, word string) error {
 	if w, ok := parseWeekday(word); ok && w == date.Weekday() {
 		return nil
 	}
-	if same, err := parseDate(word, time.Time{}, 0); err == nil && same.Equal(date) { // a workbook shows the date itself as a weekday
+	if same, err := parseDate(word, time.Time{}, 0); err == nil && same.Equal(date) { // a workbook cell may hold the date itself, formatted as a weekday
 		return nil
 	}
 	return fmt.Errorf("%s is a %s, not %.20q", date.Format(time.DateOnly), date.Format("Mon"), word)
