@@ -29,7 +29,7 @@ func (c *caseState) refuse(who Caller, e *event) *Refusal {
 		return c.fromPlanRefusal(r)
 	}
 	if !c.hasValidSigner(e) {
-		return c.fromPlanRefusal(&eval.Refusal{Why: eval.WrongRole, Needs: c.signers(e.What)[0]})
+		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.WrongRole, Needs: c.signers(e.What)[0]})
 	}
 	if e.What == closed {
 		return c.refuseClosing()
@@ -92,7 +92,7 @@ func (c *caseState) checkPreconditions(e *event) *Refusal {
 	case c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked, retested, closed) && c.first(noticeSent) == nil:
 		return c.refuseUntil(noticeSent)
 	case e.What == extended && !slices.ContainsFunc(c.view.Clocks, func(k eval.Clock) bool { return k.ID == e.Attrs["clock"] && k.Rule.Extend != nil && !k.Done() }):
-		return c.fromPlanRefusal(&eval.Refusal{Why: eval.NotExtendable})
+		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotExtendable})
 	case e.What == UsersWarned && (c.Unit.ID == "" || c.here != c.Site):
 		return refusal("须在事发单位所属站点办理，且事件已指明单位", "that takes an incident of one of this site's units")
 	case e.What == UsersWarned && len(c.all(UsersWarned)) >= userWarningsMax:
@@ -142,13 +142,13 @@ func (c *caseState) refuseClosing() *Refusal {
 	return nil
 }
 
-var refusalTexts = map[eval.Why]string{
+var refusalTexts = map[eval.Reason]string{
 	eval.WrongRole: "不属于该角色的职责", eval.WrongIssuer: "无权发布该级别的预警", eval.WrongOrder: "前一步还没有做", eval.FieldMissing: "必填项未填写",
 	eval.NotApproved: "尚未批准", eval.NoReason: "未填写理由", eval.NotExtendable: "该时限不可延长", eval.NotOpen: "该级别不可越级报告", eval.CriterionUnmet: "条件尚未满足",
 }
 
 func (c *caseState) fromPlanRefusal(r *eval.Refusal) *Refusal {
-	out := &Refusal{Message: Word{cmp.Or(r.Say, refusalTexts[r.Why]), string(r.Why)}, Missing: r.Missing, Clause: r.Clause, Needs: c.officeName(r.Needs)}
+	out := &Refusal{Message: Word{cmp.Or(r.Message, refusalTexts[r.Reason]), string(r.Reason)}, Missing: r.Missing, Clause: r.Clause, Needs: c.officeName(r.Needs)}
 	if zh, en, both := strings.Cut(r.Needs, " | "); both {
 		out.Needs = c.renameLeadingOffice(Word{zh, en})
 	}

@@ -116,8 +116,8 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	if !k.isOpen() || k.May || k.State == Paused || k.ID == confirmClock { // deliveryJobs sends the reminders for confirmClock
 		return list
 	}
-	if ours && len(k.derived.Tell) > 0 {
-		add("tell", cmp.Or(k.Due, k.Start), "：按预案通知", "told as the plan says", k.derived.Tell...).Urgent = true
+	if ours && len(k.derived.EscalateTo) > 0 {
+		add("tell", cmp.Or(k.Due, k.Start), "：按预案通知", "told as the plan says", k.derived.EscalateTo...).Urgent = true
 	}
 	if ours && k.State == Running && !k.Due.IsZero() {
 		half := k.Due.Add(-k.Due.Sub(cmp.Or(k.Start, plan.Midnight(k.Due))) / 2)

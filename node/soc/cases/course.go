@@ -198,7 +198,7 @@ func (c *caseState) isEvaluated(e *event) bool {
 }
 
 func (c *caseState) toEvalEvent(e *event) eval.Event {
-	j := eval.Event{ID: e.id(), Number: uint64(len(c.evalCase.Events)), At: e.At.In(c.plan.Zone), What: e.What, By: e.By, To: e.To, Said: e.Attrs}
+	j := eval.Event{ID: e.id(), Number: uint64(len(c.evalCase.Events)), At: e.At.In(c.plan.Zone), What: e.What, By: e.By, To: e.To, Attrs: e.Attrs}
 	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == Recorded {
 		if j.By = cmp.Or(e.Attrs["unit"], e.By); len(r.Done) > 0 {
 			j.What = r.Done[0].Event
@@ -289,7 +289,7 @@ func matchesEvent(patterns []plan.Pattern, what string) bool {
 func (c *caseState) facts() map[string]string {
 	facts := maps.Clone(c.evalCase.Facts)
 	for _, e := range c.evalCase.Events {
-		for key, v := range e.Said {
+		for key, v := range e.Attrs {
 			if _, ok := c.plan.Fact(key); ok {
 				facts[key] = v
 			}

@@ -228,7 +228,7 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	}
 	var missing []string
 	if e.Fields, missing = c.finalText(c.draft(f, e), overrides); missing != nil {
-		return c.fromPlanRefusal(&eval.Refusal{Why: eval.FieldMissing, Missing: missing, Clause: f.Clause})
+		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.FieldMissing, Missing: missing, Clause: f.Clause})
 	}
 	if !oneOf(e.Attrs["digest"], "", digestOf(e.Fields)) {
 		return refusal("内容刚被改过，请再看一遍", "the text has changed: read it again")
@@ -248,7 +248,7 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		}
 		return nil
 	}
-	r := c.fromPlanRefusal(&eval.Refusal{Why: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
+	r := c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
 	r.Needs.ZH += next.Event.ZH
 	return r
 }

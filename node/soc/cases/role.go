@@ -109,7 +109,7 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 	j := c.toEvalEvent(e)
 	for _, r := range c.plan.Roles {
 		j.By = r.EN
-		if refused := eval.Refuse(c.plan, c.calendar, c.evalCase, j); refused == nil || !oneOf(refused.Why, eval.WrongRole, eval.WrongIssuer) {
+		if refused := eval.Refuse(c.plan, c.calendar, c.evalCase, j); refused == nil || !oneOf(refused.Reason, eval.WrongRole, eval.WrongIssuer) {
 			allowed = append(allowed, r.EN)
 		}
 	}

@@ -9,21 +9,21 @@ import (
 
 // View is everything that follows from a case at one moment.
 type View struct {
-	Level      plan.Level
-	Because    string // clause of the row that the answers call for
-	Code, Sub  string // letters of LD/T 04-2022
-	State      plan.Word
-	Next       plan.Word
-	Clocks     []Clock // running, and those that were met
-	Past       []Clock // started anew since, or ended for good
-	Registers  []Clock
-	Verdicts   map[string]Verdict // by event
-	Told       []Told             // who was told by itself when a time ran out
-	Duties     []Duty
-	Procedures []Procedure
-	Chains     []Chain
-	Warning    Warning
-	Moment     time.Time // when the view changes next without anybody doing anything; zero: never
+	Level       plan.Level
+	Because     string // clause of the row that the answers call for
+	Code, Sub   string // letters of LD/T 04-2022
+	State       plan.Word
+	Next        plan.Word
+	Clocks      []Clock // running, and those that were met
+	Past        []Clock // started anew since, or ended for good
+	Registers   []Clock
+	Verdicts    map[string]Verdict // by event
+	Escalations []Escalation       // who was told by itself when a time ran out
+	Duties      []Duty
+	Procedures  []Procedure
+	Chains      []Chain
+	Warning     Warning
+	NextChange  time.Time // when the view changes next without anybody doing anything; zero: never
 }
 
 // Verdict says whether something was done in time.
@@ -35,8 +35,8 @@ type Verdict struct {
 	Clock   string
 }
 
-// Told is an escalation.
-type Told struct {
+// Escalation is an escalation.
+type Escalation struct {
 	At      time.Time
 	To      []string
 	Because string
@@ -65,78 +65,78 @@ type Chain struct {
 // Derive says how a case stands at some moment. Nothing in it depends on when or where it is asked.
 func Derive(p *plan.Plan, c *plan.Calendar, k Case, now time.Time) *View {
 	k.Events = slices.DeleteFunc(slices.Clone(k.Events), func(e Event) bool { return e.At.After(now) })
-	g := play(p, c, k)
+	g := newEvaluator(p, c, k)
 	v := &View{Level: g.level(g.last()), Verdicts: map[string]Verdict{}, Warning: g.warning()}
-	if row := g.advised(p.Levels.Tables, g.last()); row != nil {
+	if row := g.advisedRow(p.Levels.Tables, g.last()); row != nil {
 		v.Because = row.Clause
 	}
-	facts := g.known(g.last())
+	facts := g.factsAt(g.last())
 	v.Code = facts["code"]
 	if class, ok := p.Class(facts["class"]); ok {
 		v.Code, v.Sub = class.Code, class.Sub
 	}
 	for _, s := range p.Flow {
-		if g.latest(s.After, g.last()) >= 0 {
+		if g.latestMatch(s.After, g.last()) >= 0 {
 			v.State, v.Next = s.State, s.Next
 		}
 	}
 	for i := range p.Clocks {
-		g.show(v, g.runs(&p.Clocks[i]), now)
+		g.addClocks(v, g.clockRuns(&p.Clocks[i]), now)
 	}
-	for _, r := range g.registers(now) {
-		g.judge(v, &r)
+	for _, r := range g.registerRuns(now) {
+		g.addVerdicts(v, &r)
 		v.Registers = append(v.Registers, r.Clock)
-		v.next(now, r.Clock)
+		v.updateNextChange(now, r.Clock)
 	}
-	g.duties(v, now)
+	g.addDuties(v, now)
 	for _, procedure := range g.procedures(g.last()) {
 		v.Procedures = append(v.Procedures, Procedure{procedure, g.stepsDone(g.last())})
 	}
-	g.chains(v)
+	g.addChains(v)
 	return v
 }
 
-// show adds the newest run of a clock for each who owes it; the earlier ones only judge what was done then.
-func (g *game) show(v *View, runs []run, now time.Time) {
+// addClocks adds the newest run of a clock for each who owes it; the earlier ones only judge what was done then.
+func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 	for n := range runs {
 		r := &runs[n]
-		g.judge(v, r)
-		if r.end != g.last() || r.over {
+		ev.addVerdicts(v, r)
+		if r.end != ev.last() || r.ended {
 			v.Past = append(v.Past, r.Clock)
 			continue
 		}
-		if end := r.Due.Ends(); len(r.Tell) > 0 {
+		if end := r.Due.Ends(); len(r.EscalateTo) > 0 {
 			if r.Due.Word == plan.AtOnce {
 				end = r.Start
 			}
 			if !end.IsZero() && !now.Before(end) && (!r.Done() || r.Met.After(end)) {
-				v.Told = append(v.Told, Told{end, r.Tell, r.Clause})
+				v.Escalations = append(v.Escalations, Escalation{end, r.EscalateTo, r.Clause})
 			}
 		}
 		v.Clocks = append(v.Clocks, r.Clock)
-		v.next(now, r.Clock)
+		v.updateNextChange(now, r.Clock)
 	}
 }
 
-// next notes when a clock will next change what is shown.
-func (v *View) next(now time.Time, c Clock) {
+// updateNextChange notes when a clock will next change what is shown.
+func (v *View) updateNextChange(now time.Time, c Clock) {
 	if c.Done() || c.Paused {
 		return
 	}
 	for _, t := range []time.Time{c.Due.Ends(), c.Remind.At} {
-		if t.After(now) && (v.Moment.IsZero() || t.Before(v.Moment)) {
-			v.Moment = t
+		if t.After(now) && (v.NextChange.IsZero() || t.Before(v.NextChange)) {
+			v.NextChange = t
 		}
 	}
 }
 
-// judge gives what was done its verdict. Where no number is printed nobody is ever called late.
-func (g *game) judge(v *View, r *run) {
+// addVerdicts gives what was done its verdict. Where no number is printed nobody is ever called late.
+func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 	for _, i := range r.met {
 		if i < 0 || r.May {
 			continue
 		}
-		e := &g.events[i]
+		e := &ev.events[i]
 		verdict := Verdict{Clock: r.ID}
 		if end := r.Due.Ends(); !end.IsZero() {
 			verdict.By = e.At.Sub(end)
@@ -154,21 +154,21 @@ func (g *game) judge(v *View, r *run) {
 	}
 }
 
-func (g *game) duties(v *View, now time.Time) {
-	for i := range g.Tasks {
-		t := &g.Tasks[i]
+func (ev *evaluator) addDuties(v *View, now time.Time) {
+	for i := range ev.Tasks {
+		t := &ev.Tasks[i]
 		d := Duty{Clause: t.Clause}
 		if t.During != "" {
-			if !g.during(t.During, now) {
+			if !ev.modeStarted(t.During, now) {
 				continue
 			}
-			d.Since, d.Over = g.modes[t.During].From, now.After(g.modes[t.During].Until.AddDate(0, 0, 1))
+			d.Since, d.Over = ev.modes[t.During].From, now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
 		} else {
-			at := g.latest(t.After, g.last())
-			if at < 0 || !among(g.levelOf(at, g.last()), t.Levels) {
+			at := ev.latestMatch(t.After, ev.last())
+			if at < 0 || !levelMatches(ev.ruleLevel(at, ev.last()), t.Levels) {
 				continue
 			}
-			d.Since, d.Over = g.events[at].At, g.latest(t.Until, g.last()) > at
+			d.Since, d.Over = ev.events[at].At, ev.latestMatch(t.Until, ev.last()) > at
 		}
 		for _, d.Word = range t.Do {
 			v.Duties = append(v.Duties, d)
@@ -176,7 +176,7 @@ func (g *game) duties(v *View, now time.Time) {
 	}
 }
 
-func (g *game) chains(v *View) {
+func (ev *evaluator) addChains(v *View) {
 	seen := map[*plan.Chain]bool{}
 	add := func(c *plan.Chain, signed func(step int) bool) {
 		if c == nil || seen[c] {
@@ -189,15 +189,15 @@ func (g *game) chains(v *View) {
 		}
 		v.Chains = append(v.Chains, chain)
 	}
-	if at := g.inForce(g.last()); at >= 0 {
-		c := g.warningChain(at)
+	if at := ev.latestWarning(ev.last()); at >= 0 {
+		c := ev.warningChain(at)
 		add(c, func(n int) bool {
-			return slices.ContainsFunc(g.events, func(e Event) bool { return e.What == c.Steps[n].Event.EN && g.is(e.By, c.Steps[n].Who) })
+			return slices.ContainsFunc(ev.events, func(e Event) bool { return e.What == c.Steps[n].Event.EN && ev.hasRole(e.By, c.Steps[n].Who) })
 		})
 	}
-	for n := range g.Plan.Chains {
-		subject := g.Plan.Chains[n].Subject.EN
-		c := g.chainFor(subject, g.last())
-		add(c, func(step int) bool { return g.signed(c, subject, step, len(g.events)) })
+	for n := range ev.Plan.Chains {
+		subject := ev.Plan.Chains[n].Subject.EN
+		c := ev.chainFor(subject, ev.last())
+		add(c, func(step int) bool { return ev.isSigned(c, subject, step, len(ev.events)) })
 	}
 }

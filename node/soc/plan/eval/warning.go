@@ -18,10 +18,10 @@ func isWarning(event string) bool {
 }
 
 // colourOf returns the colour of a warning event; a warning that is cleared had the one before.
-func (g *game) colourOf(i int) plan.Colour {
+func (ev *evaluator) colourOf(i int) plan.Colour {
 	for ; i >= 0; i-- {
-		if e := &g.events[i]; isWarning(e.What) || e.What == warningProposed {
-			if c, ok := g.Colour(e.Said["colour"]); ok {
+		if e := &ev.events[i]; isWarning(e.What) || e.What == warningProposed {
+			if c, ok := ev.Colour(e.Attrs["colour"]); ok {
 				return c
 			}
 		}
@@ -29,21 +29,21 @@ func (g *game) colourOf(i int) plan.Colour {
 	return plan.Colour{}
 }
 
-// inForce returns the newest event up to i that issued or changed a warning, or -1.
-func (g *game) inForce(i int) int {
+// latestWarning returns the newest event up to i that issued or changed a warning, or -1.
+func (ev *evaluator) latestWarning(i int) int {
 	for ; i >= 0; i-- {
-		if isWarning(g.events[i].What) {
+		if isWarning(ev.events[i].What) {
 			return i
 		}
 	}
 	return -1
 }
 
-func (g *game) warning() Warning {
-	at := g.inForce(g.last())
+func (ev *evaluator) warning() Warning {
+	at := ev.latestWarning(ev.last())
 	if at < 0 {
-		if row := g.advised(g.Plan.Warning.Tables, g.last()); row != nil {
-			for _, c := range g.Colours() {
+		if row := ev.advisedRow(ev.Plan.Warning.Tables, ev.last()); row != nil {
+			for _, c := range ev.Colours() {
 				if c.Level == row.Level {
 					return Warning{State: "advised", Colour: c}
 				}
@@ -51,12 +51,12 @@ func (g *game) warning() Warning {
 		}
 		return Warning{}
 	}
-	w := Warning{State: "active", Colour: g.colourOf(at)}
-	if g.events[at].What == warningCleared {
+	w := Warning{State: "active", Colour: ev.colourOf(at)}
+	if ev.events[at].What == warningCleared {
 		w.State = "cleared"
 	}
-	for _, to := range g.events[at].To {
-		if !slices.ContainsFunc(g.events[at:], func(e Event) bool { return e.What == confirmed && e.By == to }) {
+	for _, to := range ev.events[at].To {
+		if !slices.ContainsFunc(ev.events[at:], func(e Event) bool { return e.What == confirmed && e.By == to }) {
 			w.Unconfirmed = append(w.Unconfirmed, to)
 		}
 	}
@@ -64,18 +64,18 @@ func (g *game) warning() Warning {
 }
 
 // Colours of the plan's warnings.
-func (g *game) Colours() []plan.Colour { return g.Plan.Warning.Colours }
+func (ev *evaluator) Colours() []plan.Colour { return ev.Plan.Warning.Colours }
 
 // warningChain returns who issues event i. Raising and lowering take the right of the graver of the two colours.
-func (g *game) warningChain(i int) *plan.Chain {
-	level := g.colourOf(i).Level
-	if before := g.inForce(i - 1); before >= 0 && g.events[before].What != warningCleared && g.events[i].What != warningProposed {
-		if l := g.colourOf(before).Level; l != 0 && l < level {
+func (ev *evaluator) warningChain(i int) *plan.Chain {
+	level := ev.colourOf(i).Level
+	if before := ev.latestWarning(i - 1); before >= 0 && ev.events[before].What != warningCleared && ev.events[i].What != warningProposed {
+		if l := ev.colourOf(before).Level; l != 0 && l < level {
 			level = l
 		}
 	}
-	for n := range g.Plan.Warning.Chains {
-		if c := &g.Plan.Warning.Chains[n]; slices.Contains(c.Levels, level) && g.holds(c.If, i) {
+	for n := range ev.Plan.Warning.Chains {
+		if c := &ev.Plan.Warning.Chains[n]; slices.Contains(c.Levels, level) && ev.holds(c.If, i) {
 			return c
 		}
 	}
@@ -83,37 +83,37 @@ func (g *game) warningChain(i int) *plan.Chain {
 }
 
 // refuseWarning judges who may issue, change, clear or propose a warning, and whether it was proposed where the plan prints that.
-func (g *game) refuseWarning(i int) (role, order *Refusal) {
-	e := &g.events[i]
-	c := g.warningChain(i)
+func (ev *evaluator) refuseWarning(i int) (role, order *Refusal) {
+	e := &ev.events[i]
+	c := ev.warningChain(i)
 	if c == nil {
 		return nil, nil
 	}
-	what, why := warningIssued, WrongIssuer
+	what, reason := warningIssued, WrongIssuer
 	if e.What == warningProposed {
-		what, why = warningProposed, WrongRole
+		what, reason = warningProposed, WrongRole
 	}
-	places := placesOf(c, what)
+	places := positionsOf(c, what)
 	if len(places) == 0 {
 		return nil, nil
 	}
-	if e.By != "" && !slices.ContainsFunc(places, func(p place) bool { return g.is(e.By, p.who) }) {
-		return refuse(why, c.Clause, g.does(plan.Sign{Event: plan.Word{EN: what}, Who: places[0].who})), nil
+	if e.By != "" && !slices.ContainsFunc(places, func(p chainPosition) bool { return ev.hasRole(e.By, p.role) }) {
+		return newRefusal(reason, c.Clause, ev.describeStep(plan.Sign{Event: plan.Word{EN: what}, Who: places[0].role})), nil
 	}
 	for _, s := range c.Steps[:places[0].step] {
-		if s.Event.EN == warningProposed && !g.proposed(i) {
-			return nil, refuse(WrongOrder, c.Clause, g.does(s))
+		if s.Event.EN == warningProposed && !ev.wasProposed(i) {
+			return nil, newRefusal(WrongOrder, c.Clause, ev.describeStep(s))
 		}
 	}
 	return nil, nil
 }
 
-// proposed tells whether event i was proposed since the warning last changed.
-func (g *game) proposed(i int) bool {
-	for j := i - 1; j > g.inForce(i-1); j-- {
-		if e := &g.events[j]; e.What == warningProposed {
-			c, ok := g.Colour(e.Said["colour"])
-			return !ok || g.events[i].What == warningCleared || c.EN == g.colourOf(i).EN
+// wasProposed tells whether event i was proposed since the warning last changed.
+func (ev *evaluator) wasProposed(i int) bool {
+	for j := i - 1; j > ev.latestWarning(i-1); j-- {
+		if e := &ev.events[j]; e.What == warningProposed {
+			c, ok := ev.Colour(e.Attrs["colour"])
+			return !ok || ev.events[i].What == warningCleared || c.EN == ev.colourOf(i).EN
 		}
 	}
 	return false

@@ -191,8 +191,8 @@ func (c *comparison) refused(want []Refused) {
 		switch {
 		case r == nil:
 			c.differ("%s is not refused; expected: %s", w.Event, w.Why)
-		case w.Why != "" && string(r.Why) != w.Why:
-			c.differ("%s is refused as %q, expected %q", w.Event, r.Why, w.Why)
+		case w.Why != "" && string(r.Reason) != w.Why:
+			c.differ("%s is refused as %q, expected %q", w.Event, r.Reason, w.Why)
 		case w.Missing != nil && !sameSet(w.Missing, r.Missing):
 			c.differ("%s lacks %s, expected %s", w.Event, list(r.Missing), list(w.Missing))
 		case w.Clause != "" && r.Clause != w.Clause && r.Step != w.Clause:
@@ -201,7 +201,7 @@ func (c *comparison) refused(want []Refused) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(rest)) {
 		r := rest[id]
-		c.differ("%s is refused: %s, by %s; needs %s", id, r.Why, r.Clause, r.Needs)
+		c.differ("%s is refused: %s, by %s; needs %s", id, r.Reason, r.Clause, r.Needs)
 	}
 }
 
@@ -224,9 +224,9 @@ func (c *comparison) chain(want []Sign) {
 }
 
 func (c *comparison) escalations(want []Escalation) {
-	have := slices.Clone(c.view.Told)
+	have := slices.Clone(c.view.Escalations)
 	for _, w := range want {
-		i := slices.IndexFunc(have, func(t eval.Told) bool {
+		i := slices.IndexFunc(have, func(t eval.Escalation) bool {
 			return sameTime(w.At, plan.Due{At: t.At}) && sameSet(w.To, t.To) && (w.Because == "" || w.Because == t.Because)
 		})
 		if i < 0 {

@@ -230,7 +230,7 @@ func moment(text string) (time.Time, error) {
 
 // event reads what happened. Words that the plan defines may stand in either language.
 func event(p *plan.Plan, said map[string]any, number int) (eval.Event, error) {
-	e := eval.Event{Number: uint64(number), Said: map[string]string{}}
+	e := eval.Event{Number: uint64(number), Attrs: map[string]string{}}
 	var err error
 	for key, v := range said {
 		text := fmt.Sprint(v)
@@ -248,9 +248,9 @@ func event(p *plan.Plan, said map[string]any, number int) (eval.Event, error) {
 				e.To = append(e.To, role(p, to))
 			}
 		case "lacks":
-			e.Lacks = many(v)
+			e.EmptyFields = many(v)
 		default:
-			e.Said[p.StoredName("fact", key)], err = p.Answer(key, text)
+			e.Attrs[p.StoredName("fact", key)], err = p.Answer(key, text)
 		}
 		if err != nil {
 			return e, fmt.Errorf("event %d: %w", number, err)

@@ -163,7 +163,7 @@ func TestNothingChangesBeforeTheNextMoment(t *testing.T) {
 			t.Fatal(err)
 		}
 		late := func(v *eval.View, k eval.Case) int {
-			n := len(v.Told)
+			n := len(v.Escalations)
 			for _, c := range v.Clocks {
 				if c.Late(k.Events[len(k.Events)-1].At) {
 					n++
@@ -174,13 +174,13 @@ func TestNothingChangesBeforeTheNextMoment(t *testing.T) {
 		now := course.Now
 		for range 20 {
 			v := eval.Derive(p, calendar, course.Case, now)
-			if v.Moment.IsZero() || len(course.Case.Events) == 0 {
+			if v.NextChange.IsZero() || len(course.Case.Events) == 0 {
 				break
 			}
-			if again := eval.Derive(p, calendar, course.Case, v.Moment.Add(-1)); late(again, course.Case) != late(v, course.Case) {
-				t.Errorf("%s: something changed between %s and %s", s.File, now, v.Moment)
+			if again := eval.Derive(p, calendar, course.Case, v.NextChange.Add(-1)); late(again, course.Case) != late(v, course.Case) {
+				t.Errorf("%s: something changed between %s and %s", s.File, now, v.NextChange)
 			}
-			now = v.Moment.Add(1)
+			now = v.NextChange.Add(1)
 		}
 	}
 }

@@ -47,7 +47,7 @@ func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
 	level := eval.Derive(p, c, k, now).Level
 	k.Events = []eval.Event{
 		{Number: 1, At: e.Occurred.In(p.Zone), What: "occurred"},
-		{Number: 2, At: now, What: "verified", Said: map[string]string{"level": p.LevelKey(level)}},
+		{Number: 2, At: now, What: "verified", Attrs: map[string]string{"level": p.LevelKey(level)}},
 	}
 	v := eval.Derive(p, c, k, now)
 	t := &Trial{Level: int(v.Level), Clause: v.Because}

@@ -277,9 +277,9 @@ func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
 	}
 	for _, id := range slices.Sorted(maps.Keys(c.Refused)) {
 		r := c.Refused[id]
-		b.WriteString(e.Sprintf("refused  %s: %s %s %s %s\n", id, e.T(string(r.Why)), r.Needs, strings.Join(r.Missing, ", "), r.Clause))
+		b.WriteString(e.Sprintf("refused  %s: %s %s %s %s\n", id, e.T(string(r.Reason)), r.Needs, strings.Join(r.Missing, ", "), r.Clause))
 	}
-	for _, t := range v.Told {
+	for _, t := range v.Escalations {
 		b.WriteString(e.Sprintf("told     %s %s %s\n", t.At.Format("01-02 15:04"), roleNames(p, t.To), t.Because))
 	}
 	for _, d := range v.Duties {
