@@ -9,7 +9,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Events that the program itself knows; every other word is the plan's.
+// Built-in events. All others are defined by the plan.
 const (
 	reported  = "reported"
 	notified  = "told"
@@ -27,33 +27,33 @@ const (
 	warningCleared  = "warning cleared"
 )
 
-// Event is something that happened.
+// Event is an entry in the timeline of a case.
 type Event struct {
-	ID          string // at its origin
+	ID          string // assigned by the origin
 	Origin      string // the site that entered it
-	Number      uint64 // there
+	Number      uint64 // sequence number at the origin
 	At          time.Time
 	Error       time.Duration // how far the origin's clock may have been off
 	What        string
 	By          string
 	To          []string
-	Attrs       map[string]string // what else it says: level, via, subject, step, until, reason, facts …
+	Attrs       map[string]string // further attributes: level, via, subject, step, until, reason, facts …
 	EmptyFields []string          // fields of its form that were left empty
 }
 
-// Span of days in which a mode holds, such as a key period. Both ends are within it.
+// Span is the inclusive range of days in which a mode, such as a key period, is active.
 type Span struct{ From, Until time.Time }
 
-// Case is everything known of one incident, warning or ticket.
+// Case holds the facts and events of one incident, warning or ticket.
 type Case struct {
-	Facts  map[string]string // answers known from the start, by the stored names
-	Units  []string          // the units of which each owes its own
+	Facts  map[string]string // initial facts, by stored name
+	Units  []string          // the units that each have their own obligations
 	Modes  map[string]Span
 	Events []Event
-	Since  time.Time // no register owes what was due before; zero: from the period of the first event on
+	Since  time.Time // register deadlines before this are waived; zero means from the period of the first event
 }
 
-// evaluator is a plan, a calendar and a case in order of time.
+// evaluator holds a plan, a calendar and the events of a case, sorted by time.
 type evaluator struct {
 	*plan.Plan
 	calendar     *plan.Calendar
@@ -62,7 +62,7 @@ type evaluator struct {
 	since        time.Time
 	modes        map[string]Span
 	events       []Event
-	facts        []map[string]string // known after each event
+	facts        []map[string]string // facts known after each event
 }
 
 func newEvaluator(p *plan.Plan, c *plan.Calendar, k Case) *evaluator {
@@ -89,7 +89,8 @@ func newEvaluator(p *plan.Plan, c *plan.Calendar, k Case) *evaluator {
 	return g
 }
 
-// applyCorrections puts what corrections say over the events that they name. Both stay on the timeline; only what follows is derived anew.
+// applyCorrections returns a copy of events with each correction applied to the event that it names. Both stay in the
+// timeline, and only the derived results change.
 func applyCorrections(events []Event) []Event {
 	all := slices.Clone(events)
 	for _, c := range events {
@@ -119,10 +120,10 @@ func applyCorrections(events []Event) []Event {
 	return all
 }
 
-// last is the index of the newest event.
+// last returns the index of the newest event.
 func (ev *evaluator) last() int { return len(ev.events) - 1 }
 
-// factsAt returns the answers known after event i.
+// factsAt returns the facts known after event i.
 func (ev *evaluator) factsAt(i int) map[string]string {
 	if i < 0 || len(ev.facts) == 0 {
 		return ev.initialFacts
@@ -130,7 +131,7 @@ func (ev *evaluator) factsAt(i int) map[string]string {
 	return ev.facts[min(i, len(ev.facts)-1)]
 }
 
-// holds tells whether conditions on the case hold after event i.
+// holds reports whether the case's facts meet conds after event i.
 func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
 	facts := ev.factsAt(i)
 	for _, c := range conds {
@@ -142,7 +143,7 @@ func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
 		case c.Key == "code" && given == "" && ok:
 			given = class.Code
 		}
-		if given == "" && slices.Contains(c.In, "false") { // what nobody says is not so
+		if given == "" && slices.Contains(c.In, "false") { // an unanswered fact counts as false
 			continue
 		}
 		if !c.Holds(given) {
@@ -152,7 +153,8 @@ func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
 	return true
 }
 
-// hasRole tells whether somebody holds a role. A unit may be named by its own name.
+// hasRole reports whether the actor called name has the role. If the role is a kind of unit, name may be a unit's own
+// name.
 func (ev *evaluator) hasRole(name, role string) bool {
 	if name == role {
 		return true
@@ -169,7 +171,7 @@ func (ev *evaluator) hasAnyRole(name string, roles []string) bool {
 	return slices.ContainsFunc(roles, func(r string) bool { return ev.hasRole(name, r) })
 }
 
-// matches tells whether event i is one of those that a pattern means.
+// matches reports whether event i matches the pattern.
 func (ev *evaluator) matches(p plan.Pattern, i int) bool {
 	e := &ev.events[i]
 	if e.What != p.Event && (p.Event != plan.StepDone || e.Attrs["step"] == "") {
@@ -178,7 +180,7 @@ func (ev *evaluator) matches(p plan.Pattern, i int) bool {
 	return !slices.ContainsFunc(p.Where, func(c plan.Cond) bool { return !ev.satisfies(e, c, i) })
 }
 
-// satisfies tells whether an event fulfils a condition on itself.
+// satisfies reports whether e, the event at index i, meets the condition.
 func (ev *evaluator) satisfies(e *Event, c plan.Cond, i int) bool {
 	switch c.Key {
 	case "by":
@@ -204,7 +206,7 @@ func (ev *evaluator) matchesAny(all []plan.Pattern, i int) bool {
 	return slices.ContainsFunc(all, func(p plan.Pattern) bool { return ev.matches(p, i) })
 }
 
-// latestMatch returns the newest event up to i that fits, or -1.
+// latestMatch returns the index of the newest event up to i that matches one of the patterns, or -1.
 func (ev *evaluator) latestMatch(all []plan.Pattern, i int) int {
 	for ; i >= 0; i-- {
 		if ev.matchesAny(all, i) {
@@ -214,7 +216,7 @@ func (ev *evaluator) latestMatch(all []plan.Pattern, i int) int {
 	return -1
 }
 
-// parseTime reads a day or a minute.
+// parseTime parses a date, optionally with hours and minutes.
 func parseTime(text string, zone *time.Location) (time.Time, error) {
 	form := "2006-01-02"
 	if strings.Contains(text, ":") {

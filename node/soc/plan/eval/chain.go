@@ -6,10 +6,11 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// signatures are the steps of a chain that people take before what it allows. Being told and being filed with follow from it.
+// isSignature reports whether a chain step with this event must be taken before the action that the chain allows.
+// Notifying and filing follow the action instead.
 func isSignature(event string) bool { return event != notified && event != filed }
 
-// subjectOf names what event i asks for or agrees to: start response.
+// subjectOf returns the subject that event i requests or approves, such as "start response".
 func (ev *evaluator) subjectOf(i int) string {
 	e := &ev.events[i]
 	for _, c := range ev.Chains {
@@ -20,7 +21,8 @@ func (ev *evaluator) subjectOf(i int) string {
 	return ev.StoredName("subject", e.Attrs["subject"])
 }
 
-// requestedLevel returns the level at which a subject stands at event i. During approval the case may have no level yet: the first signature names it.
+// requestedLevel returns the level that applies to a subject at event i. During approval the case may have no level
+// yet, and the first signature supplies it.
 func (ev *evaluator) requestedLevel(subject string, i int) plan.Level {
 	for j := i; j >= 0 && ev.events[j].What != regraded; j-- {
 		if l, ok := ev.Level(ev.events[j].Attrs["level"]); ok && ev.subjectOf(j) == subject {
@@ -30,7 +32,7 @@ func (ev *evaluator) requestedLevel(subject string, i int) plan.Level {
 	return ev.level(i)
 }
 
-// chainFor returns the chain by which event i is signed.
+// chainFor returns the approval chain that applies to a subject at event i, or nil.
 func (ev *evaluator) chainFor(subject string, i int) *plan.Chain {
 	if subject == "" {
 		return nil
@@ -45,13 +47,13 @@ func (ev *evaluator) chainFor(subject string, i int) *plan.Chain {
 	return nil
 }
 
-// chainPosition is a step of a chain, or what the chain allows (past the last step).
+// chainPosition is a step of a chain. The position after the last step is the action that the chain allows.
 type chainPosition struct {
 	role string
 	step int
 }
 
-// positionsOf returns where an event may stand in a chain.
+// positionsOf returns the positions at which an event occurs in a chain.
 func positionsOf(c *plan.Chain, event string) []chainPosition {
 	var all []chainPosition
 	for n, s := range c.Steps {
@@ -67,8 +69,8 @@ func positionsOf(c *plan.Chain, event string) []chainPosition {
 	return all
 }
 
-// isSigned tells whether a step was taken before event i, for the same level, since what the chain allows last happened. Whatever came before the first
-// event of a case was done.
+// isSigned reports whether a step was taken before event i, for the same level, and since the action that the chain
+// allows last happened. Steps that precede the first event of a case count as taken.
 func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 	s, level := c.Steps[step], ev.requestedLevel(subject, min(i, ev.last()))
 	for j := i - 1; j >= 0; j-- {
@@ -92,7 +94,7 @@ func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
 	return false
 }
 
-// refuseChain judges whether somebody may take a step of a chain, and whether those before it were taken.
+// refuseChain checks that the actor of event i may take its step of a chain, and that the earlier steps were taken.
 func (ev *evaluator) refuseChain(i int) (role, order *Refusal) {
 	e := &ev.events[i]
 	subject := ev.subjectOf(i)
@@ -107,7 +109,7 @@ func (ev *evaluator) refuseChain(i int) (role, order *Refusal) {
 	at := slices.IndexFunc(places, func(p chainPosition) bool { return e.By == "" || e.What == notified || ev.hasRole(e.By, p.role) })
 	if at < 0 {
 		needs := places[0]
-		if needs.step == len(c.Steps) { // say what stands in the way: the last signature
+		if needs.step == len(c.Steps) { // name the signature that is still missing
 			for n, s := range c.Steps {
 				if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
 					return newRefusal(WrongRole, c.Clause, ev.describeStep(s)), nil
@@ -128,12 +130,12 @@ func (ev *evaluator) refuseChain(i int) (role, order *Refusal) {
 	return nil, nil
 }
 
-// describeStep says who does what, as people read it.
+// describeStep returns the role and action of a step for display, as "中文 | English".
 func (ev *evaluator) describeStep(s plan.Sign) string {
 	return ev.ChineseName("role", s.Who) + ev.ChineseName("event", s.Event.EN) + " | " + s.Who + " " + Verb(s.Event.EN)
 }
 
-// Verb is what somebody does in an event: "reviewed" is what happened, "reviews" is what they do.
+// Verb returns the present-tense verb for an event, such as "reviews" for "reviewed".
 func Verb(event string) string {
 	verbs := map[string]string{
 		notified: "is told", filed: "is filed with", "proposed": "proposes", "reviewed": "reviews", approved: "approves", warningProposed: "proposes",

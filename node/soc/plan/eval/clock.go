@@ -7,56 +7,57 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Clock is something that is owed, or was.
+// Clock is a current or past deadline of a case.
 type Clock struct {
 	ID         string
 	What       plan.Word
-	From       string   // who owes it
-	To         []string // who must have it
+	From       string   // the responsible role or unit
+	To         []string // required recipients
 	Any        bool     // one of them is enough
-	Open       []string // who has not
+	Open       []string // recipients still outstanding
 	Via        string
 	Start      time.Time
 	Due        plan.Due
 	Remind     plan.Due
 	May        bool      // a right, not a duty
-	Met        time.Time // when the last of it was done
+	Met        time.Time // when the last part was fulfilled
 	Paused     bool
-	Period     string // 2026-03 of a monthly report
+	Period     string // such as 2026-03 for a monthly report
 	Clause     string
-	EscalateTo []string // who is told when it runs out
+	EscalateTo []string // roles notified when it expires
 
 	Rule  *plan.Clock // nil for a register
 	After string      // the kind of event that started it
-	MetBy string      // ID of the event that did the last of it
-	Ended time.Time   // when it was started anew, or ended for good
+	MetBy string      // ID of the event that fulfilled the last part
+	Ended time.Time   // when it was restarted or permanently ended
 
-	provisional bool // the calendar of the due day is not known yet
+	provisional bool // the holidays of the due day's year are not known yet
 }
 
-// Done tells that nothing is open any more.
+// Done reports whether no recipient is outstanding.
 func (c *Clock) Done() bool { return len(c.Open) == 0 }
 
-// Late tells whether it is owed and its time is over.
+// Late reports whether the obligation is still open after its deadline.
 func (c *Clock) Late(now time.Time) bool {
 	end := c.Due.Ends()
 	return !c.Done() && !c.May && !c.Paused && !end.IsZero() && now.After(end)
 }
 
-// Provisional tells that the due day was counted without next year's holidays.
+// Provisional reports whether the due day was computed without next year's holidays.
 func (c *Clock) Provisional() bool { return c.provisional }
 
-// clockRun is a clock from one start to the next.
+// clockRun is a deadline from one start to the next.
 type clockRun struct {
 	Clock
 	rule  *plan.Clock
-	start int   // event
-	end   int   // the last event that belongs to it
-	met   []int // event by receiver, -1 where none
-	ended bool  // the plan ended it for good
+	start int   // index of the starting event
+	end   int   // index of its last event
+	met   []int // index of the fulfilling event for each recipient, or -1
+	ended bool  // permanently ended by an Until event
 }
 
-// clockRuns returns every time that a clock was started; the last one counts, the others are history.
+// clockRuns returns the runs of a deadline rule, for each start and each responsible role. The last start is current,
+// and the others are history.
 func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 	if !ev.procedureApplies(rule.Procedure) {
 		return nil
@@ -83,8 +84,8 @@ func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 	return all
 }
 
-// isFollowUp tells that event i only follows up the report that started a printed time, as the paper follows the call. That buys its receiver no time,
-// unless the level has changed.
+// isFollowUp reports whether event i only repeats the report that started a numeric deadline, as a written report
+// follows a call. Such an event does not restart the recipient's deadline, unless the level has changed.
 func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
 	if rule.Within.N == 0 || ev.events[start].What != reported || ev.events[i].What != reported {
 		return false
@@ -144,7 +145,8 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 	return r
 }
 
-// applyAdjustments applies what people did to a clock: a time set from above, an extension, a pause.
+// applyAdjustments applies manual changes to a deadline: a due time set by a higher authority, an extension, or a
+// pause.
 func (ev *evaluator) applyAdjustments(r *clockRun) {
 	zone := r.Start.Location()
 	var paused time.Time
@@ -166,13 +168,14 @@ func (ev *evaluator) applyAdjustments(r *clockRun) {
 	r.Paused = !paused.IsZero()
 }
 
-// refersTo tells whether an event that names a clock, by id or name, names this one.
+// refersTo reports whether an event names this deadline rule, by id or by name. An event that names none refers to all.
 func (ev *evaluator) refersTo(e *Event, rule *plan.Clock) bool {
 	name := e.Attrs["clock"]
 	return name == "" || name == rule.ID || ev.StoredName("clock", name) == rule.What.EN
 }
 
-// extendByPause moves a due time by a pause: hours by its length, days by those that it took away.
+// extendByPause postpones a due time. A deadline in hours moves by the length of the pause, and one in days by the days
+// that were lost.
 func (ev *evaluator) extendByPause(d plan.Due, s plan.Span, from, until time.Time) plan.Due {
 	if d.Word != "" {
 		return d
@@ -194,7 +197,7 @@ func (ev *evaluator) extendByPause(d plan.Due, s plan.Span, from, until time.Tim
 	return ev.calendar.After(d.At, plan.Span{N: lost, Unit: unit})
 }
 
-// fulfillingEvent returns the first event of a run that gave a receiver what it is owed, or -1.
+// fulfillingEvent returns the index of the first event that fulfils a run for the recipient to, or -1.
 func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
 	for i := range ev.events[:r.end+1] {
 		e := &ev.events[i]
@@ -218,13 +221,15 @@ func (ev *evaluator) isAddressedTo(e *Event, to string) bool {
 	return slices.ContainsFunc(e.To, func(name string) bool { return ev.hasRole(name, to) })
 }
 
-// viaSatisfies tells whether a way of reporting is the one that is asked for. A telephone call is also oral; a letter is no call.
+// viaSatisfies reports whether a reporting channel satisfies the required one. A telephone call counts as oral, but a
+// letter does not count as a call.
 func viaSatisfies(via, required string) bool {
 	return required == "" || via == "" || via == required || required == "oral" && via == "phone"
 }
 
-// countsFor tells whether what was done counts for this clock. Two offices may owe the same thing, an arrival say: then each does its own. Where nobody
-// else owes it, whoever did it did it for the one who owes it, as the retest of a repair.
+// countsFor reports whether e counts as done by the role from. If two roles have the same obligation, such as to arrive
+// on site, each must fulfil its own. An actor without such an obligation acts on behalf of the responsible role, as in
+// the retest of a fix.
 func (ev *evaluator) countsFor(e *Event, rule *plan.Clock, from string) bool {
 	if from == "" || e.By == "" || ev.hasRole(e.By, from) {
 		return true

@@ -1,8 +1,9 @@
-// Package eval plays an emergency plan over what has happened in a case: how bad it is, who owes what by when, what was late, who may sign next, and
-// whether something may happen at all.
+// Package eval evaluates an emergency plan against the events of a case. It derives the level, the open and missed
+// deadlines and the next approval step, and decides whether a new event is allowed.
 //
-// Everything follows from plan, calendar, events and time; no clock is stored, so none can be wrong, be lost with a machine, or differ between a county
-// and its city. The order in which events arrive does not matter. The package reads no clock, no disk and no zone table of the machine.
+// All results are computed from the plan, the calendar, the events and the time. No deadline is stored, so none can be
+// wrong, be lost with a machine, or differ between a county and its city. The order in which events arrive does not
+// matter. The package does not read the system clock, the disk or the time zone database.
 //
-// Concurrency: Derive and Refuse change nothing.
+// Concurrency: Derive and Refuse do not modify their arguments or any shared state.
 package eval

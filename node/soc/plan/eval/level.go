@@ -6,7 +6,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// decidedLevel returns the level that the newest event up to i decided; 0 while nobody has.
+// decidedLevel returns the level set by the newest deciding event up to i, or 0 if there is none.
 func (ev *evaluator) decidedLevel(i int) plan.Level {
 	for ; i >= 0; i-- {
 		if l, ok := ev.Level(ev.events[i].Attrs["level"]); ok && ev.matchesAny(ev.Levels.DecidedBy, i) {
@@ -16,7 +16,8 @@ func (ev *evaluator) decidedLevel(i int) plan.Level {
 	return 0
 }
 
-// advisedRow returns what the tables say to the answers known after event i: the gravest of several rows. It is nil where no question was answered.
+// advisedRow returns the most severe row that the tables give for the facts known after event i. It returns nil if none
+// of the tables' facts is answered.
 func (ev *evaluator) advisedRow(tables []plan.Table, i int) *plan.Row {
 	facts := ev.factsAt(i)
 	if !slices.ContainsFunc(tables, func(t plan.Table) bool {
@@ -36,12 +37,13 @@ func (ev *evaluator) advisedRow(tables []plan.Table, i int) *plan.Row {
 	return mostSevere
 }
 
-// Advise returns the row of some tables that answers call for; nil where none of their questions is answered.
+// Advise returns the most severe row that the tables give for the facts, or nil if none of the tables' facts is
+// answered.
 func Advise(p *plan.Plan, tables []plan.Table, facts map[string]string) *plan.Row {
 	return newEvaluator(p, nil, Case{Facts: facts}).advisedRow(tables, -1)
 }
 
-// Unanswered returns the questions that alone keep the answers from a row graver than a level: its other conditions hold.
+// Unanswered returns the unanswered facts that are the only unmet condition of a row more severe than level.
 func Unanswered(p *plan.Plan, tables []plan.Table, facts map[string]string, level plan.Level) (keys []string) {
 	g := newEvaluator(p, nil, Case{Facts: facts})
 	for _, row := range slices.Concat(tables...) {
@@ -53,7 +55,8 @@ func Unanswered(p *plan.Plan, tables []plan.Table, facts map[string]string, leve
 	return keys
 }
 
-// level returns the one that counts after event i: the decided one, before that the advised one, before that what the plan says.
+// level returns the effective level after event i: the decided one, or else the advised one, or else the plan's
+// default.
 func (ev *evaluator) level(i int) plan.Level {
 	if l := ev.decidedLevel(i); l != 0 {
 		return l
@@ -64,7 +67,7 @@ func (ev *evaluator) level(i int) plan.Level {
 	return ev.Levels.UntilDecided
 }
 
-// levelChange says how event i changes the level.
+// levelChange returns plan.Up or plan.Down if event i changes the decided level, and "" otherwise.
 func (ev *evaluator) levelChange(e *Event, i int) string {
 	now, ok := ev.Level(e.Attrs["level"])
 	before := ev.decidedLevel(i - 1)
@@ -77,7 +80,8 @@ func (ev *evaluator) levelChange(e *Event, i int) string {
 	return plan.Down
 }
 
-// ruleLevel returns the level by which a rule that event i started is judged after event now: that of its colour, if it is a warning.
+// ruleLevel returns the level that applies, after the event at index now, to a rule started by event i. If event i is a
+// warning, that is the level of its colour.
 func (ev *evaluator) ruleLevel(i, now int) plan.Level {
 	if i >= 0 && isWarning(ev.events[i].What) {
 		return ev.colourOf(i).Level

@@ -6,10 +6,10 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Reason says for what kind of reason something was refused.
+// Reason classifies a refusal.
 type Reason string
 
-// Reasons. A gate of the plan may bring one of its own.
+// Reasons for a refusal. A gate of the plan may define its own.
 const (
 	WrongRole      Reason = "wrong role"
 	WrongIssuer    Reason = "wrong issuer"
@@ -22,28 +22,28 @@ const (
 	CriterionUnmet Reason = "criterion not met"
 )
 
-// Refusal says why something may not happen, in the words of the plan.
+// Refusal explains, in the plan's terms, why an event is not allowed.
 type Refusal struct {
 	Reason  Reason
-	Message string   // in Chinese, where the plan has words for it
-	Missing []string // fields
-	Needs   string   // what must come first: 中文 | English
+	Message string   // in Chinese, if the plan defines one
+	Missing []string // names of empty fields
+	Needs   string   // the missing precondition, as "中文 | English"
 	Clause  string
-	Step    string // of a step out of order: its own clause, while Clause is that of the step that is missing
+	Step    string // clause of the step taken out of order; Clause is then that of the missing step
 }
 
 func newRefusal(reason Reason, clause, needs string) *Refusal {
 	return &Refusal{Reason: reason, Clause: clause, Needs: needs}
 }
 
-// Refuse judges whether an event may happen in a case, by what is known when it is entered; nil lets it through. The first event of a case is never
-// refused: whatever had to come before it was done elsewhere.
+// Refuse checks whether an event is allowed in a case, given the events known when it is entered, and returns nil if
+// so. The first event of a case is never refused, because its preconditions were met elsewhere.
 func Refuse(p *plan.Plan, c *plan.Calendar, k Case, e Event) *Refusal {
 	if len(k.Events) == 0 {
 		return nil
 	}
 	k.Events = append(slices.Clone(k.Events), e)
-	for i := range k.Events[:len(k.Events)-1] { // judged as the last, whatever its time
+	for i := range k.Events[:len(k.Events)-1] { // evaluate e as the last event, regardless of its time
 		if k.Events[i].At.After(e.At) {
 			k.Events[len(k.Events)-1].At = k.Events[i].At
 		}
@@ -68,7 +68,7 @@ func Refuse(p *plan.Plan, c *plan.Calendar, k Case, e Event) *Refusal {
 	return nil
 }
 
-// refuseClosed refuses a report that is a right, at a level at which the right does not hold.
+// refuseClosed refuses an optional report at a level at which the plan does not allow it.
 func (ev *evaluator) refuseClosed(i int) *Refusal {
 	e := &ev.events[i]
 	if e.What != reported {
@@ -94,7 +94,8 @@ func (ev *evaluator) refuseClosed(i int) *Refusal {
 	return newRefusal(NotOpen, first.Clause, "")
 }
 
-// refuseExtension refuses more time where the plan gives none, or not to this person, or not without a reason.
+// refuseExtension refuses to extend a deadline that the plan makes fixed, or if the actor lacks the role or gives no
+// required reason.
 func (ev *evaluator) refuseExtension(i int) *Refusal {
 	e := &ev.events[i]
 	if e.What != extended {
@@ -126,7 +127,8 @@ func (ev *evaluator) refuseExtension(i int) *Refusal {
 	return newRefusal(NotExtendable, fixed.Clause, "")
 }
 
-// refuseDueTime refuses a time that somebody sets whose word does not set it: they would believe in a date that no clock has.
+// refuseDueTime refuses a due time from an actor whose role may not set it. Otherwise the actor would rely on a date
+// that no deadline has.
 func (ev *evaluator) refuseDueTime(i int) (r *Refusal) {
 	e := &ev.events[i]
 	if e.By == "" || e.Attrs["until"] == "" {
@@ -183,8 +185,8 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 	return nil
 }
 
-// unmetNeeds returns what a gate still waits for at event i. Of events the newest of its kind counts: a retest that failed undoes one that passed.
-// Events up to since, which is -1 for none, do not count.
+// unmetNeeds returns the needs of a gate that are not met at event i. Only the newest event of a kind counts, so a
+// failed retest cancels a passed one. Events up to index since (-1 for none) do not count.
 func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
 	var all []plan.Need
 	for _, n := range needs {
@@ -211,12 +213,12 @@ func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
 	return all
 }
 
-// precedesFirstStep tells that a step of a procedure lies before the one that the case began with.
+// precedesFirstStep reports whether p names a procedure step earlier than the one with which the case began.
 func (ev *evaluator) precedesFirstStep(p *plan.Pattern) bool {
 	return p.Event == plan.StepDone && len(p.Where) == 1 && len(p.Where[0].In) == 1 && stepOf(&ev.events[0]) > atoiOrZero(p.Where[0].In[0])
 }
 
-// refuseForm refuses a paper with gaps, and names them all.
+// refuseForm refuses a form with empty fields, and names them all.
 func (ev *evaluator) refuseForm(i int) *Refusal {
 	e := &ev.events[i]
 	if len(e.EmptyFields) == 0 {

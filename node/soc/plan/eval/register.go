@@ -8,10 +8,10 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// maxPeriods bounds how far back a register is looked at.
+// maxPeriods bounds the number of periods evaluated for a register.
 const maxPeriods = 800
 
-// registerRuns returns what the plan's lists are due for, from the first event on.
+// registerRuns returns the deadlines of the plan's registers, from the first event on.
 func (ev *evaluator) registerRuns(now time.Time) []clockRun {
 	var all []clockRun
 	for i := range ev.Registers {
@@ -28,7 +28,7 @@ func (ev *evaluator) registerRuns(now time.Time) []clockRun {
 	return all
 }
 
-// expandUnits names those who owe: of a kind of unit every one that is known.
+// expandUnits returns the responsible parties for roles, replacing a kind of unit with every known unit.
 func (ev *evaluator) expandUnits(roles []string) []string {
 	var all []string
 	for _, name := range owners(roles) {
@@ -41,7 +41,7 @@ func (ev *evaluator) expandUnits(roles []string) []string {
 	return all
 }
 
-// isRecordOf tells whether event i is a record of a register, by who owes it.
+// isRecordOf reports whether event i is a record of the register, made by the responsible party from.
 func (ev *evaluator) isRecordOf(r *plan.RecordList, from string, i int) bool {
 	e := &ev.events[i]
 	if len(r.Done) == 0 && e.Attrs["register"] != r.ID || len(r.Done) > 0 && !ev.matchesAny(r.Done, i) {
@@ -54,7 +54,8 @@ func (ev *evaluator) newRegisterRun(r *plan.RecordList, from string) clockRun {
 	return clockRun{rule: &plan.Clock{}, start: -1, end: ev.last(), Clock: Clock{ID: r.ID, What: r.What, From: from, To: r.To, Clause: r.Clause}}
 }
 
-// intervalRuns is due a span after the last time. Each earlier time is a run of its own, so that a late record stays late.
+// intervalRuns returns the deadlines of a register that is due a fixed span after its last record. Each record starts a
+// separate run, so that a late record stays late.
 func (ev *evaluator) intervalRuns(r *plan.RecordList, from string) []clockRun {
 	var all []clockRun
 	for i := range ev.events {
@@ -72,7 +73,7 @@ func (ev *evaluator) intervalRuns(r *plan.RecordList, from string) []clockRun {
 	return all
 }
 
-// periodRuns are due once in each day, month or year.
+// periodRuns returns the deadlines of a register that is due once in each day, month or year.
 func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) []clockRun {
 	if len(ev.events) == 0 {
 		return nil
@@ -125,7 +126,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 	return all
 }
 
-// periodOf names the period that a record is for: the one it names, else the day or year it was made in, or the month before.
+// periodOf returns the period that a record covers: the one that it names, or else the day or year of its creation, or
+// the month before it.
 func periodOf(each plan.Period, e *Event) string {
 	if named := e.Attrs[string(each)]; named != "" {
 		return named
@@ -161,7 +163,7 @@ func nextPeriod(each plan.Period, day time.Time) time.Time {
 	return day.AddDate(0, 0, 1)
 }
 
-// periodDue is the last day of a period's record.
+// periodDue returns the deadline for the record of the period that starts on day.
 func periodDue(r *plan.RecordList, day time.Time) plan.Due {
 	d := plan.Due{At: day, Dated: true}
 	switch r.Each {
@@ -181,7 +183,7 @@ func periodDue(r *plan.RecordList, day time.Time) plan.Due {
 	return d
 }
 
-// modeStarted tells whether a mode of the case has begun.
+// modeStarted reports whether a mode of the case has begun.
 func (ev *evaluator) modeStarted(mode string, now time.Time) bool {
 	m, ok := ev.modes[mode]
 	return ok && !now.Before(m.From)

@@ -17,7 +17,7 @@ func atoiOrZero(text string) int {
 	return n
 }
 
-// procedures returns those that the class or fault of the case opens.
+// procedures returns the procedures whose conditions, such as the class of the case, hold after event i.
 func (ev *evaluator) procedures(i int) []*plan.Procedure {
 	var all []*plan.Procedure
 	for n := range ev.Procedures {
@@ -28,7 +28,8 @@ func (ev *evaluator) procedures(i int) []*plan.Procedure {
 	return all
 }
 
-// stepsDone lists the steps taken up to event i. A case that begins in the middle had those before.
+// stepsDone returns the steps taken up to event i. If a case begins in the middle of a procedure, the earlier steps
+// count as taken.
 func (ev *evaluator) stepsDone(i int) map[int]bool {
 	done := map[int]bool{}
 	for j := range ev.events[:i+1] {
@@ -42,7 +43,7 @@ func (ev *evaluator) stepsDone(i int) map[int]bool {
 	return done
 }
 
-// refuseStepRole refuses a step that is another's.
+// refuseStepRole refuses a step that is assigned to another role.
 func (ev *evaluator) refuseStepRole(i int) *Refusal {
 	e := &ev.events[i]
 	n := stepOf(e)
@@ -57,7 +58,7 @@ func (ev *evaluator) refuseStepRole(i int) *Refusal {
 	return nil
 }
 
-// refuseStepOrder refuses a step of a numbered procedure before those that stand above it.
+// refuseStepOrder refuses a step of a numbered procedure while an earlier mandatory step is open.
 func (ev *evaluator) refuseStepOrder(i int) *Refusal {
 	n := stepOf(&ev.events[i])
 	if n == 0 {

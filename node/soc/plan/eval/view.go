@@ -7,42 +7,42 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// View is everything that follows from a case at one moment.
+// View is the state derived from a case at one point in time.
 type View struct {
 	Level       plan.Level
-	Because     string // clause of the row that the answers call for
-	Code, Sub   string // letters of LD/T 04-2022
+	Because     string // clause of the decision table row that matches the facts
+	Code, Sub   string // letter codes from LD/T 04-2022
 	State       plan.Word
 	Next        plan.Word
 	Clocks      []Clock // running, and those that were met
-	Past        []Clock // started anew since, or ended for good
+	Past        []Clock // restarted or permanently ended
 	Registers   []Clock
-	Verdicts    map[string]Verdict // by event
-	Escalations []Escalation       // who was told by itself when a time ran out
+	Verdicts    map[string]Verdict // by event ID
+	Escalations []Escalation       // automatic notifications of expired deadlines
 	Duties      []Duty
 	Procedures  []Procedure
 	Chains      []Chain
 	Warning     Warning
-	NextChange  time.Time // when the view changes next without anybody doing anything; zero: never
+	NextChange  time.Time // when the view next changes through time alone; zero means never
 }
 
-// Verdict says whether something was done in time.
+// Verdict records whether an event met its deadline.
 type Verdict struct {
 	Late    bool
-	By      time.Duration // how much
-	Days    int           // where the time ended with a day
-	Unclear bool          // the due time lies within the error of the clocks
+	By      time.Duration // how late
+	Days    int           // days late, for a deadline that ends with a day
+	Unclear bool          // the difference is within the origin's clock error
 	Clock   string
 }
 
-// Escalation is an escalation.
+// Escalation is the automatic notification of some roles that a deadline has expired.
 type Escalation struct {
 	At      time.Time
 	To      []string
 	Because string
 }
 
-// Duty is a task that opened.
+// Duty is a task of the plan that has become active.
 type Duty struct {
 	plan.Word
 	Since  time.Time
@@ -50,19 +50,19 @@ type Duty struct {
 	Clause string
 }
 
-// Procedure is a list of steps, and which were taken.
+// Procedure is a procedure of the plan, with the steps that were taken.
 type Procedure struct {
 	*plan.Procedure
 	Done map[int]bool
 }
 
-// Chain is a list of signatures, and how far it has got.
+// Chain is an approval chain, with the steps that were signed.
 type Chain struct {
 	*plan.Chain
 	Signed []bool
 }
 
-// Derive says how a case stands at some moment. Nothing in it depends on when or where it is asked.
+// Derive computes the state of a case at the time now. The result depends only on the arguments.
 func Derive(p *plan.Plan, c *plan.Calendar, k Case, now time.Time) *View {
 	k.Events = slices.DeleteFunc(slices.Clone(k.Events), func(e Event) bool { return e.At.After(now) })
 	g := newEvaluator(p, c, k)
@@ -96,7 +96,8 @@ func Derive(p *plan.Plan, c *plan.Calendar, k Case, now time.Time) *View {
 	return v
 }
 
-// addClocks adds the newest run of a clock for each who owes it; the earlier ones only judge what was done then.
+// addClocks adds the newest run of a deadline for each responsible role to v.Clocks. Earlier runs go to v.Past, and
+// still give verdicts on their events.
 func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 	for n := range runs {
 		r := &runs[n]
@@ -118,7 +119,7 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 	}
 }
 
-// updateNextChange notes when a clock will next change what is shown.
+// updateNextChange moves NextChange forward to c's due or reminder time, if that comes sooner.
 func (v *View) updateNextChange(now time.Time, c Clock) {
 	if c.Done() || c.Paused {
 		return
@@ -130,7 +131,7 @@ func (v *View) updateNextChange(now time.Time, c Clock) {
 	}
 }
 
-// addVerdicts gives what was done its verdict. Where no number is printed nobody is ever called late.
+// addVerdicts adds a verdict for each event that fulfilled the run. A deadline without a number is never late.
 func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 	for _, i := range r.met {
 		if i < 0 || r.May {

@@ -6,18 +6,18 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Warning is the one in force, or the one that the answers call for.
+// Warning is the warning in force, or else the one that the facts call for.
 type Warning struct {
 	State       string // "", advised, active, cleared
 	Colour      plan.Colour
-	Unconfirmed []string // who was told and has not confirmed
+	Unconfirmed []string // recipients that have not confirmed
 }
 
 func isWarning(event string) bool {
 	return event == warningIssued || event == warningRaised || event == warningLowered || event == warningCleared
 }
 
-// colourOf returns the colour of a warning event; a warning that is cleared had the one before.
+// colourOf returns the colour of a warning event. An event without one, such as a clearing, has the previous colour.
 func (ev *evaluator) colourOf(i int) plan.Colour {
 	for ; i >= 0; i-- {
 		if e := &ev.events[i]; isWarning(e.What) || e.What == warningProposed {
@@ -29,7 +29,7 @@ func (ev *evaluator) colourOf(i int) plan.Colour {
 	return plan.Colour{}
 }
 
-// latestWarning returns the newest event up to i that issued or changed a warning, or -1.
+// latestWarning returns the index of the newest event up to i that issued, changed or cleared a warning, or -1.
 func (ev *evaluator) latestWarning(i int) int {
 	for ; i >= 0; i-- {
 		if isWarning(ev.events[i].What) {
@@ -63,10 +63,11 @@ func (ev *evaluator) warning() Warning {
 	return w
 }
 
-// Colours of the plan's warnings.
+// Colours returns the plan's warning colours.
 func (ev *evaluator) Colours() []plan.Colour { return ev.Plan.Warning.Colours }
 
-// warningChain returns who issues event i. Raising and lowering take the right of the graver of the two colours.
+// warningChain returns the approval chain for the warning event i. Raising and lowering need the chain of the more
+// severe of the two colours.
 func (ev *evaluator) warningChain(i int) *plan.Chain {
 	level := ev.colourOf(i).Level
 	if before := ev.latestWarning(i - 1); before >= 0 && ev.events[before].What != warningCleared && ev.events[i].What != warningProposed {
@@ -82,7 +83,8 @@ func (ev *evaluator) warningChain(i int) *plan.Chain {
 	return nil
 }
 
-// refuseWarning judges who may issue, change, clear or propose a warning, and whether it was proposed where the plan prints that.
+// refuseWarning checks that the actor may issue, change, clear or propose a warning, and that it was proposed first if
+// the plan requires that.
 func (ev *evaluator) refuseWarning(i int) (role, order *Refusal) {
 	e := &ev.events[i]
 	c := ev.warningChain(i)
@@ -108,7 +110,7 @@ func (ev *evaluator) refuseWarning(i int) (role, order *Refusal) {
 	return nil, nil
 }
 
-// wasProposed tells whether event i was proposed since the warning last changed.
+// wasProposed reports whether event i was proposed since the warning last changed.
 func (ev *evaluator) wasProposed(i int) bool {
 	for j := i - 1; j > ev.latestWarning(i-1); j-- {
 		if e := &ev.events[j]; e.What == warningProposed {
