@@ -13,96 +13,98 @@ import (
 
 // comparison gathers the points in which a course differs from what was expected.
 type comparison struct {
-	plan    *plan.Plan
-	course  *Course
-	view    *eval.View
-	differs []string
+	plan   *plan.Plan
+	result *Result
+	view   *eval.View
+	diffs  []string
 }
 
-func (c *comparison) differ(format string, args ...any) {
-	c.differs = append(c.differs, fmt.Sprintf(format, args...))
+func (c *comparison) addDiff(format string, args ...any) {
+	c.diffs = append(c.diffs, fmt.Sprintf(format, args...))
 }
 
-func compare(p *plan.Plan, e *Expect, course *Course) []string {
-	c := &comparison{plan: p, course: course, view: course.View}
-	c.level(e.Level)
-	c.clocks(e)
-	c.judged(e.Judged)
+func compare(p *plan.Plan, e *Expect, result *Result) []string {
+	c := &comparison{plan: p, result: result, view: result.View}
+	c.checkLevel(e.Level)
+	c.checkClocks(e)
+	c.checkVerdicts(e.Verdicts)
 	if e.Refused != nil {
-		c.refused(*e.Refused)
-	} else if len(course.Refused) > 0 {
-		c.refused(nil)
+		c.checkRefusals(*e.Refused)
+	} else if len(result.Refused) > 0 {
+		c.checkRefusals(nil)
 	}
-	c.chain(e.Chain)
+	c.checkChain(e.Chain)
 	if e.Escalations != nil {
-		c.escalations(*e.Escalations)
+		c.checkEscalations(*e.Escalations)
 	}
-	c.warning(e.Warning)
+	c.checkWarning(e.Warning)
 	if e.Unconfirmed != nil && !sameSet(*e.Unconfirmed, c.view.Warning.Unconfirmed) {
-		c.differ("not confirmed: %s, expected %s", list(c.view.Warning.Unconfirmed), list(*e.Unconfirmed))
+		c.addDiff("not confirmed: %s, expected %s", joinNames(c.view.Warning.Unconfirmed), joinNames(*e.Unconfirmed))
 	}
-	c.procedure(e)
+	c.checkProcedure(e)
 	for _, d := range e.Duties {
-		if !slices.ContainsFunc(c.view.Duties, func(have eval.Duty) bool { return alike(d, have.Word) || alike(c.withoutSubject(d), have.Word) }) {
-			c.differ("the duty %q does not begin", d)
+		if !slices.ContainsFunc(c.view.Duties, func(have eval.Duty) bool {
+			return matchesWord(d, have.Word) || matchesWord(c.withoutSubject(d), have.Word)
+		}) {
+			c.addDiff("the duty %q does not begin", d)
 		}
 	}
-	if e.State != "" && !alike(e.State, c.view.State) {
-		c.differ("the case is %q, expected %q", c.view.State.EN, e.State)
+	if e.State != "" && !matchesWord(e.State, c.view.State) {
+		c.addDiff("the case is %q, expected %q", c.view.State.EN, e.State)
 	}
-	if e.Next != "" && !alike(e.Next, c.view.Next) {
-		c.differ("next is %q, expected %q", c.view.Next.EN, e.Next)
+	if e.Next != "" && !matchesWord(e.Next, c.view.Next) {
+		c.addDiff("next is %q, expected %q", c.view.Next.EN, e.Next)
 	}
 	if e.Code != nil && (e.Code.Class != c.view.Code || e.Code.Sub != "" && e.Code.Sub != c.view.Sub) {
-		c.differ("the class is %s %s, expected %s %s", c.view.Code, c.view.Sub, e.Code.Class, e.Code.Sub)
+		c.addDiff("the class is %s %s, expected %s %s", c.view.Code, c.view.Sub, e.Code.Class, e.Code.Sub)
 	}
-	return c.differs
+	return c.diffs
 }
 
-func (c *comparison) level(e *Level) {
+func (c *comparison) checkLevel(e *Level) {
 	if e == nil {
 		return
 	}
 	if is := c.plan.LevelKey(c.view.Level); is != e.Is {
-		c.differ("the level is %q, expected %s", is, e.Is)
+		c.addDiff("the level is %q, expected %s", is, e.Is)
 	}
 	if e.Because != "" && e.Because != c.view.Because {
-		c.differ("the level rests on %q, expected %s", c.view.Because, e.Because)
+		c.addDiff("the level rests on %q, expected %s", c.view.Because, e.Because)
 	}
 }
 
-func (c *comparison) clocks(e *Expect) {
+func (c *comparison) checkClocks(e *Expect) {
 	all := slices.Concat(c.view.Clocks, c.view.Registers)
 	for _, want := range e.Clocks {
-		if !slices.ContainsFunc(all, func(k eval.Clock) bool { return c.isClock(want, k, k.To) }) {
-			c.differ("no clock is %s%s", want, c.nearest(want, all))
+		if !slices.ContainsFunc(all, func(k eval.Clock) bool { return c.matchesClock(want, k, k.To) }) {
+			c.addDiff("no clock is %s%s", want, c.describeSimilar(want, all))
 		}
 	}
 	for _, not := range e.Absent {
-		if slices.ContainsFunc(all, func(k eval.Clock) bool { return c.isClock(not, k, k.To) }) {
-			c.differ("there is a clock %s", not)
+		if slices.ContainsFunc(all, func(k eval.Clock) bool { return c.matchesClock(not, k, k.To) }) {
+			c.addDiff("there is a clock %s", not)
 		}
 	}
-	late := func(k eval.Clock) bool { return k.Late(c.course.Now) }
+	late := func(k eval.Clock) bool { return k.Late(c.result.Now) }
 	for _, want := range e.Missing {
-		if !slices.ContainsFunc(all, func(k eval.Clock) bool { return late(k) && c.isClock(want, k, k.Open) }) {
-			c.differ("not missed: %s%s", want, c.nearest(want, all))
+		if !slices.ContainsFunc(all, func(k eval.Clock) bool { return late(k) && c.matchesClock(want, k, k.Open) }) {
+			c.addDiff("not missed: %s%s", want, c.describeSimilar(want, all))
 		}
 	}
 	for _, not := range e.NotMissing {
-		if slices.ContainsFunc(all, func(k eval.Clock) bool { return late(k) && c.isClock(not, k, k.Open) }) {
-			c.differ("missed: %s", not)
+		if slices.ContainsFunc(all, func(k eval.Clock) bool { return late(k) && c.matchesClock(not, k, k.Open) }) {
+			c.addDiff("missed: %s", not)
 		}
 	}
 }
 
-// isClock tells whether a clock is the one that is described. Each receiver is owed what is due, so naming some of them is enough.
-func (c *comparison) isClock(w Clock, k eval.Clock, to []string) bool {
+// matchesClock tells whether a clock is the one that is described. Each receiver is owed what is due, so naming some of them is enough.
+func (c *comparison) matchesClock(w Clock, k eval.Clock, to []string) bool {
 	same := func(want, have string) bool { return want == "" || want == have }
 	receivers := slices.Concat(w.To, w.ToAny)
-	return alikeOr(w.What, k.What) && same(role(c.plan, w.From), k.From) && same(w.Via, k.Via) && same(w.Clause, k.Clause) &&
+	return emptyOrEqual(w.What, k.What) && same(roleName(c.plan, w.From), k.From) && same(w.Via, k.Via) && same(w.Clause, k.Clause) &&
 		(w.ToAny == nil || k.Any) && (w.Optional == nil || *w.Optional == k.May) &&
-		!slices.ContainsFunc(receivers, func(r string) bool { return !slices.Contains(to, role(c.plan, r)) }) &&
+		!slices.ContainsFunc(receivers, func(r string) bool { return !slices.Contains(to, roleName(c.plan, r)) }) &&
 		sameTime(w.Start, plan.Due{At: k.Start}) && sameTime(w.Due, k.Due) && sameTime(w.Remind, k.Remind) &&
 		same(w.Day+w.Month+w.Year, k.Period)
 }
@@ -115,7 +117,7 @@ func sameTime(want string, have plan.Due) bool {
 	if want == "with a time" {
 		return have.Word == "" && !have.At.IsZero()
 	}
-	t, err := moment(want)
+	t, err := parseTime(want)
 	switch {
 	case err != nil:
 		return want == have.Word
@@ -127,12 +129,12 @@ func sameTime(want string, have plan.Due) bool {
 	return have.At.Equal(t) && !have.Dated
 }
 
-// nearest shows what the plan has of the same kind.
-func (c *comparison) nearest(w Clock, all []eval.Clock) string {
+// describeSimilar shows what the plan has of the same kind.
+func (c *comparison) describeSimilar(w Clock, all []eval.Clock) string {
 	var near []string
 	for _, k := range all {
-		if alikeOr(w.What, k.What) && (w.From == "" || w.From == k.From) {
-			near = append(near, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", k.ID, k.From, list(k.To), k.Via, k.Start.Format("01-02 15:04"), k.Due.At.Format("2006-01-02 15:04"), k.Due.Word))
+		if emptyOrEqual(w.What, k.What) && (w.From == "" || w.From == k.From) {
+			near = append(near, fmt.Sprintf("%s from %q to %s%s start %s due %s%s", k.ID, k.From, joinNames(k.To), k.Via, k.Start.Format("01-02 15:04"), k.Due.At.Format("2006-01-02 15:04"), k.Due.Word))
 		}
 	}
 	if near == nil {
@@ -141,9 +143,9 @@ func (c *comparison) nearest(w Clock, all []eval.Clock) string {
 	return "; there is " + strings.Join(near[:min(len(near), 4)], "; ")
 }
 
-func (w Clock) String() string {
+func (c Clock) String() string {
 	var parts []string
-	for _, p := range [][2]string{{"", w.What}, {"from ", w.From}, {"to ", strings.Join(slices.Concat(w.To, w.ToAny), ", ")}, {"via ", w.Via}, {"start ", w.Start}, {"due ", w.Due}, {"for ", w.Day + w.Month + w.Year}, {"by ", w.Clause}} {
+	for _, p := range [][2]string{{"", c.What}, {"from ", c.From}, {"to ", strings.Join(slices.Concat(c.To, c.ToAny), ", ")}, {"via ", c.Via}, {"start ", c.Start}, {"due ", c.Due}, {"for ", c.Day + c.Month + c.Year}, {"by ", c.Clause}} {
 		if p[1] != "" {
 			parts = append(parts, p[0]+p[1])
 		}
@@ -151,7 +153,7 @@ func (w Clock) String() string {
 	return strings.Join(parts, " ")
 }
 
-func (c *comparison) judged(all []Judged) {
+func (c *comparison) checkVerdicts(all []Verdict) {
 	for _, j := range all {
 		v, ok := c.view.Verdicts[j.Event]
 		is := "on time"
@@ -161,9 +163,9 @@ func (c *comparison) judged(all []Judged) {
 			is = "unclear"
 		}
 		if !ok {
-			c.differ("no clock asks for %s", j.Event)
+			c.addDiff("no clock asks for %s", j.Event)
 		} else if is != j.Is || j.LateBy != "" && j.LateBy != lateBy(v) {
-			c.differ("%s is %s %s, expected %s %s", j.Event, is, lateBy(v), j.Is, j.LateBy)
+			c.addDiff("%s is %s %s, expected %s %s", j.Event, is, lateBy(v), j.Is, j.LateBy)
 		}
 	}
 }
@@ -183,36 +185,36 @@ func lateBy(v eval.Verdict) string {
 	return text
 }
 
-func (c *comparison) refused(want []Refused) {
-	rest := maps.Clone(c.course.Refused)
+func (c *comparison) checkRefusals(want []Refused) {
+	rest := maps.Clone(c.result.Refused)
 	for _, w := range want {
 		r := rest[w.Event]
 		delete(rest, w.Event)
 		switch {
 		case r == nil:
-			c.differ("%s is not refused; expected: %s", w.Event, w.Why)
+			c.addDiff("%s is not refused; expected: %s", w.Event, w.Why)
 		case w.Why != "" && string(r.Reason) != w.Why:
-			c.differ("%s is refused as %q, expected %q", w.Event, r.Reason, w.Why)
+			c.addDiff("%s is refused as %q, expected %q", w.Event, r.Reason, w.Why)
 		case w.Missing != nil && !sameSet(w.Missing, r.Missing):
-			c.differ("%s lacks %s, expected %s", w.Event, list(r.Missing), list(w.Missing))
+			c.addDiff("%s lacks %s, expected %s", w.Event, joinNames(r.Missing), joinNames(w.Missing))
 		case w.Clause != "" && r.Clause != w.Clause && r.Step != w.Clause:
-			c.differ("%s is refused by %q, expected %s", w.Event, r.Clause, w.Clause)
+			c.addDiff("%s is refused by %q, expected %s", w.Event, r.Clause, w.Clause)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(rest)) {
 		r := rest[id]
-		c.differ("%s is refused: %s, by %s; needs %s", id, r.Reason, r.Clause, r.Needs)
+		c.addDiff("%s is refused: %s, by %s; needs %s", id, r.Reason, r.Clause, r.Needs)
 	}
 }
 
-func (c *comparison) chain(want []Sign) {
+func (c *comparison) checkChain(want []Sign) {
 	if want == nil {
 		return
 	}
 	for _, chain := range c.view.Chains {
 		at := 0
 		for _, s := range slices.Concat(chain.Steps, chain.Then) {
-			if at < len(want) && role(c.plan, want[at].Who) == s.Who && slices.Equal(stems(want[at].Does), stems(eval.Verb(s.Event.EN))) {
+			if at < len(want) && roleName(c.plan, want[at].Who) == s.Who && slices.Equal(stems(want[at].Does), stems(eval.Verb(s.Event.EN))) {
 				at++
 			}
 		}
@@ -220,27 +222,27 @@ func (c *comparison) chain(want []Sign) {
 			return
 		}
 	}
-	c.differ("no chain is signed in the order %v", want)
+	c.addDiff("no chain is signed in the order %v", want)
 }
 
-func (c *comparison) escalations(want []Escalation) {
+func (c *comparison) checkEscalations(want []Escalation) {
 	have := slices.Clone(c.view.Escalations)
 	for _, w := range want {
 		i := slices.IndexFunc(have, func(t eval.Escalation) bool {
 			return sameTime(w.At, plan.Due{At: t.At}) && sameSet(w.To, t.To) && (w.Because == "" || w.Because == t.Because)
 		})
 		if i < 0 {
-			c.differ("nobody is told at %s: %s", w.At, w.Because)
+			c.addDiff("nobody is told at %s: %s", w.At, w.Because)
 			continue
 		}
 		have = slices.Delete(have, i, i+1)
 	}
 	for _, t := range have {
-		c.differ("%s are told at %s by %s", list(t.To), t.At.Format("2006-01-02 15:04"), t.Because)
+		c.addDiff("%s are told at %s by %s", joinNames(t.To), t.At.Format("2006-01-02 15:04"), t.Because)
 	}
 }
 
-func (c *comparison) warning(w *Warning) {
+func (c *comparison) checkWarning(w *Warning) {
 	if w == nil {
 		return
 	}
@@ -250,11 +252,11 @@ func (c *comparison) warning(w *Warning) {
 		state = "none"
 	}
 	if state != w.Is || w.Colour != "" && w.Colour != have.Colour.EN || w.Level != "" && w.Level != c.plan.LevelKey(have.Colour.Level) {
-		c.differ("the warning is %s %s %s, expected %s %s %s", state, have.Colour.EN, c.plan.LevelKey(have.Colour.Level), w.Is, w.Colour, w.Level)
+		c.addDiff("the warning is %s %s %s, expected %s %s %s", state, have.Colour.EN, c.plan.LevelKey(have.Colour.Level), w.Is, w.Colour, w.Level)
 	}
 }
 
-func (c *comparison) procedure(e *Expect) {
+func (c *comparison) checkProcedure(e *Expect) {
 	if e.Procedure == nil && e.Steps == nil {
 		return
 	}
@@ -263,14 +265,14 @@ func (c *comparison) procedure(e *Expect) {
 		fits := e.Procedure == nil || e.Procedure.Clause == p.Clause && (e.Procedure.Steps == 0 || e.Procedure.Steps == len(p.Steps))
 		fits = fits && (e.Steps == nil || len(e.Steps) == len(p.Steps))
 		for i := 0; fits && i < len(e.Steps); i++ {
-			fits = alike(e.Steps[i], p.Steps[i].Do)
+			fits = matchesWord(e.Steps[i], p.Steps[i].Do)
 		}
 		if fits {
 			return
 		}
 		near = append(near, fmt.Sprintf("%s with %d steps", p.Clause, len(p.Steps)))
 	}
-	c.differ("the procedure does not open; open are: %s", list(near))
+	c.addDiff("the procedure does not open; open are: %s", joinNames(near))
 }
 
 // withoutSubject leaves out the words at the start of a duty that name who has it: "county", "county command office".
@@ -306,8 +308,8 @@ func stems(text string) (list []string) {
 	return list
 }
 
-// alike tells whether words mean one of the plan's: in either language, by their stems, and perhaps shorter.
-func alike(want string, have plan.Word) bool {
+// matchesWord tells whether words mean one of the plan's: in either language, by their stems, and perhaps shorter.
+func matchesWord(want string, have plan.Word) bool {
 	if want == have.ZH || want == have.EN {
 		return true
 	}
@@ -320,7 +322,7 @@ func alike(want string, have plan.Word) bool {
 	return len(w) == 0
 }
 
-func alikeOr(want string, have plan.Word) bool {
+func emptyOrEqual(want string, have plan.Word) bool {
 	return want == "" || want == have.EN || want == have.ZH
 }
 
@@ -328,7 +330,7 @@ func sameSet(a, b []string) bool {
 	return len(a) == len(b) && !slices.ContainsFunc(a, func(s string) bool { return !slices.Contains(b, s) })
 }
 
-func list(all []string) string {
+func joinNames(all []string) string {
 	if len(all) == 0 {
 		return "nobody"
 	}

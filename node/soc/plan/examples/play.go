@@ -10,63 +10,63 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// Course is what came of a story: the case with what was let through, what was refused, and how the case stands after the last event.
-type Course struct {
+// Result is what came of a story: the case with what was let through, what was refused, and how the case stands after the last event.
+type Result struct {
 	Case    eval.Case
 	Refused map[string]*eval.Refusal
 	Now     time.Time
 	View    *eval.View
 }
 
-// nothing happens in this event but that time passes.
-const nothing = "now"
+// idleEvent happens in this event but that time passes.
+const idleEvent = "now"
 
 // Play enters the events one after the other, as people would.
-func Play(p *plan.Plan, c *plan.Calendar, s *Story) (*Course, error) {
-	k, err := given(s.Facts)
+func Play(p *plan.Plan, c *plan.Calendar, s *Scenario) (*Result, error) {
+	k, err := initialCase(s.Facts)
 	if err == nil {
 		k.Facts, err = p.Answers(k.Facts)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: facts: %w", s.File, err)
 	}
-	course := &Course{Case: k, Refused: map[string]*eval.Refusal{}, Now: time.Date(2026, 1, 1, 0, 0, 0, 0, chinatime.Zone())}
-	for n, said := range s.Events {
-		e, err := event(p, said, n+1)
+	result := &Result{Case: k, Refused: map[string]*eval.Refusal{}, Now: time.Date(2026, 1, 1, 0, 0, 0, 0, chinatime.Zone())}
+	for n, fields := range s.Events {
+		e, err := parseEvent(p, fields, n+1)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", s.File, err)
 		}
-		course.Now = e.At
-		if e.What == nothing {
+		result.Now = e.At
+		if e.What == idleEvent {
 			continue
 		}
 		if e.ID == "" {
 			e.ID = fmt.Sprintf("event %d", n+1)
 		}
-		if r := eval.Refuse(p, c, course.Case, e); r != nil {
-			course.Refused[e.ID] = r
+		if r := eval.Refuse(p, c, result.Case, e); r != nil {
+			result.Refused[e.ID] = r
 			continue
 		}
-		course.Case.Events = append(course.Case.Events, e)
+		result.Case.Events = append(result.Case.Events, e)
 	}
-	course.View = eval.Derive(p, c, course.Case, course.Now)
-	return course, nil
+	result.View = eval.Derive(p, c, result.Case, result.Now)
+	return result, nil
 }
 
 // Check plays a story and says in which points the plan demands something else; none means that it holds.
-func Check(p *plan.Plan, c *plan.Calendar, s *Story) ([]string, error) {
-	var differs []string
+func Check(p *plan.Plan, c *plan.Calendar, s *Scenario) ([]string, error) {
+	var diffs []string
 	if s.Expect != nil {
-		course, err := Play(p, c, s)
+		result, err := Play(p, c, s)
 		if err != nil {
 			return nil, err
 		}
-		if differs = compare(p, s.Expect, course); differs != nil {
-			differs = append(differs, unknownEvents(p, course)...)
+		if diffs = compare(p, s.Expect, result); diffs != nil {
+			diffs = append(diffs, unknownEvents(p, result)...)
 		}
 	}
 	for n, row := range s.Rows {
-		course, err := Play(p, c, &Story{File: s.File, Facts: row.Facts})
+		result, err := Play(p, c, &Scenario{File: s.File, Facts: row.Facts})
 		if err != nil {
 			return nil, err
 		}
@@ -80,16 +80,16 @@ func Check(p *plan.Plan, c *plan.Calendar, s *Story) ([]string, error) {
 		if row.Steps != nil && row.Clause != "" && e.Procedure == nil {
 			e.Procedure = &Procedure{Clause: row.Clause}
 		}
-		for _, d := range compare(p, e, course) {
-			differs = append(differs, fmt.Sprintf("row %d: %s", n+1, d))
+		for _, d := range compare(p, e, result) {
+			diffs = append(diffs, fmt.Sprintf("row %d: %s", n+1, d))
 		}
 	}
-	return differs, nil
+	return diffs, nil
 }
 
 // unknownEvents names what no rule can see, as a likely cause of a failure. It is none by itself: a story may tell more than its plan regulates.
-func unknownEvents(p *plan.Plan, course *Course) (list []string) {
-	for _, e := range course.Case.Events {
+func unknownEvents(p *plan.Plan, result *Result) (list []string) {
+	for _, e := range result.Case.Events {
 		known := slices.ContainsFunc(p.Events, func(w plan.Word) bool { return w.EN == e.What })
 		if line := fmt.Sprintf("the plan has no event %q, so no rule applies to it", e.What); !known && !slices.Contains(list, line) {
 			list = append(list, line)

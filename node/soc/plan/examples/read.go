@@ -19,8 +19,8 @@ import (
 // sizeMax bounds the text of an example.
 const sizeMax = 1 << 20
 
-// Story is one example. The form is described in docs/en/plan.md.
-type Story struct {
+// Scenario is one example. The form is described in docs/en/plan.md.
+type Scenario struct {
 	File    string           `yaml:"-"`
 	Title   string           `yaml:"title"`
 	Plan    string           `yaml:"plan"`
@@ -49,7 +49,7 @@ type Expect struct {
 	Level       *Level        `yaml:"level"`
 	Clocks      []Clock       `yaml:"clocks"`
 	Absent      []Clock       `yaml:"absent"`
-	Judged      []Judged      `yaml:"judged"`
+	Verdicts    []Verdict     `yaml:"judged"`
 	Missing     []Clock       `yaml:"missing"`
 	NotMissing  []Clock       `yaml:"not_missing"`
 	Refused     *[]Refused    `yaml:"refused"`
@@ -88,8 +88,8 @@ type Clock struct {
 	Year     string `yaml:"year"`
 }
 
-// Judged is the verdict on an event.
-type Judged struct {
+// Verdict is the verdict on an event.
+type Verdict struct {
 	Event  string `yaml:"event"`
 	Is     string `yaml:"is"`
 	LateBy string `yaml:"late_by"`
@@ -155,7 +155,7 @@ func (n *names) UnmarshalYAML(text []byte) error {
 }
 
 // Read reads one example.
-func Read(file string, r io.Reader) (*Story, error) {
+func Read(file string, r io.Reader) (*Scenario, error) {
 	text, err := io.ReadAll(io.LimitReader(r, sizeMax+1))
 	if err != nil {
 		return nil, fmt.Errorf("read the example %s: %w", file, err)
@@ -166,7 +166,7 @@ func Read(file string, r io.Reader) (*Story, error) {
 	if _, err := yamltext.Parse(text); err != nil { // the decoder knows no bounds
 		return nil, fmt.Errorf("%s:%w", file, err)
 	}
-	s := &Story{File: file}
+	s := &Scenario{File: file}
 	if err := yaml.NewDecoder(bytes.NewReader(text), yaml.Strict()).Decode(s); err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return nil, fmt.Errorf("%s: %s", file, first)
@@ -178,15 +178,15 @@ func Read(file string, r io.Reader) (*Story, error) {
 }
 
 // PlanID is the shipped plan that a story's short name means.
-func (s *Story) PlanID() string {
+func (s *Scenario) PlanID() string {
 	if id := map[string]string{"C": "default", "J1": "j1", "J2": "j2", "L": "l"}[s.Plan]; id != "" {
 		return id
 	}
 	return s.Plan
 }
 
-// given are the answers known from the start; members of members are joined by dots.
-func given(facts map[string]any) (eval.Case, error) {
+// initialCase are the answers known from the start; members of members are joined by dots.
+func initialCase(facts map[string]any) (eval.Case, error) {
 	k := eval.Case{Facts: map[string]string{}, Modes: map[string]eval.Span{}}
 	for name, v := range facts {
 		switch v := v.(type) {
@@ -214,12 +214,12 @@ func given(facts map[string]any) (eval.Case, error) {
 }
 
 func readSpan(from, until string) (eval.Span, error) {
-	a, err := moment(from)
-	b, e := moment(until)
+	a, err := parseTime(from)
+	b, e := parseTime(until)
 	return eval.Span{From: a, Until: b}, errors.Join(err, e)
 }
 
-func moment(text string) (time.Time, error) {
+func parseTime(text string) (time.Time, error) {
 	for _, form := range []string{"2006-01-02 15:04", "2006-01-02 15:04:05", "2006-01-02"} {
 		if t, err := time.ParseInLocation(form, text, chinatime.Zone()); err == nil {
 			return t, nil
@@ -228,27 +228,27 @@ func moment(text string) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("%q is no time; write \"2026-05-09 14:00\"", text)
 }
 
-// event reads what happened. Words that the plan defines may stand in either language.
-func event(p *plan.Plan, said map[string]any, number int) (eval.Event, error) {
+// parseEvent reads what happened. Words that the plan defines may stand in either language.
+func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, error) {
 	e := eval.Event{Number: uint64(number), Attrs: map[string]string{}}
 	var err error
-	for key, v := range said {
+	for key, v := range fields {
 		text := fmt.Sprint(v)
 		switch key {
 		case "at":
-			e.At, err = moment(text)
+			e.At, err = parseTime(text)
 		case "what":
 			e.What = p.StoredName("event", text)
 		case "id":
 			e.ID = text
 		case "by":
-			e.By = role(p, text)
+			e.By = roleName(p, text)
 		case "to":
-			for _, to := range many(v) {
-				e.To = append(e.To, role(p, to))
+			for _, to := range stringList(v) {
+				e.To = append(e.To, roleName(p, to))
 			}
 		case "lacks":
-			e.EmptyFields = many(v)
+			e.EmptyFields = stringList(v)
 		default:
 			e.Attrs[p.StoredName("fact", key)], err = p.Answer(key, text)
 		}
@@ -262,8 +262,8 @@ func event(p *plan.Plan, said map[string]any, number int) (eval.Event, error) {
 	return e, nil
 }
 
-// role returns the stored name of a role. A kind of units may stand in the plural. Any other name is that of a unit or a person.
-func role(p *plan.Plan, name string) string {
+// roleName returns the stored name of a role. A kind of units may stand in the plural. Any other name is that of a unit or a person.
+func roleName(p *plan.Plan, name string) string {
 	name = p.StoredName("role", name)
 	if _, ok := p.Role(name); !ok {
 		if r, ok := p.Role(strings.TrimSuffix(name, "s")); ok && r.IsUnitKind() {
@@ -273,7 +273,7 @@ func role(p *plan.Plan, name string) string {
 	return name
 }
 
-func many(v any) []string {
+func stringList(v any) []string {
 	list, ok := v.([]any)
 	if !ok {
 		return []string{fmt.Sprint(v)}

@@ -14,7 +14,7 @@ import (
 )
 
 // examples are those of the project, and those that lie beside it.
-func examples(t *testing.T) []*Story {
+func examples(t *testing.T) []*Scenario {
 	t.Helper()
 	own, err := filepath.Glob("testdata/*/*.yaml")
 	if err != nil || len(own) < 30 {
@@ -24,7 +24,7 @@ func examples(t *testing.T) []*Story {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var all []*Story
+	var all []*Scenario
 	for _, file := range append(own, shared...) {
 		f, err := os.Open(file)
 		if err != nil {
@@ -77,7 +77,7 @@ func TestExamples(t *testing.T) {
 func TestEveryRuleIsGuarded(t *testing.T) {
 	plans, calendar := shipped(t)
 	whole := plans["default"]
-	var stories []*Story
+	var stories []*Scenario
 	for _, s := range examples(t) {
 		if s.PlanID() == "default" && strings.HasPrefix(s.File, "default/") {
 			stories = append(stories, s)
@@ -88,7 +88,7 @@ func TestEveryRuleIsGuarded(t *testing.T) {
 		rules++
 		p := *whole
 		cut(&p)
-		if !slices.ContainsFunc(stories, func(s *Story) bool {
+		if !slices.ContainsFunc(stories, func(s *Scenario) bool {
 			differs, err := Check(&p, calendar, s)
 			return err != nil || len(differs) > 0
 		}) {

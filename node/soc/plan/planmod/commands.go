@@ -212,7 +212,7 @@ func planTryCommand() command.Command {
 	}
 }
 
-func readStory(file string) (*examples.Story, error) {
+func readStory(file string) (*examples.Scenario, error) {
 	in, err := os.Open(file)
 	if err != nil {
 		return nil, fmt.Errorf("open the example: %w", err)
@@ -222,7 +222,7 @@ func readStory(file string) (*examples.Story, error) {
 }
 
 // planOf returns the plan that an example is played by, and the calendar. known keeps those that were read before.
-func planOf(s *examples.Story, name string, known map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
+func planOf(s *examples.Scenario, name string, known map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
 	c, err := plan.Holidays()
 	if err != nil {
 		return nil, nil, err
@@ -243,7 +243,7 @@ func planOf(s *examples.Story, name string, known map[string]*plan.Plan) (*plan.
 	return p, c, nil
 }
 
-func printCourse(e command.Env, p *plan.Plan, c *examples.Course) error {
+func printCourse(e command.Env, p *plan.Plan, c *examples.Result) error {
 	v := c.View
 	level := "-"
 	if v.Level != 0 {
