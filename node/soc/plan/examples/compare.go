@@ -11,7 +11,7 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// comparison gathers the points in which a course differs from what was expected.
+// comparison collects the differences between the result of an example and its expectations.
 type comparison struct {
 	plan   *plan.Plan
 	result *Result
@@ -98,7 +98,8 @@ func (c *comparison) checkClocks(e *Expect) {
 	}
 }
 
-// matchesClock tells whether a clock is the one that is described. Each receiver is owed what is due, so naming some of them is enough.
+// matchesClock reports whether clock k matches the expected clock w. The obligation applies to each receiver, so naming
+// some of them is enough.
 func (c *comparison) matchesClock(w Clock, k eval.Clock, to []string) bool {
 	same := func(want, have string) bool { return want == "" || want == have }
 	receivers := slices.Concat(w.To, w.ToAny)
@@ -109,7 +110,7 @@ func (c *comparison) matchesClock(w Clock, k eval.Clock, to []string) bool {
 		same(w.Day+w.Month+w.Year, k.Period)
 }
 
-// sameTime compares a time, a day, or words.
+// sameTime reports whether a deadline matches the expected time, day or wording.
 func sameTime(want string, have plan.Due) bool {
 	if want == "" {
 		return true
@@ -129,7 +130,7 @@ func sameTime(want string, have plan.Due) bool {
 	return have.At.Equal(t) && !have.Dated
 }
 
-// describeSimilar shows what the plan has of the same kind.
+// describeSimilar lists the plan's clocks of the same kind, for a failure message.
 func (c *comparison) describeSimilar(w Clock, all []eval.Clock) string {
 	var near []string
 	for _, k := range all {
@@ -275,7 +276,8 @@ func (c *comparison) checkProcedure(e *Expect) {
 	c.addDiff("the procedure does not open; open are: %s", joinNames(near))
 }
 
-// withoutSubject leaves out the words at the start of a duty that name who has it: "county", "county command office".
+// withoutSubject removes the words at the start of a duty that name its holder, such as "county" or "county command
+// office".
 func (c *comparison) withoutSubject(duty string) string {
 	shortest := duty
 	for _, r := range c.plan.Roles {
@@ -294,7 +296,7 @@ func (c *comparison) withoutSubject(duty string) string {
 	return shortest
 }
 
-// stems returns English words without articles and possessives, and alike in singular and plural.
+// stems returns the English words of text without articles and possessives, and with singular and plural made equal.
 func stems(text string) (list []string) {
 	for word := range strings.FieldsSeq(strings.ToLower(text)) {
 		switch word {
@@ -308,7 +310,8 @@ func stems(text string) (list []string) {
 	return list
 }
 
-// matchesWord tells whether words mean one of the plan's: in either language, by their stems, and perhaps shorter.
+// matchesWord reports whether want refers to one of the plan's terms: exactly in either language, or by English word
+// stems, possibly with words left out.
 func matchesWord(want string, have plan.Word) bool {
 	if want == have.ZH || want == have.EN {
 		return true

@@ -1,5 +1,6 @@
-// Package examples plays worked examples against a plan: what is known of a case and what happened in which order, and what the plan then demands.
+// Package examples runs worked examples against an emergency plan. An example gives the facts of a case, its events in
+// order, and the obligations that the plan must then produce.
 //
-// An example is a text file that an official can check; its answers come from the text of the plan, not from the program. A plan is issued together with
-// its examples, so that a change that breaks one must say so.
+// An example is a text file that an official can check. Its expected results come from the text of the plan, not from
+// the program. A plan is issued together with its examples, so a change that breaks an example must update it.
 package examples

@@ -10,7 +10,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// Result is what came of a story: the case with what was let through, what was refused, and how the case stands after the last event.
+// Result is the outcome of playing a scenario: the case with its accepted events, the refused events, and the case's
+// state after the last event.
 type Result struct {
 	Case    eval.Case
 	Refused map[string]*eval.Refusal
@@ -18,10 +19,10 @@ type Result struct {
 	View    *eval.View
 }
 
-// idleEvent happens in this event but that time passes.
+// idleEvent is an event in which only time passes.
 const idleEvent = "now"
 
-// Play enters the events one after the other, as people would.
+// Play enters a scenario's events one after another, as users would.
 func Play(p *plan.Plan, c *plan.Calendar, s *Scenario) (*Result, error) {
 	k, err := initialCase(s.Facts)
 	if err == nil {
@@ -53,7 +54,8 @@ func Play(p *plan.Plan, c *plan.Calendar, s *Scenario) (*Result, error) {
 	return result, nil
 }
 
-// Check plays a story and says in which points the plan demands something else; none means that it holds.
+// Check plays a scenario and returns the differences between its expectations and the plan. No differences means that
+// the example passes.
 func Check(p *plan.Plan, c *plan.Calendar, s *Scenario) ([]string, error) {
 	var diffs []string
 	if s.Expect != nil {
@@ -87,7 +89,8 @@ func Check(p *plan.Plan, c *plan.Calendar, s *Scenario) ([]string, error) {
 	return diffs, nil
 }
 
-// unknownEvents names what no rule can see, as a likely cause of a failure. It is none by itself: a story may tell more than its plan regulates.
+// unknownEvents lists the events that no rule applies to, as a likely cause of a failure. Such an event is no failure
+// by itself, because a scenario may contain more than its plan regulates.
 func unknownEvents(p *plan.Plan, result *Result) (list []string) {
 	for _, e := range result.Case.Events {
 		known := slices.ContainsFunc(p.Events, func(w plan.Word) bool { return w.EN == e.What })

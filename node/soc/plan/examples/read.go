@@ -19,7 +19,7 @@ import (
 // sizeMax bounds the text of an example.
 const sizeMax = 1 << 20
 
-// Scenario is one example. The form is described in docs/en/plan.md.
+// Scenario is one example. Its format is described in docs/en/plan.md.
 type Scenario struct {
 	File    string           `yaml:"-"`
 	Title   string           `yaml:"title"`
@@ -32,7 +32,7 @@ type Scenario struct {
 	Rows    []Row            `yaml:"rows"`
 }
 
-// Row is one line of a table: answers, and what they lead to.
+// Row is one row of a table of examples: facts and their expected results.
 type Row struct {
 	Facts     map[string]any `yaml:"facts"`
 	Level     string         `yaml:"level"`
@@ -44,7 +44,8 @@ type Row struct {
 	Warning   *Warning       `yaml:"warning"`
 }
 
-// Expect is what the plan demands after the last event. Refused, escalations and unconfirmed are complete; of the others only what is written is claimed.
+// Expect holds the expected state after the last event. Refused, Escalations and Unconfirmed must be complete. For the
+// other fields, only the listed values are checked.
 type Expect struct {
 	Level       *Level        `yaml:"level"`
 	Clocks      []Clock       `yaml:"clocks"`
@@ -65,13 +66,13 @@ type Expect struct {
 	Code        *Code         `yaml:"code"`
 }
 
-// Level that is expected, and the row that gives it.
+// Level is the expected level, and the table row that yields it.
 type Level struct {
 	Is      string `yaml:"is"`
 	Because string `yaml:"because"`
 }
 
-// Clock that is expected; each names only what matters.
+// Clock is an expected deadline. Only the fields that are set are compared.
 type Clock struct {
 	What     string `yaml:"what"`
 	From     string `yaml:"from"`
@@ -88,14 +89,14 @@ type Clock struct {
 	Year     string `yaml:"year"`
 }
 
-// Verdict is the verdict on an event.
+// Verdict is the expected timeliness of an event.
 type Verdict struct {
 	Event  string `yaml:"event"`
 	Is     string `yaml:"is"`
 	LateBy string `yaml:"late_by"`
 }
 
-// Refused is an event that may not happen. Needs is for people and not compared.
+// Refused is an event that must be refused. Needs is only for human readers and is not compared.
 type Refused struct {
 	Event   string `yaml:"event"`
 	Why     string `yaml:"why"`
@@ -104,33 +105,33 @@ type Refused struct {
 	Clause  string `yaml:"clause"`
 }
 
-// Sign is one step of a chain.
+// Sign is one step of an approval chain.
 type Sign struct {
 	Who  string `yaml:"who"`
 	Does string `yaml:"does"`
 }
 
-// Escalation tells people when a time has run out.
+// Escalation is an expected notification after a deadline has passed.
 type Escalation struct {
 	At      string `yaml:"at"`
 	To      names  `yaml:"to"`
 	Because string `yaml:"because"`
 }
 
-// Warning that is in force, or advised.
+// Warning is the warning that is expected to be in force or advised.
 type Warning struct {
 	Is     string `yaml:"is"`
 	Colour string `yaml:"colour"`
 	Level  string `yaml:"level"`
 }
 
-// Procedure that opens, and how many steps it prints.
+// Procedure is the procedure that is expected to open, with its number of steps.
 type Procedure struct {
 	Clause string `yaml:"clause"`
 	Steps  int    `yaml:"steps"`
 }
 
-// Code is the class in letters.
+// Code is the expected class of the incident, as letter codes.
 type Code struct {
 	Class string `yaml:"class"`
 	Sub   string `yaml:"sub"`
@@ -139,7 +140,7 @@ type Code struct {
 // names is one name or several.
 type names []string
 
-// UnmarshalYAML takes both.
+// UnmarshalYAML accepts one name or a list of names.
 func (n *names) UnmarshalYAML(text []byte) error {
 	var many []string
 	if err := yaml.Unmarshal(text, &many); err == nil {
@@ -163,7 +164,7 @@ func Read(file string, r io.Reader) (*Scenario, error) {
 	if len(text) > sizeMax {
 		return nil, fmt.Errorf("%s is larger than %d bytes: an example is one small story", file, sizeMax)
 	}
-	if _, err := yamltext.Parse(text); err != nil { // the decoder knows no bounds
+	if _, err := yamltext.Parse(text); err != nil { // enforces limits that the decoder lacks
 		return nil, fmt.Errorf("%s:%w", file, err)
 	}
 	s := &Scenario{File: file}
@@ -177,7 +178,7 @@ func Read(file string, r io.Reader) (*Scenario, error) {
 	return s, nil
 }
 
-// PlanID is the shipped plan that a story's short name means.
+// PlanID returns the id of the shipped plan that the scenario's short plan name refers to.
 func (s *Scenario) PlanID() string {
 	if id := map[string]string{"C": "default", "J1": "j1", "J2": "j2", "L": "l"}[s.Plan]; id != "" {
 		return id
@@ -185,7 +186,7 @@ func (s *Scenario) PlanID() string {
 	return s.Plan
 }
 
-// initialCase are the answers known from the start; members of members are joined by dots.
+// initialCase builds a case from the facts known at the start. Nested keys are joined by dots.
 func initialCase(facts map[string]any) (eval.Case, error) {
 	k := eval.Case{Facts: map[string]string{}, Modes: map[string]eval.Span{}}
 	for name, v := range facts {
@@ -228,7 +229,7 @@ func parseTime(text string) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("%q is no time; write \"2026-05-09 14:00\"", text)
 }
 
-// parseEvent reads what happened. Words that the plan defines may stand in either language.
+// parseEvent parses one event. Terms that the plan defines may be in either language.
 func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, error) {
 	e := eval.Event{Number: uint64(number), Attrs: map[string]string{}}
 	var err error
@@ -262,7 +263,8 @@ func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, er
 	return e, nil
 }
 
-// roleName returns the stored name of a role. A kind of units may stand in the plural. Any other name is that of a unit or a person.
+// roleName returns the stored name of a role. A kind of unit may be given in the plural. Any other name is that of a
+// unit or a person.
 func roleName(p *plan.Plan, name string) string {
 	name = p.StoredName("role", name)
 	if _, ok := p.Role(name); !ok {
