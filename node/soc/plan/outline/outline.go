@@ -44,7 +44,7 @@ type Row struct {
 type Outcome struct {
 	Level  int    `json:"level"`
 	Rule   int    `json:"rule,omitempty" doc:"of a criterion: its place among the rows of all tables, from 1"`
-	Say    Word   `json:"say"`
+	Text   Word   `json:"say"`
 	Clause string `json:"clause,omitempty"`
 }
 
@@ -69,25 +69,25 @@ func Of(p *plan.Plan) *Outline {
 		o.Levels = append(o.Levels, Word(l.Word))
 	}
 	for i, r := range slices.Concat(p.Levels.Tables...) {
-		o.criterion(p, r, i+1)
+		o.addCriterion(p, r, i+1)
 	}
 	for _, c := range p.Clocks {
-		row := Row{Name: duty(p, c.What, c.Via), Timed: c.Within.Word == ""}
+		row := Row{Name: dutyText(p, c.What, c.Via), Timed: c.Within.Word == ""}
 		if len(c.After) > 0 {
-			after := say(p, "event", c.After[0].Event)
-			row.Note = join("，", ", ", Word{after.ZH + "后", "once " + after.EN}, say(p, "role", c.From...))
+			after := localize(p, "event", c.After[0].Event)
+			row.Note = join("，", ", ", Word{after.ZH + "后", "once " + after.EN}, localize(p, "role", c.From...))
 		}
 		if c.May {
-			row.Note = join("，可报", ", may report to ", row.Note, say(p, "role", c.To...))
+			row.Note = join("，可报", ", may report to ", row.Note, localize(p, "role", c.To...))
 		}
 		if c.Procedure == "" {
-			o.put(&o.Times, row, c.Levels, Outcome{Say: span(p, c.Within), Clause: c.Clause})
+			o.addCell(&o.Times, row, c.Levels, Outcome{Text: spanText(p, c.Within), Clause: c.Clause})
 		}
 	}
 	for _, c := range p.Chains {
 		steps := slices.Concat(c.Steps, c.Then)
 		if i := slices.IndexFunc(steps, func(s plan.Sign) bool { return s.Event.EN == c.Event }); i >= 0 {
-			o.put(&o.Chains, Row{Name: Word(c.Subject)}, c.Levels, Outcome{Say: say(p, "role", steps[i].Who), Clause: c.Clause})
+			o.addCell(&o.Chains, Row{Name: Word(c.Subject)}, c.Levels, Outcome{Text: localize(p, "role", steps[i].Who), Clause: c.Clause})
 		}
 	}
 	for _, x := range p.Procedures {
@@ -107,8 +107,8 @@ func Of(p *plan.Plan) *Outline {
 	return o
 }
 
-// put writes a cell under some levels, or under all, into the row of the same name and note.
-func (o *Outline) put(rows *[]Row, row Row, levels []plan.Level, cell Outcome) {
+// addCell writes a cell under some levels, or under all, into the row of the same name and note.
+func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcome) {
 	i := slices.IndexFunc(*rows, func(r Row) bool { return r.Name == row.Name && r.Note == row.Note })
 	if i < 0 {
 		i, *rows = len(*rows), append(*rows, row)
@@ -122,14 +122,14 @@ func (o *Outline) put(rows *[]Row, row Row, levels []plan.Level, cell Outcome) {
 	}
 }
 
-// criterion files a row of a decision table under its last question; the others become the note.
-func (o *Outline) criterion(p *plan.Plan, r plan.Row, rule int) {
+// addCriterion files a row of a decision table under its last question; the others become the note.
+func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 	row, answer := Row{Name: Word{"以上都不是", "none of these"}}, Word{"其余情形", "all else"}
 	for i, c := range r.If {
 		if i > 0 {
 			row.Note = join("；", "; ", row.Note, join("：", ": ", row.Name, answer))
 		}
-		q := question(p, c.Key)
+		q := factChoice(p, c.Key)
 		if !slices.ContainsFunc(o.Facts, func(x Choice) bool { return x.Name == q.Name }) {
 			o.Facts = append(o.Facts, q)
 		}
@@ -138,10 +138,10 @@ func (o *Outline) criterion(p *plan.Plan, r plan.Row, rule int) {
 			answer = join("或", " or ", slices.DeleteFunc(slices.Clone(q.Values), func(v Word) bool { return !c.Holds(v.EN) })...)
 		}
 	}
-	o.put(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Say: answer, Clause: r.Clause})
+	o.addCell(&o.Criteria, row, []plan.Level{r.Level}, Outcome{Rule: rule, Text: answer, Clause: r.Clause})
 }
 
-func question(p *plan.Plan, key string) Choice {
+func factChoice(p *plan.Plan, key string) Choice {
 	f, _ := p.Fact(key)
 	q := Choice{Name: cmp.Or(Word(f.Word), Word{key, key})}
 	for _, v := range f.Values {
@@ -163,20 +163,20 @@ func join(zh, en string, words ...Word) (all Word) {
 	return all
 }
 
-func say(p *plan.Plan, chapter string, names ...string) (all Word) {
+func localize(p *plan.Plan, chapter string, names ...string) (all Word) {
 	for _, name := range names {
 		all = join("、", ", ", all, Word{p.ChineseName(chapter, name), name})
 	}
 	return all
 }
 
-func duty(p *plan.Plan, what plan.Word, via string) Word {
-	return join("", " ", say(p, "via", via), Word(what))
+func dutyText(p *plan.Plan, what plan.Word, via string) Word {
+	return join("", " ", localize(p, "via", via), Word(what))
 }
 
-func span(p *plan.Plan, s plan.Span) Word {
+func spanText(p *plan.Plan, s plan.Span) Word {
 	if s.Word != "" {
-		return say(p, "due", s.Word)
+		return localize(p, "due", s.Word)
 	}
 	units := map[plan.Unit]string{plan.Minutes: "分钟", plan.Hours: "小时", plan.Days: "天", plan.Workdays: "个工作日", plan.Months: "个月", plan.Years: "年"}
 	w := Word{fmt.Sprint(s.N, " ", units[s.Unit]), s.String()}

@@ -20,7 +20,7 @@ func TestPlansAsTables(t *testing.T) {
 		for _, r := range slices.Concat(o.Criteria, o.Times, o.Chains) {
 			line := id + " " + r.Name.ZH
 			for _, c := range r.Cells {
-				if line += "|" + c.Say.ZH; c.Say.ZH == "" || c.Say.EN == "" {
+				if line += "|" + c.Text.ZH; c.Text.ZH == "" || c.Text.EN == "" {
 					t.Errorf("%s: the cell of %s is blank", line, c.Clause)
 				}
 			}

@@ -71,7 +71,7 @@ func Changes(old, p *plan.Plan) (list []Change) {
 		change := Change{Where: d.Where, Old: d.Old, New: d.New}
 		for _, c := range p.Clocks {
 			if strings.Contains(d.Where, "clocks/"+c.ID+"/") {
-				change.About = join("", ": ", say(p, "role", c.From...), duty(p, c.What, c.Via))
+				change.About = join("", ": ", localize(p, "role", c.From...), dutyText(p, c.What, c.Via))
 			}
 		}
 		if d.Where != "version" {

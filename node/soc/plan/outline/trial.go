@@ -18,16 +18,16 @@ type Example struct {
 
 // Trial is what a plan demands at the moment an Example is verified.
 type Trial struct {
-	Level      int      `json:"level" doc:"0: the tables give none"`
-	Rule       int      `json:"rule,omitempty" doc:"of the cell that decided"`
-	Clause     string   `json:"clause,omitempty"`
-	Clocks     []Owed   `json:"clocks,omitempty" doc:"the soonest first"`
-	Procedures []string `json:"procedures,omitempty"`
-	Refused    string   `json:"refused,omitempty" doc:"an answer that the plan does not list; nothing else is given then"`
+	Level      int          `json:"level" doc:"0: the tables give none"`
+	Rule       int          `json:"rule,omitempty" doc:"of the cell that decided"`
+	Clause     string       `json:"clause,omitempty"`
+	Clocks     []Obligation `json:"clocks,omitempty" doc:"the soonest first"`
+	Procedures []string     `json:"procedures,omitempty"`
+	Refused    string       `json:"refused,omitempty" doc:"an answer that the plan does not list; nothing else is given then"`
 }
 
-// Owed is a clock that would run.
-type Owed struct {
+// Obligation is a clock that would run.
+type Obligation struct {
 	What Word      `json:"what"`
 	From Word      `json:"from"`
 	To   Word      `json:"to"`
@@ -58,9 +58,9 @@ func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
 		if year := x.Due.Ends().Year(); year < 1 || year > 9999 { // no calendar shows it, and JSON cannot say it
 			continue
 		}
-		t.Clocks = append(t.Clocks, Owed{duty(p, x.What, x.Via), say(p, "role", x.From), say(p, "role", x.To...), x.Due.Ends(), say(p, "due", x.Due.Word)})
+		t.Clocks = append(t.Clocks, Obligation{dutyText(p, x.What, x.Via), localize(p, "role", x.From), localize(p, "role", x.To...), x.Due.Ends(), localize(p, "due", x.Due.Word)})
 	}
-	slices.SortStableFunc(t.Clocks, func(a, b Owed) int { return a.Due.Compare(b.Due) })
+	slices.SortStableFunc(t.Clocks, func(a, b Obligation) int { return a.Due.Compare(b.Due) })
 	for _, x := range v.Procedures {
 		t.Procedures = append(t.Procedures, x.ID)
 	}
