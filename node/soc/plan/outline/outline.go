@@ -1,7 +1,7 @@
-// Package outline lays a plan out for people who will not read its file: criteria and times by level, steps by class, and what an example would set going.
-// It decides nothing: that is package judge.
+// Package outline presents a plan as tables, for people who will not read its file: criteria and time limits by level,
+// steps by class, and the obligations that an example would trigger. It makes no decisions; package eval does.
 //
-// Concurrency: there is no state.
+// The package has no state, and is safe for concurrent use.
 package outline
 
 import (
@@ -40,7 +40,7 @@ type Row struct {
 	Cells []Outcome `json:"cells"`
 }
 
-// Outcome is what one rule says for one level.
+// Outcome is the result of one rule for one level.
 type Outcome struct {
 	Level  int    `json:"level"`
 	Rule   int    `json:"rule,omitempty" doc:"of a criterion: its place among the rows of all tables, from 1"`
@@ -56,13 +56,13 @@ type Procedure struct {
 	Steps  []Word `json:"steps,omitempty"`
 }
 
-// Choice is a question with its answers. Without any, a number answers it.
+// Choice is a fact with its possible values. A fact without values is a number.
 type Choice struct {
 	Name   Word   `json:"name"`
 	Values []Word `json:"values,omitempty"`
 }
 
-// Of lays a plan out.
+// Of returns the outline of a plan.
 func Of(p *plan.Plan) *Outline {
 	o := &Outline{Name: Word(p.Name), Version: p.Version, Text: string(p.Document)}
 	for _, l := range p.Levels.Names {
@@ -107,7 +107,7 @@ func Of(p *plan.Plan) *Outline {
 	return o
 }
 
-// addCell writes a cell under some levels, or under all, into the row of the same name and note.
+// addCell adds a cell for the given levels, or for all if none are given, to the row with the same name and note.
 func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcome) {
 	i := slices.IndexFunc(*rows, func(r Row) bool { return r.Name == row.Name && r.Note == row.Note })
 	if i < 0 {
@@ -122,7 +122,7 @@ func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcom
 	}
 }
 
-// addCriterion files a row of a decision table under its last question; the others become the note.
+// addCriterion adds a row of a decision table under its last condition. The other conditions become the note.
 func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
 	row, answer := Row{Name: Word{"以上都不是", "none of these"}}, Word{"其余情形", "all else"}
 	for i, c := range r.If {

@@ -8,14 +8,14 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Query asks for the plan in force, for an earlier issue of it, or about a draft.
+// Query selects the plan in force, an earlier version of it, or a draft.
 type Query struct {
 	Draft   string  `json:"draft,omitempty" maxLength:"100000" doc:"is read as if this site issued it, and kept nowhere"`
 	Version uint64  `json:"version,omitempty" doc:"one of those in versions"`
 	Example Example `json:"example,omitzero"`
 }
 
-// Study answers a Query.
+// Study is the answer to a Query.
 type Study struct {
 	Outline  *Outline  `json:"outline" doc:"where a draft has mistakes, of the plan in force"`
 	InForce  bool      `json:"in_force"`
@@ -30,13 +30,13 @@ type Study struct {
 	Vacant   []Word    `json:"vacant,omitempty" doc:"roles at this site that nobody in the directory holds"`
 }
 
-// Version is one issue of a plan.
+// Version is one issued version of a plan.
 type Version struct {
 	Version uint64    `json:"version"`
 	At      time.Time `json:"at"`
 }
 
-// Mistake is something wrong with a draft. Lines and columns count from 1.
+// Mistake is an error in a draft. Lines and columns count from 1.
 type Mistake struct {
 	Line   int    `json:"line"`
 	Column int    `json:"column"`
@@ -45,7 +45,7 @@ type Mistake struct {
 
 const mistakesMax = 50
 
-// Mistakes takes apart why a plan was refused.
+// Mistakes converts the error for a rejected plan into a list of mistakes.
 func Mistakes(err error) (list []Mistake) {
 	problems, ok := errors.AsType[plan.Problems](err)
 	if !ok {
@@ -57,7 +57,7 @@ func Mistakes(err error) (list []Mistake) {
 	return list
 }
 
-// Change is what differs at one place.
+// Change is one difference between two plans.
 type Change struct {
 	Where string `json:"where"`
 	About Word   `json:"about,omitzero" doc:"of a clock: who owes what"`
@@ -65,7 +65,7 @@ type Change struct {
 	New   string `json:"new,omitempty"`
 }
 
-// Changes lists what differs between two plans, beside their numbers.
+// Changes lists the differences between two plans, apart from their version numbers.
 func Changes(old, p *plan.Plan) (list []Change) {
 	for _, d := range plan.Diff(old, p) {
 		change := Change{Where: d.Where, Old: d.Old, New: d.New}

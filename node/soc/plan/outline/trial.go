@@ -9,14 +9,14 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// Example is an incident that might be.
+// Example is a hypothetical incident.
 type Example struct {
 	Facts    map[string]string `json:"facts" maxProperties:"32" doc:"answers by their English names, and the class"`
 	Occurred time.Time         `json:"occurred"`
 	Verified time.Time         `json:"verified"`
 }
 
-// Trial is what a plan demands at the moment an Example is verified.
+// Trial lists the plan's requirements at the time when an Example is verified.
 type Trial struct {
 	Level      int          `json:"level" doc:"0: the tables give none"`
 	Rule       int          `json:"rule,omitempty" doc:"of the cell that decided"`
@@ -26,7 +26,7 @@ type Trial struct {
 	Refused    string       `json:"refused,omitempty" doc:"an answer that the plan does not list; nothing else is given then"`
 }
 
-// Obligation is a clock that would run.
+// Obligation is a deadline that the example would start.
 type Obligation struct {
 	What Word      `json:"what"`
 	From Word      `json:"from"`
@@ -35,7 +35,7 @@ type Obligation struct {
 	Soon Word      `json:"soon" doc:"what the plan prints in the place of a number"`
 }
 
-// Try plays an example. Registers are no part of it.
+// Try evaluates an example against a plan. Registers are ignored.
 func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
 	var err error
 	if e.Facts, err = p.Answers(e.Facts); err != nil {
@@ -55,7 +55,7 @@ func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
 		return r.Level == v.Level && !slices.ContainsFunc(r.If, func(c plan.Cond) bool { return !c.Holds(cmp.Or(e.Facts[c.Key], "false")) })
 	})
 	for _, x := range v.Clocks {
-		if year := x.Due.Ends().Year(); year < 1 || year > 9999 { // no calendar shows it, and JSON cannot say it
+		if year := x.Due.Ends().Year(); year < 1 || year > 9999 { // such a year cannot be shown or encoded as JSON
 			continue
 		}
 		t.Clocks = append(t.Clocks, Obligation{dutyText(p, x.What, x.Via), localize(p, "role", x.From), localize(p, "role", x.To...), x.Due.Ends(), localize(p, "due", x.Due.Word)})
