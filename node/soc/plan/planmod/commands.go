@@ -90,9 +90,9 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 			if err := f.ParseArgs(args, 1, 100, "plans"); err != nil {
 				return err
 			}
-			wrong := false
-			say := func(name string, err error) error {
-				wrong = true
+			failed := false
+			reportProblem := func(name string, err error) error {
+				failed = true
 				_, err = fmt.Fprintln(e.Stdout, e.Message(planText(name, err)))
 				return err
 			}
@@ -108,7 +108,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 					}
 				}
 				if err != nil {
-					if err := say(name, err); err != nil {
+					if err := reportProblem(name, err); err != nil {
 						return err
 					}
 					continue
@@ -116,7 +116,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 				e.Printf("%s: %s is sound: %d clocks, %d gates, %d chains, %d registers\n",
 					name, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Chains)+len(p.Warning.Chains), len(p.Registers))
 			}
-			if wrong {
+			if failed {
 				return command.Exit(command.ExitFailed)
 			}
 			return nil
@@ -189,7 +189,7 @@ func planTryCommand() command.Command {
 			if err := f.ParseArgs(args, 1, 1, "an example"); err != nil {
 				return err
 			}
-			s, err := readStory(f.Args[0])
+			s, err := readScenario(f.Args[0])
 			if err != nil {
 				return err
 			}
@@ -197,22 +197,22 @@ func planTryCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			course, err := examples.Play(p, c, s)
+			result, err := examples.Play(p, c, s)
 			if err != nil {
 				return err
 			}
 			if *at != "" {
-				if course.Now, err = time.ParseInLocation("2006-01-02 15:04", *at, p.Zone); err != nil {
+				if result.Now, err = time.ParseInLocation("2006-01-02 15:04", *at, p.Zone); err != nil {
 					return command.Usagef("--at %q is no time; write \"2026-11-16 10:00\"", *at)
 				}
-				course.View = eval.Derive(p, c, course.Case, course.Now)
+				result.View = eval.Derive(p, c, result.Case, result.Now)
 			}
-			return printCourse(e, p, course)
+			return printResult(e, p, result)
 		},
 	}
 }
 
-func readStory(file string) (*examples.Scenario, error) {
+func readScenario(file string) (*examples.Scenario, error) {
 	in, err := os.Open(file)
 	if err != nil {
 		return nil, fmt.Errorf("open the example: %w", err)
@@ -222,7 +222,7 @@ func readStory(file string) (*examples.Scenario, error) {
 }
 
 // planOf returns the plan that an example is played by, and the calendar. known keeps those that were read before.
-func planOf(s *examples.Scenario, name string, known map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
+func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
 	c, err := plan.Holidays()
 	if err != nil {
 		return nil, nil, err
@@ -230,20 +230,20 @@ func planOf(s *examples.Scenario, name string, known map[string]*plan.Plan) (*pl
 	if name == "" {
 		name = s.PlanID()
 	}
-	if p := known[name]; p != nil {
+	if p := cache[name]; p != nil {
 		return p, c, nil
 	}
 	p, err := plan.Open(name)
 	if err != nil {
 		return nil, nil, planError(err)
 	}
-	if known != nil {
-		known[name] = p
+	if cache != nil {
+		cache[name] = p
 	}
 	return p, c, nil
 }
 
-func printCourse(e command.Env, p *plan.Plan, c *examples.Result) error {
+func printResult(e command.Env, p *plan.Plan, c *examples.Result) error {
 	v := c.View
 	level := "-"
 	if v.Level != 0 {
@@ -349,20 +349,20 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 			if err != nil {
 				return err
 			}
-			held, known := 0, map[string]*plan.Plan{}
+			passed, known := 0, map[string]*plan.Plan{}
 			for _, file := range files {
-				differs := playExample(file, *name, known)
-				if len(differs) == 0 {
-					held++
+				diffs := playExample(file, *name, known)
+				if len(diffs) == 0 {
+					passed++
 				}
-				if err := printExample(f, file, differs); err != nil {
+				if err := printExample(f, file, diffs); err != nil {
 					return err
 				}
 			}
 			if !*f.JSON {
-				e.Printf("%d of %d examples hold\n", held, len(files))
+				e.Printf("%d of %d examples hold\n", passed, len(files))
 			}
-			if held < len(files) {
+			if passed < len(files) {
 				return command.Exit(command.ExitFailed)
 			}
 			return nil
@@ -371,7 +371,7 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 }
 
 func playExample(file, name string, known map[string]*plan.Plan) []string {
-	s, err := readStory(file)
+	s, err := readScenario(file)
 	if err != nil {
 		return []string{err.Error()}
 	}
@@ -379,29 +379,29 @@ func playExample(file, name string, known map[string]*plan.Plan) []string {
 	if err != nil {
 		return []string{err.Error()}
 	}
-	differs, err := examples.Check(p, c, s)
+	diffs, err := examples.Check(p, c, s)
 	if err != nil {
 		return []string{err.Error()}
 	}
-	return differs
+	return diffs
 }
 
-func printExample(f *command.Flags, file string, differs []string) error {
+func printExample(f *command.Flags, file string, diffs []string) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, struct {
 			File    string   `json:"file"`
 			Holds   bool     `json:"holds"`
 			Differs []string `json:"differs,omitempty"`
-		}{file, len(differs) == 0, differs})
+		}{file, len(diffs) == 0, diffs})
 	}
 	mark := "✓"
-	if len(differs) > 0 {
+	if len(diffs) > 0 {
 		mark = "✗"
 	}
 	if _, err := fmt.Fprintf(f.Env.Stdout, "%s %s\n", mark, filepath.Base(file)); err != nil {
 		return err
 	}
-	for _, d := range differs {
+	for _, d := range diffs {
 		if _, err := fmt.Fprintf(f.Env.Stdout, "    %s\n", terminal.Clean(f.Env.Message(d))); err != nil {
 			return err
 		}
