@@ -124,7 +124,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 	}
 }
 
-// planText is an error as it is printed: the problems of a plan carry their places already.
+// planText formats an error for printing. A plan's problems already include their positions.
 func planText(name string, err error) string {
 	var problems plan.Problems
 	if errors.As(err, &problems) {
@@ -221,7 +221,7 @@ func readScenario(file string) (*examples.Scenario, error) {
 	return s, errors.Join(err, in.Close())
 }
 
-// planOf returns the plan that an example is played by, and the calendar. known keeps those that were read before.
+// planOf returns the plan that an example is played against, and the calendar. cache holds plans that were read before.
 func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
 	c, err := plan.Holidays()
 	if err != nil {
@@ -409,7 +409,7 @@ func printExample(f *command.Flags, file string, diffs []string) error {
 	return nil
 }
 
-// exampleFiles finds the *.yaml files of folders.
+// exampleFiles returns the given files, and the YAML files in the given folders.
 func exampleFiles(args []string) ([]string, error) {
 	var files []string
 	for _, arg := range args {
