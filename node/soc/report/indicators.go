@@ -40,28 +40,28 @@ type Indicator struct {
 	Basis string     `json:"basis,omitempty" doc:"of a share: part/whole"`
 }
 
-func share(zh, en string, part, whole int64) Indicator {
-	return Indicator{cases.Word{ZH: zh, EN: en}, percent(part, whole), when(whole, fmt.Sprintf("%d/%d", part, whole))}
+func ratioIndicator(zh, en string, part, total int64) Indicator {
+	return Indicator{cases.Word{ZH: zh, EN: en}, percent(part, total), textIf(total, fmt.Sprintf("%d/%d", part, total))}
 }
 
-func shareOf[T any](zh, en string, all []T, counts, good func(T) bool) Indicator {
-	var part, whole int64
+func ratioOf[T any](zh, en string, all []T, applies, good func(T) bool) Indicator {
+	var part, total int64
 	for _, v := range all {
-		if counts != nil && !counts(v) {
+		if applies != nil && !applies(v) {
 			continue
 		}
-		if whole++; good(v) {
+		if total++; good(v) {
 			part++
 		}
 	}
-	return share(zh, en, part, whole)
+	return ratioIndicator(zh, en, part, total)
 }
 
-func figure(zh, en, value string) Indicator {
+func valueIndicator(zh, en, value string) Indicator {
 	return Indicator{Name: cases.Word{ZH: zh, EN: en}, Value: value}
 }
 
-func minutes(m stats.Mean) string {
+func minutesText(m stats.Mean) string {
 	if m.Cases == 0 {
 		return none
 	}
@@ -69,67 +69,67 @@ func minutes(m stats.Mean) string {
 }
 
 // Indicators computes the sheet of a period. Registers and directory are this site's, as they stand now; all else includes the sites below.
-func (d *Service) Indicators(ctx context.Context, period string) (Indicators, error) {
+func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, error) {
 	p, err := stats.ParsePeriod(period, time.Now())
 	if err != nil {
 		return Indicators{}, err
 	}
-	f, err := d.Statistics(ctx, "", p, time.Now())
+	f, err := svc.Statistics(ctx, "", p, time.Now())
 	if err != nil {
 		return Indicators{}, err
 	}
-	score, err := d.Score(ctx, "")
+	score, err := svc.Score(ctx, "")
 	if err != nil {
 		return Indicators{}, fmt.Errorf("score the posture: %w", err)
 	}
-	registers, err := d.Registers.Registers(ctx, cases.Caller{Staff: true}, "")
+	registers, err := svc.Registers.Registers(ctx, cases.Caller{Staff: true}, "")
 	if err != nil {
 		return Indicators{}, err
 	}
-	v, err := d.Directory()
+	v, err := svc.Directory()
 	if err != nil {
 		return Indicators{}, err
 	}
 	n, now := f.Total, time.Now()
 	return Indicators{Period: p, Missing: f.Missing, Groups: []IndicatorGroup{
 		{cases.Word{ZH: "安全管理指标", EN: "Management"}, []Indicator{
-			shareOf("台账按期率", "Registers not overdue", registers, func(r cases.RecordList) bool { return len(r.Clocks) > 0 }, func(r cases.RecordList) bool {
+			ratioOf("台账按期率", "Registers not overdue", registers, func(r cases.RecordList) bool { return len(r.Clocks) > 0 }, func(r cases.RecordList) bool {
 				return !slices.ContainsFunc(r.Clocks, func(k cases.Clock) bool { return k.State == cases.Overdue })
 			}),
-			shareOf("责任人备案率", "Units with a filed leader and responder", v.Units, func(u *directory.Unit) bool { return u.Parent == "" }, func(u *directory.Unit) bool {
+			ratioOf("责任人备案率", "Units with a filed leader and responder", v.Units, func(u *directory.Unit) bool { return u.Parent == "" }, func(u *directory.Unit) bool {
 				return len(v.FiledAs(u.ID, directory.FiledLeader)) > 0 && len(v.FiledAs(u.ID, directory.FiledResponder)) > 0
 			}),
-			share("事件规范报告率", "Incidents reported properly", n[stats.Incidents]-n[stats.Faulty], n[stats.Incidents]),
+			ratioIndicator("事件规范报告率", "Incidents reported properly", n[stats.Incidents]-n[stats.Faulty], n[stats.Incidents]),
 		}},
 		{cases.Word{ZH: "安全建设指标", EN: "Construction"}, []Indicator{
-			shareOf("资产信息完整率", "Assets with all six attributes", v.Assets, nil, (*directory.Asset).Complete),
-			shareOf("资产按期核对率", "Assets checked within a month", v.Assets, nil, func(a *directory.Asset) bool { return !a.IsOverdue(now) }),
+			ratioOf("资产信息完整率", "Assets with all six attributes", v.Assets, nil, (*directory.Asset).Complete),
+			ratioOf("资产按期核对率", "Assets checked within a month", v.Assets, nil, func(a *directory.Asset) bool { return !a.IsOverdue(now) }),
 		}},
 		{cases.Word{ZH: "运行能力指标", EN: "Operation"}, []Indicator{
-			share("工单办结率", "Tickets closed", n[stats.Closed], n[stats.Tickets]),
-			share("工单按期率", "Tickets not late", n[stats.Tickets]-n[stats.Late], n[stats.Tickets]),
-			figure("平均发现用时（分钟）", "Mean minutes to detect", minutes(f.Detect)),
-			figure("平均响应用时（分钟）", "Mean minutes to respond", minutes(f.Respond)),
+			ratioIndicator("工单办结率", "Tickets closed", n[stats.Closed], n[stats.Tickets]),
+			ratioIndicator("工单按期率", "Tickets not late", n[stats.Tickets]-n[stats.Late], n[stats.Tickets]),
+			valueIndicator("平均发现用时（分钟）", "Mean minutes to detect", minutesText(f.Detect)),
+			valueIndicator("平均响应用时（分钟）", "Mean minutes to respond", minutesText(f.Respond)),
 		}},
 		{cases.Word{ZH: "安全态势指标", EN: "Posture"}, []Indicator{
-			figure("态势得分", "Posture score", scoreText(score)),
-			share("漏洞修复率", "Vulnerabilities fixed", n[stats.Fixed], n[stats.Fixed]+n[stats.Findings]),
-			figure("重大以上事件", "Major incidents", strconv.FormatInt(n[stats.Major], 10)),
+			valueIndicator("态势得分", "Posture score", scoreText(score)),
+			ratioIndicator("漏洞修复率", "Vulnerabilities fixed", n[stats.Fixed], n[stats.Fixed]+n[stats.Findings]),
+			valueIndicator("重大以上事件", "Major incidents", strconv.FormatInt(n[stats.Major], 10)),
 		}},
 	}}, nil
 }
 
 // Assess enters the sheet of a period into the plan's register kpi, which meets its yearly clock.
-func (d *Service) Assess(ctx context.Context, who cases.Caller, period string) (cases.RecordList, error) {
-	sheet, err := d.Indicators(ctx, period)
+func (svc *Service) Assess(ctx context.Context, who cases.Caller, period string) (cases.RecordList, error) {
+	sheet, err := svc.Indicators(ctx, period)
 	if err != nil {
 		return cases.RecordList{}, err
 	}
 	entry := cases.Entry{Text: "统计期 " + sheet.Period.Name, Fields: map[string]string{}}
 	for _, g := range sheet.Groups {
 		for n, i := range g.Indicators {
-			entry.Fields[g.Name.ZH] += when(int64(n), "\n") + i.Name.ZH + " " + i.Value + when(int64(len(i.Basis)), "（"+i.Basis+"）")
+			entry.Fields[g.Name.ZH] += textIf(int64(n), "\n") + i.Name.ZH + " " + i.Value + textIf(int64(len(i.Basis)), "（"+i.Basis+"）")
 		}
 	}
-	return d.Registers.Record(ctx, who, "kpi", entry)
+	return svc.Registers.Record(ctx, who, "kpi", entry)
 }

@@ -40,7 +40,7 @@ func (r *registers) Attachments(_ context.Context, report string, _ time.Time) (
 func (s *site) says(v View, want ...string) {
 	s.t.Helper()
 	s.act(staff("chen"), must(s.Write(s.t.Context(), staff("chen"), v.ID, "next", Edit{Body: "无"})), Submit, "")
-	document := must(s.own(v.ID)).Matter.Frozen
+	document := must(s.loadOwn(v.ID)).Content.Frozen
 	for _, text := range want {
 		if all := fmt.Sprint(document.Title, document.Masthead, document.Blocks, sheets(document)); !strings.Contains(all, text) {
 			s.t.Errorf("no %q in %s", text, all)

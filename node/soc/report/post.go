@@ -24,8 +24,8 @@ const (
 const (
 	partBytes = 16 << 10
 	partsMax  = 64
-	// postLife is how long an edition stays in the log. Its own site has it in the table for good.
-	postLife = 3 * 365 * 24 * time.Hour
+	// editionTTL is how long an edition stays in the log. Its own site has it in the table for good.
+	editionTTL = 3 * 365 * 24 * time.Hour
 )
 
 func editionOf(id string) acts.Case {
@@ -33,24 +33,24 @@ func editionOf(id string) acts.Case {
 	return acts.Case{Topic: topicEdition, Home: identity.Site(site), Key: id}
 }
 
-func (d *Service) sent(c *course) bool {
-	held, _ := d.Post.Holds(editionOf(c.ID)) // if the ledger cannot be read, sending says so
-	return held || time.Since(c.Steps[0].At) > postLife
+func (svc *Service) isSent(c *workflow) bool {
+	held, _ := svc.Post.Holds(editionOf(c.ID)) // if the ledger cannot be read, sending says so
+	return held || time.Since(c.Steps[0].At) > editionTTL
 }
 
-func (d *Service) send(ctx context.Context, who Caller, id string) error {
-	r, err := d.own(id)
+func (svc *Service) send(ctx context.Context, who Caller, id string) error {
+	r, err := svc.loadOwn(id)
 	if err == nil {
-		err = d.post(ctx, r)
+		err = svc.postEdition(ctx, r)
 	}
 	if err != nil {
 		return fmt.Errorf("%s is issued but has not left: send it again: %w", id, err)
 	}
-	d.Issued(ctx, who, r.Course.Head)
+	svc.OnIssued(ctx, who, r.Workflow.Head)
 	return nil
 }
 
-func (d *Service) post(ctx context.Context, r *report) error {
+func (svc *Service) postEdition(ctx context.Context, r *report) error {
 	packed, err := pack(r)
 	if err != nil {
 		return err
@@ -61,44 +61,44 @@ func (d *Service) post(ctx context.Context, r *report) error {
 	}
 	var drafts []acts.Draft
 	for i, part := range parts {
-		drafts = append(drafts, acts.Draft{Case: editionOf(r.Course.ID), Body: append([]byte{byte(i), byte(len(parts))}, part...)})
+		drafts = append(drafts, acts.Draft{Case: editionOf(r.Workflow.ID), Body: append([]byte{byte(i), byte(len(parts))}, part...)})
 	}
-	return d.append(ctx, Send, drafts)
+	return svc.appendActs(ctx, Send, drafts)
 }
 
-func (d *Service) append(ctx context.Context, what string, drafts []acts.Draft) error {
-	if _, err := d.Post.Append(ctx, what, drafts...); err != nil {
+func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts.Draft) error {
+	if _, err := svc.Post.Append(ctx, action, drafts...); err != nil {
 		return err
 	}
-	if err := d.tidy(ctx); err != nil {
-		d.Post.Logger.Warn("old reports stay in the ledger until the next one is sent or read", "error", err)
+	if err := svc.releaseExpiredEditions(ctx); err != nil {
+		svc.Post.Logger.Warn("old reports stay in the ledger until the next one is sent or read", "error", err)
 	}
-	d.Settle(ctx)
+	svc.Settle(ctx)
 	return nil
 }
 
-// tidy lets go of some editions that are over their time.
-func (d *Service) tidy(ctx context.Context) error {
-	const atOnce = 1000
+// releaseExpiredEditions lets go of some editions that are over their time.
+func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
+	const batchSize = 1000
 	var old []acts.Act
-	_, err := d.Post.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < atOnce }, func(a acts.Act) {
-		if a.Body = nil; d.Clock.Age(a.At) > postLife {
+	_, err := svc.Post.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < batchSize }, func(a acts.Act) {
+		if a.Body = nil; svc.Clock.Age(a.At) > editionTTL {
 			old = append(old, a)
 		}
 	})
 	if err != nil || old == nil {
 		return err
 	}
-	return d.Post.Release(ctx, old)
+	return svc.Post.Release(ctx, old)
 }
 
 // errForged is as good as no report, but somebody is told.
 var errForged = fmt.Errorf("%w: what came under its name is not believed", ErrUnknown)
 
-// received returns another site's report, once it has come whole.
-func (d *Service) received(id string) (*report, error) {
+// loadReceived returns another site's report, once it has come whole.
+func (svc *Service) loadReceived(id string) (*report, error) {
 	place := editionOf(id)
-	held, err := d.Post.Read(place)
+	held, err := svc.Post.Read(place)
 	if err != nil {
 		return nil, err
 	}
@@ -109,12 +109,12 @@ func (d *Service) received(id string) (*report, error) {
 			parts[a.Body[0]], count = a.Body[2:], int(a.Body[1])
 		}
 	}
-	if place.Home == d.Site || count == 0 || slices.ContainsFunc(parts[:count], func(p []byte) bool { return p == nil }) {
+	if place.Home == svc.Site || count == 0 || slices.ContainsFunc(parts[:count], func(p []byte) bool { return p == nil }) {
 		return nil, ErrUnknown
 	}
 	r := &report{}
 	if err = unpack(slices.Concat(parts[:count]...), r); err == nil {
-		err = r.verify(id, d.Trust)
+		err = r.verify(id, svc.Trust)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errForged, err)
@@ -126,14 +126,14 @@ func (d *Service) received(id string) (*report, error) {
 type inbox struct {
 	sync.Mutex
 	after   uint64
-	courses map[string]course
+	reports map[string]workflow
 }
 
-func (d *Service) arrived() (list []course, err error) {
-	in, fresh := &d.inbox, map[string]bool{}
+func (svc *Service) listReceived() (list []workflow, err error) {
+	in, fresh := &svc.inbox, map[string]bool{}
 	in.Lock()
 	defer in.Unlock()
-	after, err := d.Post.Changes(in.after, func(c acts.Case, _ identity.Site) {
+	after, err := svc.Post.Changes(in.after, func(c acts.Case, _ identity.Site) {
 		if c.Topic == topicEdition {
 			fresh[c.Key] = true
 		}
@@ -141,34 +141,34 @@ func (d *Service) arrived() (list []course, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if in.courses == nil {
-		in.courses = map[string]course{}
+	if in.reports == nil {
+		in.reports = map[string]workflow{}
 	}
 	for id := range fresh {
-		switch r, err := d.received(id); {
+		switch r, err := svc.loadReceived(id); {
 		case err == nil:
-			in.courses[id] = course{Head: r.Course.Head, Receivers: d.known(&r.Course), Steps: []Step{{At: r.Course.lastStep().At}}}
+			in.reports[id] = workflow{Head: r.Workflow.Head, Receivers: svc.relevantReceivers(&r.Workflow), Steps: []Step{{At: r.Workflow.lastStep().At}}}
 		case errors.Is(err, errForged):
-			d.Post.Logger.Warn("a report of another site is not shown", "report", id, "error", err)
+			svc.Post.Logger.Warn("a report of another site is not shown", "report", id, "error", err)
 		case !errors.Is(err, ErrUnknown):
 			return nil, err
 		}
 	}
 	in.after = after
-	for id, c := range in.courses {
-		if held, err := d.Post.Holds(editionOf(id)); held || err != nil {
+	for id, c := range in.reports {
+		if held, err := svc.Post.Holds(editionOf(id)); held || err != nil {
 			list = append(list, c)
 		} else {
-			delete(in.courses, id)
+			delete(in.reports, id)
 		}
 	}
 	return list, nil
 }
 
-// known returns the receivers whose receipts concern this site: all of its own report, and itself of another's.
-func (d *Service) known(c *course) (list []Receiver) {
+// relevantReceivers returns the receivers whose receipts concern this site: all of its own report, and itself of another's.
+func (svc *Service) relevantReceivers(c *workflow) (list []Receiver) {
 	for _, r := range c.Receivers {
-		if c.Site == d.Site || r.Site == d.Site && r.Unit == "" && list == nil {
+		if c.Site == svc.Site || r.Site == svc.Site && r.Unit == "" && list == nil {
 			list = append(list, Receiver{Site: r.Site, Unit: r.Unit, Name: r.Name})
 		}
 	}
@@ -181,52 +181,52 @@ type receipt struct {
 }
 
 // receivers returns those that the caller may know of, each with its first receipt. Nobody gives one in another site's name.
-func (d *Service) receivers(who Caller, c *course) ([]Receiver, error) {
-	list := slices.DeleteFunc(d.known(c), func(r Receiver) bool { return !who.Staff && !d.speaksFor(who, r) })
+func (svc *Service) receivers(who Caller, c *workflow) ([]Receiver, error) {
+	list := slices.DeleteFunc(svc.relevantReceivers(c), func(r Receiver) bool { return !who.Staff && !svc.speaksFor(who, r) })
 	var places []acts.Case
 	waiting := map[[2]string]*Receiver{}
 	for i, r := range list {
 		places = append(places, acts.Case{Topic: topicReceipt, Home: r.Site, Key: c.ID})
 		waiting[[2]string{r.Site.String(), r.Unit}] = &list[i]
 	}
-	held, err := d.Post.Read(slices.Compact(places)...)
+	held, err := svc.Post.Read(slices.Compact(places)...)
 	for _, a := range slices.Concat(held...) {
-		var said receipt
-		if json.Unmarshal(a.Body, &said) != nil {
+		var rec receipt
+		if json.Unmarshal(a.Body, &rec) != nil {
 			continue
 		}
-		if r := waiting[[2]string{a.Origin.String(), said.Unit}]; r != nil && r.Read.IsZero() {
-			r.Read, r.Who = a.At, said.Who
+		if r := waiting[[2]string{a.Origin.String(), rec.Unit}]; r != nil && r.Read.IsZero() {
+			r.Read, r.Who = a.At, rec.Who
 		}
 	}
 	return list, err
 }
 
-func (d *Service) speaksFor(who Caller, r Receiver) bool {
-	return r.Site == d.Site && (r.Unit == "" && who.Staff || r.Unit != "" && slices.Contains(who.Units, r.Unit))
+func (svc *Service) speaksFor(who Caller, r Receiver) bool {
+	return r.Site == svc.Site && (r.Unit == "" && who.Staff || r.Unit != "" && slices.Contains(who.Units, r.Unit))
 }
 
-func (d *Service) owed(who Caller, receivers []Receiver) (list []Receiver) {
+func (svc *Service) owedReceipts(who Caller, receivers []Receiver) (list []Receiver) {
 	for _, r := range receivers {
-		if r.Read.IsZero() && d.speaksFor(who, r) {
+		if r.Read.IsZero() && svc.speaksFor(who, r) {
 			list = append(list, r)
 		}
 	}
 	return list
 }
 
-func (d *Service) acknowledge(ctx context.Context, who Caller, c *course) error {
-	receivers, err := d.receivers(who, c)
+func (svc *Service) acknowledge(ctx context.Context, who Caller, c *workflow) error {
+	receivers, err := svc.receivers(who, c)
 	if err != nil {
 		return err
 	}
 	var drafts []acts.Draft
-	for _, r := range d.owed(who, receivers) {
+	for _, r := range svc.owedReceipts(who, receivers) {
 		body, err := json.Marshal(receipt{r.Unit, cmp.Or(who.Full, who.Name)})
 		if err != nil {
 			return fmt.Errorf("write a receipt: %w", err)
 		}
-		drafts = append(drafts, acts.Draft{Case: acts.Case{Topic: topicReceipt, Home: d.Site, Key: c.ID}, Body: body, Unjudged: true})
+		drafts = append(drafts, acts.Draft{Case: acts.Case{Topic: topicReceipt, Home: svc.Site, Key: c.ID}, Body: body, Unjudged: true})
 	}
-	return d.append(ctx, Read, drafts)
+	return svc.appendActs(ctx, Read, drafts)
 }

@@ -18,18 +18,18 @@ import (
 
 // document words the report for paper, unless that was done for good.
 func (r *report) document(now time.Time) *printdoc.Document {
-	if r.Matter.Frozen != nil {
-		return r.Matter.Frozen
+	if r.Content.Frozen != nil {
+		return r.Content.Frozen
 	}
-	c, f := &r.Course, &r.Matter.Figures
-	_, masthead := naming(c.Period)
+	c, f := &r.Workflow, &r.Content.Figures
+	_, masthead := titleOf(c.Period)
 	d := &printdoc.Document{Marking: "内部资料", Masthead: masthead, Issuer: c.Issuer, Date: printdoc.Date(now), Title: c.Title.ZH}
-	d.Number = when(int64(c.Period.Number), fmt.Sprintf("第 %d 期", c.Period.Number)) + when(int64(c.Version-1), fmt.Sprintf("（更正，第 %d 版）", c.Version))
+	d.Number = textIf(int64(c.Period.Number), fmt.Sprintf("第 %d 期", c.Period.Number)) + textIf(int64(c.Version-1), fmt.Sprintf("（更正，第 %d 版）", c.Version))
 	tables := 0
 	for i, s := range r.sections() {
 		d.Blocks = append(d.Blocks, printdoc.Block{Heading: string([]rune("一二三四五六七八九十")[i]) + "、" + s.Title.ZH}, printdoc.Block{Text: Fill(s.Body, numbers(f))})
 		if i == 0 {
-			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{limits(f)}}, printdoc.Block{Chart: chart(f)})
+			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{coverageNote(f)}}, printdoc.Block{Chart: dailyChart(f)})
 		}
 		for _, t := range sections()[i].tablesOf(f) {
 			if len(t.Rows) > 0 {
@@ -39,21 +39,21 @@ func (r *report) document(now time.Time) *printdoc.Document {
 			}
 		}
 	}
-	for i, a := range r.Matter.Attachments {
+	for i, a := range r.Content.Attachments {
 		d.Blocks = append(d.Blocks, printdoc.Block{Table: attachmentTable(i+1, a)})
 	}
 	return d
 }
 
-// limits says what the numbers cover. Nobody can edit it away.
-func limits(f *stats.Figures) string {
+// coverageNote says what the numbers cover. Nobody can edit it away.
+func coverageNote(f *stats.Figures) string {
 	const minute = "2006-01-02 15:04"
 	return "注：统计期 " + f.Period.From.Format(minute) + " 至 " + f.Until.Add(-1).In(stats.Beijing()).Format(minute) + "，不含演练。" +
-		when(int64(len(f.Missing)), strings.Join(f.Missing, "、")+"没有完整应答，数据不全。") +
-		when(int64(len(f.Kept)), f.Kept+" 以前的告警已过保存期限，可能不全。")
+		textIf(int64(len(f.Missing)), strings.Join(f.Missing, "、")+"没有完整应答，数据不全。") +
+		textIf(int64(len(f.Kept)), f.Kept+" 以前的告警已过保存期限，可能不全。")
 }
 
-func chart(f *stats.Figures) *printdoc.Chart {
+func dailyChart(f *stats.Figures) *printdoc.Chart {
 	if f.Total[stats.High] == 0 || len(f.Days) < 2 {
 		return nil
 	}
@@ -76,7 +76,7 @@ const columnsMax = 7
 
 func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
 	t := &printdoc.Table{Caption: fmt.Sprintf("附件 %d　%s", n, a.Name.ZH), Columns: a.Columns, Rows: a.Rows}
-	t.Caption += when(int64(a.Count-len(a.Rows)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", a.Count, len(a.Rows)))
+	t.Caption += textIf(int64(a.Count-len(a.Rows)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", a.Count, len(a.Rows)))
 	if len(a.Columns) > columnsMax {
 		t.Columns, t.Rows = []string{"序号", "项目", "内容"}, nil
 		for i, row := range a.Rows {
@@ -143,12 +143,12 @@ func incidentTable(f *stats.Figures) printdoc.Table {
 
 func pendingTable(f *stats.Figures) printdoc.Table {
 	return itemTable("未办结的工单", f.Pending, f.Total[stats.Tickets]-f.Total[stats.Closed], "时限", func(i stats.Item) string {
-		return cmp.Or(when(int64(i.Late), "超期"), "未到")
+		return cmp.Or(textIf(int64(i.Late), "超期"), "未到")
 	})
 }
 
 func itemTable(caption string, items []stats.Item, all int64, column string, cell func(stats.Item) string) printdoc.Table {
-	caption += when(all-int64(len(items)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", all, len(items)))
+	caption += textIf(all-int64(len(items)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", all, len(items)))
 	t := printdoc.Table{Caption: caption, Columns: []string{"编号", "日期", "名称", "单位", column, "进度"}}
 	for _, i := range items {
 		t.Rows = append(t.Rows, []string{i.Number, i.Opened.In(stats.Beijing()).Format("01-02"), i.Title, cmp.Or(i.Unit, none), cell(i), i.Stage.ZH})
@@ -164,14 +164,14 @@ func (r *report) print(format string, now time.Time) ([]byte, error) {
 		err := spreadsheet.Write(&file, format, sheets(&d)...)
 		return file.Bytes(), err
 	}
-	d.Draft = r.Course.State != Issued
-	for _, s := range r.Course.Signatures {
+	d.Draft = r.Workflow.State != Issued
+	for _, s := range r.Workflow.Signatures {
 		d.Signatures = append(d.Signatures, map[string]string{Review: "审核：", Issue: "签发："}[s.Step]+s.Line(stats.Beijing()))
 	}
 	return d.Print(format)
 }
 
-var grouped = regexp.MustCompile(`^\d{1,3}(,\d{3})+$`)
+var groupedNumber = regexp.MustCompile(`^\d{1,3}(,\d{3})+$`)
 
 // sheets returns the tables of a document with numbers that a spreadsheet can add.
 func sheets(d *printdoc.Document) (list []spreadsheet.Table) {
@@ -183,7 +183,7 @@ func sheets(d *printdoc.Document) (list []spreadsheet.Table) {
 		for _, row := range b.Table.Rows {
 			row = slices.Clone(row)
 			for i, cell := range row {
-				if grouped.MatchString(cell) {
+				if groupedNumber.MatchString(cell) {
 					row[i] = strings.ReplaceAll(cell, ",", "")
 				}
 			}

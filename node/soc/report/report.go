@@ -91,13 +91,13 @@ type Receiver struct {
 
 // report is all that is kept of one. The figures are apart, as they are large and do not change when somebody types.
 type report struct {
-	Course course  `json:"course"`
-	Matter *matter `json:"matter"`
+	Workflow workflow `json:"course"`
+	Content  *content `json:"matter"`
 
 	revision uint32 // in the table; 0: it is new, or another site's
 }
 
-type course struct {
+type workflow struct {
 	Head
 	Texts      map[string]Text        `json:"texts"` // by section
 	Steps      []Step                 `json:"steps,omitempty"`
@@ -107,7 +107,7 @@ type course struct {
 	Receivers  []Receiver             `json:"receivers,omitempty"`
 }
 
-type matter struct {
+type content struct {
 	Figures     stats.Figures      `json:"figures"`
 	Attachments []cases.Attachment `json:"attachments,omitempty"`
 	Frozen      *printdoc.Document `json:"frozen,omitempty"` // as submitted: no later version of the program words it anew

@@ -59,7 +59,7 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 			t.Errorf("check: %+v", check)
 		}
 		s.act(staff("chen"), v, Submit, "")
-		document := must(s.own(v.ID)).Matter.Frozen
+		document := must(s.loadOwn(v.ID)).Content.Frozen
 		for _, want := range []string{"告警 1,234 条", "复盘 3 起事件，联系 138****8000", "白云区没有完整应答", "网页后门 卫健局"} {
 			if !strings.Contains(fmt.Sprint(document.Blocks, sheets(document)), want) {
 				t.Errorf("the document does not say %q", want)
@@ -77,8 +77,8 @@ func TestEveryKindOfPeriodHasItsReport(t *testing.T) {
 			if !strings.HasPrefix(v.Title.ZH, want) || v.ID != city+"-"+period {
 				t.Errorf("%s is %s", v.ID, v.Title.ZH)
 			}
-			if expired := period == "1999" || period == "1999-W07"; strings.Contains(limits(&v.Figures), "已过保存期限") != expired {
-				t.Errorf("%s: %s", period, limits(&v.Figures))
+			if expired := period == "1999" || period == "1999-W07"; strings.Contains(coverageNote(&v.Figures), "已过保存期限") != expired {
+				t.Errorf("%s: %s", period, coverageNote(&v.Figures))
 			}
 			s.act(staff("chen"), v, Submit, `"Next steps" is not written`)
 			s.act(staff("chen"), v, Discard, "")
@@ -122,7 +122,7 @@ func TestApproval(t *testing.T) {
 		<-time.After(48 * time.Hour)
 		s.act(staff("leader"), second, Issue, "")
 		s.act(staff("leader"), second, Return, "in the state issued")
-		if r := must(s.own(second.ID)); !changed(s.keep(t.Context(), Discard, r, r.Matter)) {
+		if r := must(s.loadOwn(second.ID)); !isConflict(s.commit(t.Context(), Discard, r, r.Content)) {
 			t.Error("the table lets go of an issued report")
 		}
 		if v := s.act(staff("chen"), second, Correct, ""); v.ID != second.ID+"-v2" || v.State != Draft || v.Sections[6].Body != second.Sections[6].Body {
@@ -173,10 +173,10 @@ func TestAReportTravelsAndItsReceiptsComeBack(t *testing.T) {
 func TestAReportThatWasChangedAfterSigningIsNotShown(t *testing.T) {
 	inTree(t, func(t *testing.T, above, below *site) {
 		v := below.act(staff("luo"), below.act(staff("chen"), below.draft(), Submit, ""), Review, "")
-		r := must(below.own(v.ID))
-		err := below.take(t.Context(), r, Step{}, Request{Action: Issue, Digest: v.Digest})
-		r.Matter.Frozen.Blocks[1].Text = "平安无事。"
-		if err := errors.Join(err, below.post(t.Context(), r)); err != nil {
+		r := must(below.loadOwn(v.ID))
+		err := below.applyStep(t.Context(), r, Step{}, Request{Action: Issue, Digest: v.Digest})
+		r.Content.Frozen.Blocks[1].Text = "平安无事。"
+		if err := errors.Join(err, below.postEdition(t.Context(), r)); err != nil {
 			t.Fatal(err)
 		}
 		settle()
@@ -189,9 +189,9 @@ func TestAReportThatWasChangedAfterSigningIsNotShown(t *testing.T) {
 func TestAReportThatCouldNotBeListedIsNotBelieved(t *testing.T) {
 	inTree(t, func(t *testing.T, above, below *site) {
 		v := below.act(staff("luo"), below.act(staff("chen"), below.draft(), Submit, ""), Review, "")
-		r := must(below.own(v.ID))
-		err := below.take(t.Context(), r, Step{}, Request{Action: Issue, Digest: v.Digest})
-		if err := errors.Join(err, r.verify(v.ID, above.Trust), json.Unmarshal([]byte(`"2026-01-01T00:00:00+24:00"`), &r.Course.Period.From)); err != nil {
+		r := must(below.loadOwn(v.ID))
+		err := below.applyStep(t.Context(), r, Step{}, Request{Action: Issue, Digest: v.Digest})
+		if err := errors.Join(err, r.verify(v.ID, above.Trust), json.Unmarshal([]byte(`"2026-01-01T00:00:00+24:00"`), &r.Workflow.Period.From)); err != nil {
 			t.Fatal(err)
 		}
 		if r.verify(v.ID, above.Trust) == nil {
@@ -205,14 +205,14 @@ func FuzzReceived(f *testing.F) {
 	f.Add(`{"course":{"id":"440106-1","site":"440106","state":"issued","signatures":[null,{}]},"matter":{"frozen":{"blocks":[{"table":{"columns":["a"],"rows":[[]]}}]}}}`)
 	f.Fuzz(func(t *testing.T, text string) {
 		var r report
-		if json.Unmarshal([]byte(text), &r) != nil || r.Matter == nil || r.Matter.Frozen == nil {
+		if json.Unmarshal([]byte(text), &r) != nil || r.Content == nil || r.Content.Frozen == nil {
 			return
 		}
 		if r.verify("440106-1", identity.NewTrust()) == nil {
 			t.Error("nobody has signed it")
 		}
 		r.sections()
-		must(r.Matter.Frozen.Print(printdoc.PDF))
+		must(r.Content.Frozen.Print(printdoc.PDF))
 	})
 }
 
@@ -220,7 +220,7 @@ func FuzzReceived(f *testing.F) {
 func BenchmarkMonthlyPDF(b *testing.B) {
 	rows, period, pages := many(400), must(stats.ParsePeriod(stats.Month, time.Now())), 0
 	for b.Loop() {
-		r := report{Course: course{Head: Head{Period: period, State: Draft}}, Matter: &matter{Figures: *must(counter(city, &rows).Count(b.Context(), period, time.Now()))}}
+		r := report{Workflow: workflow{Head: Head{Period: period, State: Draft}}, Content: &content{Figures: *must(counter(city, &rows).Count(b.Context(), period, time.Now()))}}
 		pages = bytes.Count(must(r.print(printdoc.PDF, time.Now())), []byte("/Type/Page/"))
 	}
 	if b.ReportMetric(float64(pages), "pages"); pages < 40 {

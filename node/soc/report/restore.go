@@ -11,11 +11,11 @@ import (
 const restoreMark = "-r"
 
 // submitID is the ID under which a draft is submitted.
-func (d *Service) submitID(c *course) (string, error) {
-	if d.Restored == nil {
+func (svc *Service) submitID(c *workflow) (string, error) {
+	if svc.Restored == nil {
 		return c.ID, nil
 	}
-	at, err := d.Restored()
+	at, err := svc.Restored()
 	if err != nil || !c.Period.From.Before(at) {
 		return c.ID, err
 	}
@@ -24,24 +24,24 @@ func (d *Service) submitID(c *course) (string, error) {
 }
 
 // submitAs submits a draft under another ID, and discards it under its own.
-func (d *Service) submitAs(ctx context.Context, who Caller, r *report, id string, step Step, q Request) (View, error) {
+func (svc *Service) submitAs(ctx context.Context, who Caller, r *report, id string, step Step, q Request) (View, error) {
 	draft := *r
-	r.Course.ID, r.revision = id, 0
-	if err := d.take(ctx, r, step, q); err != nil {
+	r.Workflow.ID, r.revision = id, 0
+	if err := svc.applyStep(ctx, r, step, q); err != nil {
 		return View{}, err
 	}
-	if err := d.keep(ctx, Submit, r, nil); err != nil {
+	if err := svc.commit(ctx, Submit, r, nil); err != nil {
 		return View{}, err
 	}
-	if err := d.keep(ctx, Discard, &draft, draft.Matter); err != nil {
+	if err := svc.commit(ctx, Discard, &draft, draft.Content); err != nil {
 		return View{}, err
 	}
-	return d.View(who, id)
+	return svc.View(who, id)
 }
 
 // markedID returns the ID under which a report was submitted after a restore, or else the plain one.
-func (d *Service) markedID(plain string) (string, error) {
-	all, err := d.courses()
+func (svc *Service) markedID(plain string) (string, error) {
+	all, err := svc.listOwn()
 	for _, c := range all {
 		if strings.HasPrefix(c.ID, plain+restoreMark) {
 			return c.ID, nil

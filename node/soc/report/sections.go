@@ -38,8 +38,8 @@ func sections() []section {
 	}
 }
 
-// naming returns what the report of a period is called, and its masthead.
-func naming(p stats.Period) (title cases.Word, masthead string) {
+// titleOf returns what the report of a period is called, and its masthead.
+func titleOf(p stats.Period) (title cases.Word, masthead string) {
 	zh, en := fmt.Sprintf("%d 年", p.Year), fmt.Sprint(p.Year)
 	days, daysEN := p.From.Format("2006 年 1 月 2 日至 ")+p.To.Add(-1).Format("2006 年 1 月 2 日"), p.From.Format(time.DateOnly)+" to "+p.To.Add(-1).Format(time.DateOnly)
 	switch cmp.Or(p.Purpose, p.Kind) {
@@ -96,16 +96,16 @@ func numbers(f *stats.Figures) (list []Number) {
 	return append(list,
 		Number{"办结率", percent(f.Total[stats.Closed], f.Total[stats.Tickets]), stats.Closed},
 		Number{Name: "上期告警", Value: printdoc.Count(f.Before)}, Number{Name: "比上期", Value: change},
-		Number{Name: "平均发现用时", Value: length(f.Detect)}, Number{Name: "平均响应用时", Value: length(f.Respond)}, Number{Name: "平均办结用时", Value: length(f.Close)},
+		Number{Name: "平均发现用时", Value: durationText(f.Detect)}, Number{Name: "平均响应用时", Value: durationText(f.Respond)}, Number{Name: "平均办结用时", Value: durationText(f.Close)},
 	)
 }
 
 // percent rounds down: 100% is all.
-func percent(part, whole int64) string {
-	if whole == 0 {
+func percent(part, total int64) string {
+	if total == 0 {
 		return none
 	}
-	return fmt.Sprintf("%.1f%%", float64(1000*part/whole)/10)
+	return fmt.Sprintf("%.1f%%", float64(1000*part/total)/10)
 }
 
 func scoreText(score *int) string {
@@ -115,7 +115,7 @@ func scoreText(score *int) string {
 	return strconv.Itoa(*score)
 }
 
-func length(m stats.Mean) string {
+func durationText(m stats.Mean) string {
 	switch {
 	case m.Cases == 0:
 		return none
@@ -140,10 +140,10 @@ func Fill(text string, list []Number) string {
 
 // sections returns what the report says now.
 func (r *report) sections() (list []Section) {
-	f := &r.Matter.Figures
+	f := &r.Content.Figures
 	for _, def := range sections() {
-		s := Section{ID: def.id, Title: cases.Word{ZH: def.zh, EN: def.en}, Text: r.Course.Texts[def.id]}
-		if s.Version == 0 && def.suggest != nil && r.Course.State == Draft {
+		s := Section{ID: def.id, Title: cases.Word{ZH: def.zh, EN: def.en}, Text: r.Workflow.Texts[def.id]}
+		if s.Version == 0 && def.suggest != nil && r.Workflow.State == Draft {
 			s.Body = def.suggest(f)
 		}
 		if unknown := placeholder.FindString(Fill(s.Body, numbers(f))); unknown != "" {
@@ -156,43 +156,43 @@ func (r *report) sections() (list []Section) {
 	return list
 }
 
-// when says something only if it has a count. Suggestions state what the figures show and judge nothing: that is a person's.
-func when(count int64, text string) string {
+// textIf says something only if it has a count. Suggestions state what the figures show and judge nothing: that is a person's.
+func textIf(count int64, text string) string {
 	if count == 0 {
 		return ""
 	}
 	return text
 }
 
-// leading names up to three rows that have most of a measure, within a sentence.
-func leading(sentence string, rows []stats.Row, measure string) string {
+// topRowsSentence names up to three rows that have most of a measure, within a sentence.
+func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r stats.Row) bool { return r.Name == "" || r.Counts[measure] == 0 })
 	slices.SortStableFunc(rows, func(a, b stats.Row) int { return int(b.Counts[measure] - a.Counts[measure]) })
 	var names []string
 	for _, r := range rows[:min(len(rows), 3)] {
 		names = append(names, r.Name)
 	}
-	return when(int64(len(names)), sentence+strings.Join(names, "、")+"。")
+	return textIf(int64(len(names)), sentence+strings.Join(names, "、")+"。")
 }
 
 func suggestOverview(f *stats.Figures) string {
-	return "本期监测到告警 {告警} 条，" + when(f.Before, "比上期{比上期}，") + "其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
-		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + when(f.Total[stats.Warnings], "发布预警 {预警} 次。")
+	return "本期监测到告警 {告警} 条，" + textIf(f.Before, "比上期{比上期}，") + "其中高危以上 {高危以上} 条。通报漏洞 {漏洞} 个，未修复 {未修复} 个。" +
+		"开出工单 {工单} 张，办结 {办结} 张。发生安全事件 {事件} 起，其中重大以上 {重大以上} 起。" + textIf(f.Total[stats.Warnings], "发布预警 {预警} 次。")
 }
 
 func suggestRegions(f *stats.Figures) string {
-	return when(int64(len(f.Regions)-1), leading("告警较多的是", f.Regions, stats.Alerts)+leading("安全事件较多的是", f.Regions, stats.Incidents))
+	return textIf(int64(len(f.Regions)-1), topRowsSentence("告警较多的是", f.Regions, stats.Alerts)+topRowsSentence("安全事件较多的是", f.Regions, stats.Incidents))
 }
 
 func suggestUnits(f *stats.Figures) string {
-	return leading("高危以上告警较多的是", f.Units, stats.High)
+	return topRowsSentence("高危以上告警较多的是", f.Units, stats.High)
 }
 
 func suggestIncidents(f *stats.Figures) string {
 	if f.Total[stats.Incidents] == 0 {
 		return "本期没有登记安全事件。"
 	}
-	return "本期发生安全事件 {事件} 起" + when(f.Detect.Cases, "，从发生到立案平均 {平均发现用时}") + "。" + when(f.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
+	return "本期发生安全事件 {事件} 起" + textIf(f.Detect.Cases, "，从发生到立案平均 {平均发现用时}") + "。" + textIf(f.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
 }
 
 func suggestRisks(f *stats.Figures) string {
@@ -202,10 +202,10 @@ func suggestRisks(f *stats.Figures) string {
 			now += "安全态势得分 {态势得分} 分。"
 		}
 	}
-	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + leading("未修复漏洞较多的是", f.Units, stats.Unfixed) + leading("安全事件较多的是", f.Units, stats.Incidents)
+	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + topRowsSentence("未修复漏洞较多的是", f.Units, stats.Unfixed) + topRowsSentence("安全事件较多的是", f.Units, stats.Incidents)
 }
 
 func suggestFixes(f *stats.Figures) string {
-	return "本期开出工单 {工单} 张" + when(f.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") + "。" + leading("超期较多的是", f.Units, stats.Late) +
-		when(f.Respond.Cases, "事件和工单平均 {平均响应用时}得到响应"+when(f.Close.Cases, "，{平均办结用时}办结")+"。")
+	return "本期开出工单 {工单} 张" + textIf(f.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") + "。" + topRowsSentence("超期较多的是", f.Units, stats.Late) +
+		textIf(f.Respond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(f.Close.Cases, "，{平均办结用时}办结")+"。")
 }

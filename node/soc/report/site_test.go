@@ -77,7 +77,7 @@ func newSite(t *testing.T, code identity.Site, ca, root *linktest.CA) *site {
 		Counter: counter(code, &s.rows), Ledger: fsmtest.OpenTable(t, spec()).Handle, Sealer: sealer, Trust: identity.NewTrust(root.Chain[0]),
 		Post:      &acts.Log{Site: code, Ledger: post.Handle, Sealer: sealer, Logger: slog.New(slog.DiscardHandler), Lasting: true},
 		Registers: &registers{},
-		Settle:    func(context.Context) {}, Issued: func(context.Context, Caller, Head) {}, Mask: strings.NewReplacer("13800138000", "138****8000").Replace,
+		Settle:    func(context.Context) {}, OnIssued: func(context.Context, Caller, Head) {}, Mask: strings.NewReplacer("13800138000", "138****8000").Replace,
 		Units: func() []cases.Unit {
 			return []cases.Unit{{ID: "health", Name: "卫健局"}, {ID: "education", Name: "教育局"}}
 		},

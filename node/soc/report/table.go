@@ -18,8 +18,8 @@ func Kinds() []uint16 { return []uint16{KindWrite} }
 
 // The bucket, by a report's ID.
 const (
-	prefixCourse = "c" // record
-	prefixMatter = "m" // matter, sealed
+	prefixWorkflow = "c" // record
+	prefixContent  = "m" // matter, sealed
 )
 
 // reportsMax is enough for thirty years of all kinds.
@@ -28,15 +28,15 @@ const reportsMax = 2500
 type record struct {
 	Revision uint32 `json:"revision"`
 	Final    bool   `json:"final,omitempty"`
-	Course   []byte `json:"course"` // sealed
+	Workflow []byte `json:"course"` // sealed
 }
 
-// command replaces the record of its Revision; without a Course it discards it.
+// command replaces the record of its Revision; without a Workflow it discards it.
 type command struct {
 	record
-	ID     string `json:"id"`
-	What   string `json:"what"`             // for the audit
-	Matter []byte `json:"matter,omitempty"` // nil: as it is
+	ID      string `json:"id"`
+	Action  string `json:"what"`             // for the audit
+	Content []byte `json:"matter,omitempty"` // nil: as it is
 }
 
 // Refusal codes of the table.
@@ -60,45 +60,45 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if err := json.Unmarshal(c.Body, &body); err != nil {
 		return nil, fmt.Errorf("report: %w", err)
 	}
-	b, courseKey, matterKey := tx.Bucket(), []byte(prefixCourse+body.ID), []byte(prefixMatter+body.ID)
+	b, workflowKey, contentKey := tx.Bucket(), []byte(prefixWorkflow+body.ID), []byte(prefixContent+body.ID)
 	switch old, err := recordOf(b, body.ID); {
 	case err != nil:
 		return nil, err
 	case old.Revision != body.Revision || old.Final:
 		return nil, &ledger.Refusal{Code: codeChanged, Text: "somebody else has changed the report meanwhile"}
-	case body.Course == nil:
-		return nil, errors.Join(b.Delete(courseKey), b.Delete(matterKey))
-	case old.Revision == 0 && len(ids(b)) >= reportsMax:
+	case body.Workflow == nil:
+		return nil, errors.Join(b.Delete(workflowKey), b.Delete(contentKey))
+	case old.Revision == 0 && len(reportIDs(b)) >= reportsMax:
 		return nil, &ledger.Refusal{Code: codeFull, Text: fmt.Sprintf("%d reports are as many as a site keeps: discard drafts", reportsMax)}
 	}
 	body.Revision++
 	v, err := json.Marshal(body.record)
-	if err == nil && body.Matter != nil {
-		err = b.Put(matterKey, body.Matter)
+	if err == nil && body.Content != nil {
+		err = b.Put(contentKey, body.Content)
 	}
-	return nil, errors.Join(err, b.Put(courseKey, v))
+	return nil, errors.Join(err, b.Put(workflowKey, v))
 }
 
 func recordOf(b *bbolt.Bucket, id string) (r record, err error) {
-	if v := b.Get([]byte(prefixCourse + id)); v != nil {
+	if v := b.Get([]byte(prefixWorkflow + id)); v != nil {
 		err = json.Unmarshal(v, &r)
 	}
 	return r, err
 }
 
-func ids(b *bbolt.Bucket) (list []string) {
+func reportIDs(b *bbolt.Bucket) (list []string) {
 	c := b.Cursor()
-	for k, _ := c.Seek([]byte(prefixCourse)); k != nil && string(k[:1]) == prefixCourse; k, _ = c.Next() {
+	for k, _ := c.Seek([]byte(prefixWorkflow)); k != nil && string(k[:1]) == prefixWorkflow; k, _ = c.Next() {
 		list = append(list, string(k[1:]))
 	}
 	return list
 }
 
-// About says of a command which report it concerns and what it does, for the audit.
-func About(body []byte) (object, what string) {
+// DescribeCommand says of a command which report it concerns and what it does, for the audit.
+func DescribeCommand(body []byte) (object, action string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {
 		return "", ""
 	}
-	return "report " + c.ID, c.What
+	return "report " + c.ID, c.Action
 }

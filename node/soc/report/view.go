@@ -34,13 +34,13 @@ func unpack(packed []byte, v any) error {
 
 func sealContext(key string) []byte { return []byte("fengsui report v1 " + key) }
 
-func (d *Service) seal(key string, v any) ([]byte, error) {
+func (svc *Service) seal(key string, v any) ([]byte, error) {
 	packed, err := pack(v)
-	return d.Sealer.Seal(nil, packed, sealContext(key)), err
+	return svc.Sealer.Seal(nil, packed, sealContext(key)), err
 }
 
-func (d *Service) unseal(key string, sealed []byte, v any) error {
-	packed, err := d.Sealer.Open(nil, sealed, sealContext(key))
+func (svc *Service) unseal(key string, sealed []byte, v any) error {
+	packed, err := svc.Sealer.Open(nil, sealed, sealContext(key))
 	if err == nil {
 		err = unpack(packed, v)
 	}
@@ -50,28 +50,28 @@ func (d *Service) unseal(key string, sealed []byte, v any) error {
 	return nil
 }
 
-// own returns one of the site's reports.
-func (d *Service) own(id string) (*report, error) {
+// loadOwn returns one of the site's reports.
+func (svc *Service) loadOwn(id string) (*report, error) {
 	r := &report{}
-	return r, d.Ledger.View(func(b *bbolt.Bucket) error {
-		kept, err := recordOf(b, id)
+	return r, svc.Ledger.View(func(b *bbolt.Bucket) error {
+		stored, err := recordOf(b, id)
 		if err != nil {
 			return err
 		}
-		if r.revision = kept.Revision; r.revision == 0 {
+		if r.revision = stored.Revision; r.revision == 0 {
 			return ErrUnknown
 		}
-		return errors.Join(d.unseal(prefixCourse+id, kept.Course, &r.Course), d.unseal(prefixMatter+id, b.Get([]byte(prefixMatter+id)), &r.Matter))
+		return errors.Join(svc.unseal(prefixWorkflow+id, stored.Workflow, &r.Workflow), svc.unseal(prefixContent+id, b.Get([]byte(prefixContent+id)), &r.Content))
 	})
 }
 
-// courses returns all of them, without their figures.
-func (d *Service) courses() (list []course, err error) {
-	err = d.Ledger.View(func(b *bbolt.Bucket) error {
-		for _, id := range ids(b) {
-			var c course
-			kept, err := recordOf(b, id)
-			if err := errors.Join(err, d.unseal(prefixCourse+id, kept.Course, &c)); err != nil {
+// listOwn returns all of them, without their figures.
+func (svc *Service) listOwn() (list []workflow, err error) {
+	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
+		for _, id := range reportIDs(b) {
+			var c workflow
+			stored, err := recordOf(b, id)
+			if err := errors.Join(err, svc.unseal(prefixWorkflow+id, stored.Workflow, &c)); err != nil {
 				return err
 			}
 			list = append(list, c)
@@ -81,21 +81,21 @@ func (d *Service) courses() (list []course, err error) {
 	return list, err
 }
 
-// keep commits a report over the revision that was read. A Matter that is not the one read goes with it.
-func (d *Service) keep(ctx context.Context, what string, r *report, read *matter) (err error) {
-	c := command{ID: r.Course.ID, What: what, record: record{Revision: r.revision, Final: r.Course.State == Issued}}
-	if what != Discard {
-		c.Course, err = d.seal(prefixCourse+c.ID, r.Course)
+// commit commits a report over the revision that was read. A Matter that is not the one read goes with it.
+func (svc *Service) commit(ctx context.Context, action string, r *report, loaded *content) (err error) {
+	c := command{ID: r.Workflow.ID, Action: action, record: record{Revision: r.revision, Final: r.Workflow.State == Issued}}
+	if action != Discard {
+		c.Workflow, err = svc.seal(prefixWorkflow+c.ID, r.Workflow)
 	}
-	if err == nil && r.Matter != read {
-		c.Matter, err = d.seal(prefixMatter+c.ID, r.Matter)
+	if err == nil && r.Content != loaded {
+		c.Content, err = svc.seal(prefixContent+c.ID, r.Content)
 	}
 	if err != nil {
 		return fmt.Errorf("write the report %s: %w", c.ID, err)
 	}
-	_, err = d.Ledger.ProposeJSON(ctx, KindWrite, c)
-	d.Settle(ctx)
+	_, err = svc.Ledger.ProposeJSON(ctx, KindWrite, c)
+	svc.Settle(ctx)
 	return err
 }
 
-func changed(err error) bool { return errors.Is(err, &ledger.Refusal{Code: codeChanged}) }
+func isConflict(err error) bool { return errors.Is(err, &ledger.Refusal{Code: codeChanged}) }

@@ -11,38 +11,38 @@ import (
 )
 
 const (
-	lookEvery = time.Minute
-	newsFor   = 7 * 24 * time.Hour // after a step; a report that comes later than that only stands in the list as unread
+	pollInterval = time.Minute
+	notifyWindow = 7 * 24 * time.Hour // after a step; a report that comes later than that only stands in the list as unread
 )
 
 // Run tells people of the reports that wait for them, while this node leads, until ctx ends. send takes each message once by its key.
-func (d *Service) Run(ctx context.Context, leads func() bool, send func(context.Context, ...notify.Message) error) error {
+func (svc *Service) Run(ctx context.Context, isLeader func() bool, send func(context.Context, ...notify.Message) error) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(lookEvery):
+		case <-time.After(pollInterval):
 		}
-		if !leads() {
+		if !isLeader() {
 			continue
 		}
-		list, err := d.news()
+		list, err := svc.pendingNotifications()
 		if len(list) > 0 {
 			err = errors.Join(err, send(ctx, list...))
 		}
 		if err != nil && ctx.Err() == nil {
-			d.Post.Logger.Warn("people are told of reports later", "error", err)
+			svc.Post.Logger.Warn("people are told of reports later", "error", err)
 		}
 	}
 }
 
-func (d *Service) news() (list []notify.Message, _ error) {
-	own, err := d.courses()
-	others, errPost := d.arrived()
+func (svc *Service) pendingNotifications() (list []notify.Message, _ error) {
+	own, err := svc.listOwn()
+	others, errPost := svc.listReceived()
 	officer, leader := notify.Address{Post: duty.Officer}, notify.Address{Post: duty.Leader}
 	for _, c := range append(own, others...) {
 		last := c.lastStep()
-		if time.Since(last.At).Abs() > newsFor {
+		if time.Since(last.At).Abs() > notifyWindow {
 			continue
 		}
 		m := notify.Message{Key: fmt.Sprint("report/", c.ID, "/", c.State, "/", last.At.Unix()), Kind: "report", Body: notify.Text(c.Title), Link: "/reports/" + c.ID}
@@ -52,7 +52,7 @@ func (d *Service) news() (list []notify.Message, _ error) {
 			for _, r := range c.Receivers {
 				if r.Unit != "" {
 					m.To = append(m.To, notify.Address{Unit: r.Unit})
-				} else if r.Site == d.Site {
+				} else if r.Site == svc.Site {
 					m.To = append(m.To, officer)
 				}
 			}
@@ -68,9 +68,9 @@ func (d *Service) news() (list []notify.Message, _ error) {
 	return list, errors.Join(err, errPost)
 }
 
-func (c *course) lastStep() Step {
-	if len(c.Steps) == 0 {
-		return c.Returned
+func (w *workflow) lastStep() Step {
+	if len(w.Steps) == 0 {
+		return w.Returned
 	}
-	return c.Steps[len(c.Steps)-1]
+	return w.Steps[len(w.Steps)-1]
 }

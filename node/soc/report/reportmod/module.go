@@ -55,7 +55,7 @@ func New(tree *tree.Tree, dispatch *dispatchmod.Module, triage *triagemod.Module
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
 		Name:   "reports",
-		Tables: []module.Table{{Name: schema.TableReports, Kinds: report.Kinds(), Table: report.NewTable(), Audit: map[uint16]audit.Subject{report.KindWrite: {Describe: report.About}}}},
+		Tables: []module.Table{{Name: schema.TableReports, Kinds: report.Kinds(), Table: report.NewTable(), Audit: map[uint16]audit.Subject{report.KindWrite: {Describe: report.DescribeCommand}}}},
 		Routes: m.routes, Commands: commands, Open: m.open,
 	}
 }
@@ -90,7 +90,7 @@ func (m *Module) newService() *report.Service {
 		Clock:    m.Clock,
 		Restored: restores.Open(m.Documents()).Last,
 		Name:     m.SiteName(), Ledger: m.Table(schema.TableReports), Sealer: m.Cred.Sealer, Settle: m.Settle, Post: m.cases.Engine.Log, Trust: m.Cred.Trust,
-		Mask: m.cases.Engine.Mask, Units: func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) }, Sign: m.cases.Sign, Issued: m.register,
+		Mask: m.cases.Engine.Mask, Units: func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) }, Sign: m.cases.Sign, OnIssued: m.register,
 		Registers: m.cases.Engine, Directory: m.dispatch.Service.Directory.View,
 	}
 }
