@@ -15,7 +15,7 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// checkAction says why an action is not the caller's to take now.
+// checkAction returns a refusal if the caller may not take the action in the report's current state.
 func (svc *Service) checkAction(who Caller, c *workflow, action string) error {
 	allowed := map[string][]string{Draft: {actionWrite, Recount, Discard, Submit}, Submitted: {Return, Review}, Reviewed: {Return, Issue}, Issued: {Send, Read, Correct}}
 	switch {
@@ -43,7 +43,8 @@ func (svc *Service) checkAction(who Caller, c *workflow, action string) error {
 	return nil
 }
 
-// writtenBy also looks at the texts: a correction inherits them, and a report of an earlier release has no list of authors.
+// writtenBy reports whether an account wrote part of the report. It also checks the texts, because a correction
+// inherits them, and a report from an earlier release has no list of authors.
 func (w *workflow) writtenBy(account string) bool {
 	for _, text := range w.Texts {
 		if text.Version > 0 && text.Who.Name == account {
@@ -53,7 +54,8 @@ func (w *workflow) writtenBy(account string) bool {
 	return slices.Contains(w.Authors, account)
 }
 
-// Act takes a report one step on, or back. It returns the report that follows: the new version after Correct, the last sight of it after Discard.
+// Act moves a report one step forward or back in its workflow, and returns the resulting report. After Correct that is
+// the new version, and after Discard the report as it was before deletion.
 func (svc *Service) Act(ctx context.Context, who Caller, id string, q Request) (View, error) {
 	r, err := svc.find(who, id)
 	if err == nil {
@@ -118,7 +120,7 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, q Reque
 	return err
 }
 
-// setReceivers decides who is to give a receipt.
+// setReceivers determines the sites and units that must acknowledge the report.
 func (svc *Service) setReceivers(c *workflow, toUnits bool) error {
 	sites, err := svc.Sites()
 	for _, s := range sites {
@@ -143,14 +145,14 @@ func (svc *Service) freeze(ctx context.Context, r *report) error {
 		if s.Gap != (cases.Word{}) {
 			return &cases.Refusal{Message: s.Gap}
 		}
-		s.Body = svc.Mask(s.Body) // what is signed is what leaves
+		s.Body = svc.Mask(s.Body) // masked before signing, so that the signed text is the one that leaves the site
 		r.Workflow.Texts[s.ID] = s.Text
 	}
 	r.Workflow.State, r.Content.Frozen = Submitted, r.document(time.Now())
 	return nil
 }
 
-// statement is what the reviewer (0) and who issues (1) sign.
+// statement returns the statement that the reviewer (n = 0) or the issuer (n = 1) signs.
 func (r *report) statement(n int) signature.Statement {
 	s := signature.Statement{Case: r.Workflow.ID, Subject: "report", Step: Review, Document: r.Content.Frozen.Digest()}
 	if n > 0 {
@@ -159,15 +161,15 @@ func (r *report) statement(n int) signature.Statement {
 	return s
 }
 
-// headBytesMax bounds what another site can put into lists.
+// headBytesMax limits the size of a head that another site can put into lists.
 const headBytesMax = 1 << 10
 
-// verify says why a report is not one that its site has reviewed and issued.
+// verify returns an error unless the report was reviewed and issued by its own site.
 func (r *report) verify(id string, trust assertion.Trust) error {
 	if r.Workflow.ID != id || r.Workflow.Site != editionOf(id).Home || len(fmt.Sprint(r.Workflow.Head)) > headBytesMax {
 		return errors.New("its head is not that of this report")
 	}
-	if _, err := json.Marshal(r.Workflow); err != nil { // there are times that can be read but not written, and one would spoil the list
+	if _, err := json.Marshal(r.Workflow); err != nil { // some times decode but do not encode, and one would break the list
 		return err
 	}
 	if r.Workflow.State != Issued || r.Content == nil || r.Content.Frozen == nil || len(r.Workflow.Signatures) != 2 {

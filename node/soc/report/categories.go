@@ -1,6 +1,7 @@
 package report
 
-// categoryNames are the classes of rules as the console calls them in Chinese. Any other is printed as its rule says it.
+// categoryNames maps rule categories to the Chinese names that the console uses. Any other category is printed as its
+// rule gives it.
 func categoryNames() map[string]string {
 	return map[string]string{
 		"Not Suspicious Traffic":                                      "无可疑",

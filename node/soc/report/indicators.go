@@ -13,7 +13,7 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// RecordStore is what reports need of the plan's registers.
+// RecordStore gives reports access to the plan's registers.
 type RecordStore interface {
 	Registers(ctx context.Context, who cases.Caller, site identity.Site) ([]cases.RecordList, error)
 	Record(ctx context.Context, who cases.Caller, id string, in cases.Entry) (cases.RecordList, error)
@@ -27,13 +27,13 @@ type Indicators struct {
 	Missing []string         `json:"missing,omitempty" doc:"sites that did not answer in full"`
 }
 
-// IndicatorGroup is one of the four. Its Chinese name is a field of the register kpi.
+// IndicatorGroup is one of the four groups. Its Chinese name is a field of the register kpi.
 type IndicatorGroup struct {
 	Name       cases.Word  `json:"name"`
 	Indicators []Indicator `json:"indicators"`
 }
 
-// Indicator is a computed figure.
+// Indicator is one computed performance indicator.
 type Indicator struct {
 	Name  cases.Word `json:"name"`
 	Value string     `json:"value" doc:"– where there is nothing to count"`
@@ -68,7 +68,8 @@ func minutesText(m stats.Mean) string {
 	return strconv.FormatFloat(m.Minutes, 'f', 0, 64)
 }
 
-// Indicators computes the sheet of a period. Registers and directory are this site's, as they stand now; all else includes the sites below.
+// Indicators computes the sheet of a period. Registers and directory are this site's current ones. All other values
+// include the sites below.
 func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, error) {
 	p, err := stats.ParsePeriod(period, time.Now())
 	if err != nil {
@@ -119,7 +120,7 @@ func (svc *Service) Indicators(ctx context.Context, period string) (Indicators, 
 	}}, nil
 }
 
-// Assess enters the sheet of a period into the plan's register kpi, which meets its yearly clock.
+// Assess records the sheet of a period in the plan's register kpi, which meets that register's yearly deadline.
 func (svc *Service) Assess(ctx context.Context, who cases.Caller, period string) (cases.RecordList, error) {
 	sheet, err := svc.Indicators(ctx, period)
 	if err != nil {

@@ -15,16 +15,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Topics of the log; the key is a report's ID.
+// Topics in the log of acts. The key is a report's ID. An edition is an issued report as it is sent to other sites.
 const (
-	topicEdition = acts.Down + "report" // at home where it was issued; a body is its number, the count of parts, and a part of the packed report
-	topicReceipt = "report.read"        // at home where it was read
+	topicEdition = acts.Down + "report" // its home is the issuing site; a body holds the part number, the number of parts, and that part of the packed report
+	topicReceipt = "report.read"        // its home is the site that read the report
 )
 
 const (
 	partBytes = 16 << 10
 	partsMax  = 64
-	// editionTTL is how long an edition stays in the log. Its own site has it in the table for good.
+	// editionTTL is how long an edition stays in the log. The issuing site keeps the report in its table permanently.
 	editionTTL = 3 * 365 * 24 * time.Hour
 )
 
@@ -34,7 +34,7 @@ func editionOf(id string) acts.Case {
 }
 
 func (svc *Service) isSent(c *workflow) bool {
-	held, _ := svc.Post.Holds(editionOf(c.ID)) // if the ledger cannot be read, sending says so
+	held, _ := svc.Post.Holds(editionOf(c.ID)) // if the ledger is unreadable, sending reports the error
 	return held || time.Since(c.Steps[0].At) > editionTTL
 }
 
@@ -77,7 +77,7 @@ func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts
 	return nil
 }
 
-// releaseExpiredEditions lets go of some editions that are over their time.
+// releaseExpiredEditions removes a batch of editions that are older than editionTTL.
 func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 	const batchSize = 1000
 	var old []acts.Act
@@ -92,10 +92,10 @@ func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 	return svc.Post.Release(ctx, old)
 }
 
-// errForged is as good as no report, but somebody is told.
+// errForged is treated like a missing report, but is also logged.
 var errForged = fmt.Errorf("%w: what came under its name is not believed", ErrUnknown)
 
-// loadReceived returns another site's report, once it has come whole.
+// loadReceived returns another site's report, once all its parts have arrived.
 func (svc *Service) loadReceived(id string) (*report, error) {
 	place := editionOf(id)
 	held, err := svc.Post.Read(place)
@@ -104,7 +104,7 @@ func (svc *Service) loadReceived(id string) (*report, error) {
 	}
 	var parts [partsMax][]byte
 	count := 0
-	for _, a := range slices.Backward(held[0]) { // the first word stands
+	for _, a := range slices.Backward(held[0]) { // the earliest act for each part wins
 		if a.Origin == place.Home && len(a.Body) > 2 && a.Body[0] < a.Body[1] && a.Body[1] <= partsMax {
 			parts[a.Body[0]], count = a.Body[2:], int(a.Body[1])
 		}
@@ -122,7 +122,7 @@ func (svc *Service) loadReceived(id string) (*report, error) {
 	return r, nil
 }
 
-// inbox remembers which reports of other sites have come and were believed, as far as a list needs them.
+// inbox caches the verified reports of other sites, with only the fields that a list needs.
 type inbox struct {
 	sync.Mutex
 	after   uint64
@@ -165,7 +165,8 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 	return list, nil
 }
 
-// relevantReceivers returns the receivers whose receipts concern this site: all of its own report, and itself of another's.
+// relevantReceivers returns the receivers whose receipts concern this site: all receivers of its own report, and only
+// itself for another site's.
 func (svc *Service) relevantReceivers(c *workflow) (list []Receiver) {
 	for _, r := range c.Receivers {
 		if c.Site == svc.Site || r.Site == svc.Site && r.Unit == "" && list == nil {
@@ -180,7 +181,8 @@ type receipt struct {
 	Who  string `json:"who"`
 }
 
-// receivers returns those that the caller may know of, each with its first receipt. Nobody gives one in another site's name.
+// receivers returns the receivers that the caller may see, each with its first receipt. No site can give a receipt in
+// another site's name.
 func (svc *Service) receivers(who Caller, c *workflow) ([]Receiver, error) {
 	list := slices.DeleteFunc(svc.relevantReceivers(c), func(r Receiver) bool { return !who.Staff && !svc.speaksFor(who, r) })
 	var places []acts.Case

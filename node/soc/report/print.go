@@ -16,7 +16,7 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// document words the report for paper, unless that was done for good.
+// document returns the printable form of the report, or the frozen one if it has been submitted.
 func (r *report) document(now time.Time) *printdoc.Document {
 	if r.Content.Frozen != nil {
 		return r.Content.Frozen
@@ -45,7 +45,7 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	return d
 }
 
-// coverageNote says what the numbers cover. Nobody can edit it away.
+// coverageNote states the period and the gaps of the statistics. Users cannot edit or remove it.
 func coverageNote(f *stats.Figures) string {
 	const minute = "2006-01-02 15:04"
 	return "注：统计期 " + f.Period.From.Format(minute) + " 至 " + f.Until.Add(-1).In(stats.Beijing()).Format(minute) + "，不含演练。" +
@@ -71,7 +71,7 @@ func (s section) tablesOf(f *stats.Figures) []printdoc.Table {
 	return s.tables(f)
 }
 
-// columnsMax is as many as a page has room for. A wider register is printed with a row for each field.
+// columnsMax is how many columns fit on a page. A wider register is printed with a row for each field.
 const columnsMax = 7
 
 func attachmentTable(n int, a cases.Attachment) *printdoc.Table {

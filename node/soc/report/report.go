@@ -1,12 +1,15 @@
-// Package report makes the weekly, monthly, half-yearly, yearly and key-period reports of a site, all from one definition (sections.go).
+// Package report produces a site's weekly, monthly, half-yearly, yearly and key-period reports, all from one definition
+// (sections.go).
 //
-// A draft holds the figures of package stats and a text for each section, suggested until somebody edits it. Texts name numbers as {告警}, so they follow
-// when the period is counted again. Submitting counts once more and freezes the document; an approver reviews it and a leader issues it, each signing its
-// digest. From then on it never changes: a correction is a new version.
+// A draft holds the statistics from package stats and a text for each section, which is generated until a user edits
+// it. Texts refer to numbers by placeholders such as {告警}, so they stay correct when the period is counted again.
+// Submitting counts once more and freezes the document. An approver then reviews it and a leader issues it, each
+// signing its digest. An issued report never changes: a correction is a new version.
 //
-// A site's own reports are a table of its ledger, sealed. One that is issued travels up and down the tree as acts, and so do the receipts (post.go).
+// A site's own reports are stored encrypted in a table of its ledger. An issued report travels up and down the tree in
+// the log of acts, and so do its receipts (distribute.go).
 //
-// Concurrency: a Service may be used by any number of goroutines, at any node of the site.
+// A Service is safe for concurrent use, at any node of the site.
 package report
 
 import (
@@ -33,20 +36,21 @@ const (
 	Recount = "recount"
 	Discard = "discard"
 	Submit  = "submit"
-	Return  = "return" // to a draft
+	Return  = "return" // back to a draft
 	Review  = "review"
 	Issue   = "issue"
-	Send    = "send" // one that is issued and has not left
+	Send    = "send" // resend an issued report that has not been sent
 	Read    = "read"
 	Correct = "correct"
 )
 
-// ErrUnknown says that there is no such report or section, or none for the caller. What may not be done is a *cases.Refusal.
+// ErrUnknown means that the report or section does not exist, or is not visible to the caller. A forbidden action
+// yields a *cases.Refusal.
 var ErrUnknown = errors.New("there is no such report or section")
 
 func refusal(zh, en string) error { return &cases.Refusal{Message: cases.Word{ZH: zh, EN: en}} }
 
-// Caller is who asks.
+// Caller is the user who makes a request.
 type Caller struct {
 	cases.Caller
 	Leader bool // may issue
@@ -63,7 +67,7 @@ type Head struct {
 	State   string        `json:"state" enum:"draft,submitted,reviewed,issued"`
 }
 
-// Text is what a section says.
+// Text is the text of a section.
 type Text struct {
 	Body    string       `json:"body"`
 	Version int          `json:"version" doc:"0: as the program suggests it"`
@@ -72,7 +76,7 @@ type Text struct {
 	Merged  bool         `json:"merged,omitempty" doc:"two people wrote at once: it holds the paragraphs of both"`
 }
 
-// Step is an action that somebody has taken.
+// Step is an action that a user has taken on a report.
 type Step struct {
 	Action string       `json:"action"`
 	Who    cases.Person `json:"who"`
@@ -80,7 +84,7 @@ type Step struct {
 	Reason string       `json:"reason,omitempty"`
 }
 
-// Receiver is a site or a unit that is to read a report.
+// Receiver is a site or a unit that must read a report.
 type Receiver struct {
 	Site identity.Site `json:"site"`
 	Unit string        `json:"unit,omitempty" doc:"its ID; absent: the site itself"`
@@ -89,12 +93,13 @@ type Receiver struct {
 	Who  string        `json:"who,omitempty"`
 }
 
-// report is all that is kept of one. The figures are apart, as they are large and do not change when somebody types.
+// report is the stored form of a report. The statistics are kept separately, because they are large and do not change
+// when a text is edited.
 type report struct {
 	Workflow workflow `json:"course"`
 	Content  *content `json:"matter"`
 
-	revision uint32 // in the table; 0: it is new, or another site's
+	revision uint32 // revision in the table; 0 for a new report or another site's
 }
 
 type workflow struct {
@@ -102,7 +107,7 @@ type workflow struct {
 	Texts      map[string]Text        `json:"texts"` // by section
 	Steps      []Step                 `json:"steps,omitempty"`
 	Returned   Step                   `json:"returned,omitzero"`
-	Authors    []string               `json:"authors,omitempty"` // accounts that have written into it
+	Authors    []string               `json:"authors,omitempty"` // accounts that have edited its texts
 	Signatures []*signature.Signature `json:"signatures,omitempty"`
 	Receivers  []Receiver             `json:"receivers,omitempty"`
 }
@@ -110,10 +115,10 @@ type workflow struct {
 type content struct {
 	Figures     stats.Figures      `json:"figures"`
 	Attachments []cases.Attachment `json:"attachments,omitempty"`
-	Frozen      *printdoc.Document `json:"frozen,omitempty"` // as submitted: no later version of the program words it anew
+	Frozen      *printdoc.Document `json:"frozen,omitempty"` // as submitted, so that later program versions cannot reword it
 }
 
-// View is a report for one caller.
+// View is a report as presented to one caller.
 type View struct {
 	Head
 	Figures     stats.Figures      `json:"figures"`
@@ -127,7 +132,7 @@ type View struct {
 	May         []string           `json:"may" doc:"the actions that are the caller's to take now"`
 }
 
-// Section is one of a View.
+// Section is one section of a View.
 type Section struct {
 	ID    string     `json:"id"`
 	Title cases.Word `json:"title"`

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// A restored site may have issued a report after its backup, and receivers keep the first that came under an ID. So a report about a period that began
-// before the restore gets a mark of that restore in its ID when it is submitted.
+// restoreMark is added to a report's ID on submission if its period began before the site was restored. A restored site
+// may have issued a report after its backup was made, and receivers keep the first report that arrives under an ID.
 const restoreMark = "-r"
 
-// submitID is the ID under which a draft is submitted.
+// submitID returns the ID under which a draft is submitted.
 func (svc *Service) submitID(c *workflow) (string, error) {
 	if svc.Restored == nil {
 		return c.ID, nil

@@ -15,11 +15,11 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// section is one of every report, after T/DSAG 003-2025 §7.3.4.
+// section defines one section of every report, following T/DSAG 003-2025 §7.3.4.
 type section struct {
 	id, zh, en string
-	suggest    func(*stats.Figures) string           // nil: only a person can say it
-	tables     func(*stats.Figures) []printdoc.Table // nil: it has none
+	suggest    func(*stats.Figures) string           // nil: a person must write the text
+	tables     func(*stats.Figures) []printdoc.Table // nil: the section has no tables
 }
 
 func sections() []section {
@@ -38,7 +38,7 @@ func sections() []section {
 	}
 }
 
-// titleOf returns what the report of a period is called, and its masthead.
+// titleOf returns the title and the masthead of a period's report.
 func titleOf(p stats.Period) (title cases.Word, masthead string) {
 	zh, en := fmt.Sprintf("%d 年", p.Year), fmt.Sprint(p.Year)
 	days, daysEN := p.From.Format("2006 年 1 月 2 日至 ")+p.To.Add(-1).Format("2006 年 1 月 2 日"), p.From.Format(time.DateOnly)+" to "+p.To.Add(-1).Format(time.DateOnly)
@@ -63,7 +63,7 @@ func titleOf(p stats.Period) (title cases.Word, masthead string) {
 	return cases.Word{ZH: zh + "总体安全态势报告", EN: "Security report, " + en}, "网络安全态势" + masthead
 }
 
-// Number is one that a text can name, as {Name}.
+// Number is a value that a text can refer to as {Name}.
 type Number struct {
 	Name    string `json:"name"`
 	Value   string `json:"value"`
@@ -100,7 +100,7 @@ func numbers(f *stats.Figures) (list []Number) {
 	)
 }
 
-// percent rounds down: 100% is all.
+// percent formats a ratio, rounding down so that 100% means all.
 func percent(part, total int64) string {
 	if total == 0 {
 		return none
@@ -125,10 +125,10 @@ func durationText(m stats.Mean) string {
 	return fmt.Sprintf("%.1f 小时", m.Minutes/60)
 }
 
-// placeholder is Chinese only, so that ${jndi} in a text about an attack is none.
+// placeholder matches only Chinese names, so that ${jndi} in a text about an attack is not one.
 var placeholder = regexp.MustCompile(`\{\p{Han}+\}`)
 
-// Fill puts numbers in the place of their names.
+// Fill replaces the placeholders in text with their values.
 func Fill(text string, list []Number) string {
 	return placeholder.ReplaceAllStringFunc(text, func(name string) string {
 		if i := slices.IndexFunc(list, func(n Number) bool { return "{"+n.Name+"}" == name }); i >= 0 {
@@ -138,7 +138,7 @@ func Fill(text string, list []Number) string {
 	})
 }
 
-// sections returns what the report says now.
+// sections returns the report's sections with their current texts.
 func (r *report) sections() (list []Section) {
 	f := &r.Content.Figures
 	for _, def := range sections() {
@@ -156,7 +156,8 @@ func (r *report) sections() (list []Section) {
 	return list
 }
 
-// textIf says something only if it has a count. Suggestions state what the figures show and judge nothing: that is a person's.
+// textIf returns text if count is not zero. Suggested texts only state the statistics, and leave any assessment to a
+// person.
 func textIf(count int64, text string) string {
 	if count == 0 {
 		return ""
@@ -164,7 +165,7 @@ func textIf(count int64, text string) string {
 	return text
 }
 
-// topRowsSentence names up to three rows that have most of a measure, within a sentence.
+// topRowsSentence completes a sentence with the names of up to three rows that have the highest counts of a measure.
 func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r stats.Row) bool { return r.Name == "" || r.Counts[measure] == 0 })
 	slices.SortStableFunc(rows, func(a, b stats.Row) int { return int(b.Counts[measure] - a.Counts[measure]) })

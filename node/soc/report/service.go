@@ -20,30 +20,30 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// Service is where a site's reports are written and read. All fields are required.
+// Service manages a site's reports. All fields are required.
 type Service struct {
 	*stats.Counter
-	Name     string // of the site
+	Name     string // display name of the site
 	Ledger   *ledger.Handle
 	Sealer   *gmcrypto.Sealer
-	Settle   func(context.Context) // waits until this node holds what was committed
+	Settle   func(context.Context) // waits until this node has applied all committed commands
 	Post     *acts.Log
 	Clock    *clockguard.Guard
 	Trust    assertion.Trust
-	Mask     func(string) string // by the site's policy for what leaves it
+	Mask     func(string) string // masks text by the site's policy for outgoing data
 	Units    func() []cases.Unit
-	Sign     func(context.Context, signature.Statement) (*signature.Signature, error) // with the key of who calls
-	OnIssued func(context.Context, Caller, Head)                                      // is told, to enter it in the plan's register
+	Sign     func(context.Context, signature.Statement) (*signature.Signature, error) // signs with the caller's key
+	OnIssued func(context.Context, Caller, Head)                                      // called to record an issued report in the plan's register
 
 	Registers RecordStore
 	Directory func() (*directory.View, error)
 
-	Restored func() (time.Time, error) // when the site last began anew; may be nil
+	Restored func() (time.Time, error) // when the site was last restored; may be nil
 
 	inbox inbox
 }
 
-// Entry is a report in a list, with how it has been received.
+// Entry is a report in a list, with its receipt counts.
 type Entry struct {
 	Head
 	Receivers int  `json:"receivers,omitempty"`
@@ -51,7 +51,7 @@ type Entry struct {
 	Unread    bool `json:"unread,omitempty" doc:"the caller's site or unit owes a receipt"`
 }
 
-// listMax bounds a list: a province gets the weekly report of every county.
+// listMax limits a list, because a province gets the weekly report of every county.
 const listMax = 300
 
 // List returns the newest reports that the caller may read: the site's own and those from above, or those from below.
@@ -78,7 +78,8 @@ func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 	return list, nil
 }
 
-// canRead tells whether somebody may read a report: a unit's user only one that was issued to the unit.
+// canRead reports whether the caller may read a report. A unit's user may read only reports that were issued to that
+// unit.
 func (svc *Service) canRead(who Caller, c *workflow) bool {
 	return who.Staff || c.State == Issued && c.Site == svc.Site && slices.ContainsFunc(c.Receivers, func(r Receiver) bool { return svc.speaksFor(who, r) })
 }
@@ -117,7 +118,7 @@ func (svc *Service) Print(who Caller, id, format string) ([]byte, error) {
 	return r.print(format, time.Now())
 }
 
-// Check asks the questions behind one of the site's reports again.
+// Check reruns the queries behind one of the site's reports and compares the results.
 func (svc *Service) Check(ctx context.Context, id string) (stats.Check, error) {
 	r, err := svc.loadOwn(id)
 	if err != nil {
@@ -130,7 +131,7 @@ func (svc *Service) Check(ctx context.Context, id string) (stats.Check, error) {
 	return r.Content.Figures.Against(now), nil
 }
 
-// Begin drafts the report of a period, or returns the one there is.
+// Begin drafts the report of a period, or returns the existing one.
 func (svc *Service) Begin(ctx context.Context, who Caller, period string) (View, error) {
 	p, err := stats.ParsePeriod(period, time.Now())
 	if err != nil {
@@ -176,7 +177,8 @@ func (svc *Service) recount(ctx context.Context, r *report) error {
 	return err
 }
 
-// update commits what f makes of a report. When somebody else was faster, it judges and asks f again.
+// update applies f to a report and commits the result. After a concurrent change, it checks the action and calls f
+// again.
 func (svc *Service) update(ctx context.Context, who Caller, id, action string, f func(*report) error) error {
 	for {
 		r, err := svc.find(who, id)
@@ -201,7 +203,8 @@ const (
 	textBytesMax = 48 << 10 // two of the longest edits
 )
 
-// Write replaces the text of a section. If somebody else has written it meanwhile, their paragraphs stay and the new ones follow.
+// Write replaces the text of a section. If another user has changed it in the meantime, their paragraphs are kept and
+// the new ones are appended.
 func (svc *Service) Write(ctx context.Context, who Caller, id, name string, e Edit) (View, error) {
 	if !slices.ContainsFunc(sections(), func(s section) bool { return s.id == name }) {
 		return View{}, ErrUnknown

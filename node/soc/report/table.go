@@ -10,16 +10,16 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindWrite is the command that keeps a report, changes or discards it. The number is a file format.
+// KindWrite is the command that stores, changes or discards a report. The number is part of the file format.
 const KindWrite uint16 = 660
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindWrite} }
 
-// The bucket, by a report's ID.
+// Key prefixes in the bucket. Each is followed by a report's ID.
 const (
-	prefixWorkflow = "c" // record
-	prefixContent  = "m" // matter, sealed
+	prefixWorkflow = "c" // a record
+	prefixContent  = "m" // the content, encrypted
 )
 
 // reportsMax is enough for thirty years of all kinds.
@@ -28,15 +28,15 @@ const reportsMax = 2500
 type record struct {
 	Revision uint32 `json:"revision"`
 	Final    bool   `json:"final,omitempty"`
-	Workflow []byte `json:"course"` // sealed
+	Workflow []byte `json:"course"` // encrypted
 }
 
-// command replaces the record of its Revision; without a Workflow it discards it.
+// command replaces the record that has the given Revision. Without a Workflow, it discards the report.
 type command struct {
 	record
 	ID      string `json:"id"`
 	Action  string `json:"what"`             // for the audit
-	Content []byte `json:"matter,omitempty"` // nil: as it is
+	Content []byte `json:"matter,omitempty"` // nil: unchanged
 }
 
 // Refusal codes of the table.
@@ -45,7 +45,7 @@ const (
 	codeFull
 )
 
-// Table keeps a site's own reports. All of its state lies in the bucket.
+// Table is the ledger table of a site's own reports. All its state is in the bucket.
 type Table struct{}
 
 // NewTable returns the table.
@@ -94,7 +94,7 @@ func reportIDs(b *bbolt.Bucket) (list []string) {
 	return list
 }
 
-// DescribeCommand says of a command which report it concerns and what it does, for the audit.
+// DescribeCommand returns the report that a command concerns and its action, for the audit.
 func DescribeCommand(body []byte) (object, action string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {

@@ -14,7 +14,7 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// unpackedMax is more than the longest texts and lists of a report come to.
+// unpackedMax exceeds the size of a report with the longest texts and lists.
 const unpackedMax = 4 << 20
 
 func pack(v any) ([]byte, error) {
@@ -50,7 +50,7 @@ func (svc *Service) unseal(key string, sealed []byte, v any) error {
 	return nil
 }
 
-// loadOwn returns one of the site's reports.
+// loadOwn returns one of the site's own reports.
 func (svc *Service) loadOwn(id string) (*report, error) {
 	r := &report{}
 	return r, svc.Ledger.View(func(b *bbolt.Bucket) error {
@@ -65,7 +65,7 @@ func (svc *Service) loadOwn(id string) (*report, error) {
 	})
 }
 
-// listOwn returns all of them, without their figures.
+// listOwn returns all of the site's own reports, without their statistics.
 func (svc *Service) listOwn() (list []workflow, err error) {
 	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, id := range reportIDs(b) {
@@ -81,7 +81,8 @@ func (svc *Service) listOwn() (list []workflow, err error) {
 	return list, err
 }
 
-// commit commits a report over the revision that was read. A Matter that is not the one read goes with it.
+// commit stores a report, with optimistic locking on the revision that was read. The content is stored too, unless it
+// is the loaded one.
 func (svc *Service) commit(ctx context.Context, action string, r *report, loaded *content) (err error) {
 	c := command{ID: r.Workflow.ID, Action: action, record: record{Revision: r.revision, Final: r.Workflow.State == Issued}}
 	if action != Discard {

@@ -12,10 +12,11 @@ import (
 
 const (
 	pollInterval = time.Minute
-	notifyWindow = 7 * 24 * time.Hour // after a step; a report that comes later than that only stands in the list as unread
+	notifyWindow = 7 * 24 * time.Hour // after a step; a report that arrives later only appears in the list as unread
 )
 
-// Run tells people of the reports that wait for them, while this node leads, until ctx ends. send takes each message once by its key.
+// Run notifies users of the reports that wait for them, while this node is the leader, until ctx ends. send must
+// deduplicate messages by their key.
 func (svc *Service) Run(ctx context.Context, isLeader func() bool, send func(context.Context, ...notify.Message) error) error {
 	for {
 		select {
