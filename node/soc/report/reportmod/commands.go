@@ -22,7 +22,7 @@ func reportStatsCommand() command.Command {
     fengsui report stats month --units`, func(f *command.Flags) command.Action {
 		units := f.Bool("units", false, "")
 		return func(ctx context.Context, c *api.Client) error {
-			figures, err := Statistics(ctx, c, f.Args[0])
+			summary, err := Statistics(ctx, c, f.Args[0])
 			if err != nil {
 				return err
 			}
@@ -30,14 +30,14 @@ func reportStatsCommand() command.Command {
 				f.Rows("units")
 			}
 			if *f.JSON {
-				return command.PrintJSON(f.Env.Stdout, figures)
+				return command.PrintJSON(f.Env.Stdout, summary)
 			}
-			rows, total := figures.Regions, stats.Row{Name: f.T("total"), Counts: figures.Total}
+			rows, total := summary.Regions, stats.Row{Name: f.T("total"), Counts: summary.Total}
 			if *units {
-				rows = figures.Units
+				rows = summary.Units
 			}
-			if figures.Missing != nil {
-				total.Name += f.Sprintf(", without answers of %d sites", len(figures.Missing))
+			if summary.Missing != nil {
+				total.Name += f.Sprintf(", without answers of %d sites", len(summary.Missing))
 			}
 			return command.PrintAll(f, append(rows, total), strings.Fields("name "+strings.Join(stats.Measures(), "> ")+">"), func(r stats.Row) []any {
 				cells := []any{cmp.Or(r.Name, f.T("others"))}
@@ -156,12 +156,12 @@ With submit, --issuer names the office under the masthead and --units sends it t
     fengsui report act 440106-2026-12 submit --issuer 天河区委网信办`, func(f *command.Flags) command.Action {
 			reason, issuer, units := f.String("reason", "", ""), f.String("issuer", "", ""), f.Bool("units", false, "")
 			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				question := map[string]string{
+				prompt := map[string]string{
 					periodic.Discard: "The draft %s will be deleted, with the texts written for it.",
 					periodic.Send:    "The report %s will be sent to its receivers, and cannot be taken back.",
 				}[f.Args[1]]
-				if question != "" {
-					if err := f.Confirm(question, f.Args[0]); err != nil {
+				if prompt != "" {
+					if err := f.Confirm(prompt, f.Args[0]); err != nil {
 						return periodic.View{}, err
 					}
 				}

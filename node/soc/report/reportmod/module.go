@@ -90,7 +90,7 @@ func (m *Module) newService() *report.Service {
 		Clock:    m.Clock,
 		Restored: restores.Open(m.Documents()).Last,
 		Name:     m.SiteName(), Ledger: m.Table(schema.TableReports), Sealer: m.Cred.Sealer, Settle: m.Settle, Post: m.cases.Engine.Log, Trust: m.Cred.Trust,
-		Mask: m.cases.Engine.Mask, Units: func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) }, Sign: m.cases.Sign, OnIssued: m.register,
+		Mask: m.cases.Engine.Mask, Units: func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) }, Sign: m.cases.Sign, OnIssued: m.recordInRegister,
 		Registers: m.cases.Engine, Directory: m.dispatch.Service.Directory.View,
 	}
 }
@@ -100,8 +100,8 @@ func (m *Module) runReports(ctx context.Context) error {
 	return m.svc.Run(ctx, m.Cluster.IsLeader, m.dispatch.Service.Notifier.Send)
 }
 
-// register meets the plan's clock for a report, if the plan has a register that is named like its kind of period.
-func (m *Module) register(ctx context.Context, who report.Caller, h report.Head) {
+// recordInRegister meets the plan's clock for a report, if the plan has a register that is named like its kind of period.
+func (m *Module) recordInRegister(ctx context.Context, who report.Caller, h report.Head) {
 	entry := cases.Entry{Text: h.Title.ZH}
 	if h.Period.Kind == stats.Month {
 		entry.Attrs = map[string]string{stats.Month: h.Period.Name}

@@ -36,7 +36,7 @@ type NewReport struct {
 	Period string `json:"period" maxLength:"30" doc:"2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the same with _first or _accept; week, month, half or year for the present one"`
 }
 
-func reportCall[I, O any](s *api.Router, engine casesmod.CasesPort, o api.Operation, f func(context.Context, report.Caller, *I) (O, error)) {
+func handleReport[I, O any](s *api.Router, engine casesmod.CasesPort, o api.Operation, f func(context.Context, report.Caller, *I) (O, error)) {
 	casesmod.HandleCase(s, engine, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
 		session := api.CallerOf(ctx).Session
 		out, err := f(ctx, report.Caller{Caller: who, Leader: session != nil && slices.Contains(session.Account.Roles, user.RoleLeader)}, in)
@@ -108,7 +108,7 @@ func assessmentRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.
 }
 
 func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Service) {
-	desk := reports
+	svc := reports
 	type (
 		period struct {
 			Period string `query:"period" default:"month" maxLength:"30"`
@@ -140,7 +140,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			if err != nil {
 				return nil, err
 			}
-			return desk.Statistics(ctx, in.Scope, p, time.Now())
+			return svc.Statistics(ctx, in.Scope, p, time.Now())
 		}))
 	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteOverview, ID: "statistics-overview", Summary: "A period beside the one before, with the response and posture of each region"},
 		forStaff(func(ctx context.Context, in *period) (*stats.Overview, error) {
@@ -148,35 +148,35 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			if err != nil {
 				return nil, err
 			}
-			return desk.Overview(ctx, in.Scope, p, time.Now())
+			return svc.Overview(ctx, in.Scope, p, time.Now())
 		}))
 	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteStatisticCases, ID: "statistic-cases", Summary: "The cases behind a number"},
-		forStaff(func(ctx context.Context, in *stats.Selector) (stats.Behind, error) { return desk.Behind(ctx, *in) }))
+		forStaff(func(ctx context.Context, in *stats.Selector) (stats.Behind, error) { return svc.Behind(ctx, *in) }))
 	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteReportCheck, ID: "check-report", Summary: "Ask the questions behind a report's numbers again"},
-		forStaff(func(ctx context.Context, in *which) (stats.Check, error) { return desk.Check(ctx, in.ID) }))
-	reportCall(s, engine, api.Operation{Method: "GET", Path: RouteReports, ID: "reports", Summary: "The newest 300 periodic reports"},
+		forStaff(func(ctx context.Context, in *which) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
+	handleReport(s, engine, api.Operation{Method: "GET", Path: RouteReports, ID: "reports", Summary: "The newest 300 periodic reports"},
 		func(_ context.Context, who report.Caller, in *whose) ([]report.Entry, error) {
-			return desk.List(who, in.Below)
+			return svc.List(who, in.Below)
 		})
-	reportCall(s, engine, api.Operation{Method: "POST", Path: RouteReports, ID: "begin-report", Summary: "Draft the report of a period, unless there is one"},
+	handleReport(s, engine, api.Operation{Method: "POST", Path: RouteReports, ID: "begin-report", Summary: "Draft the report of a period, unless there is one"},
 		func(ctx context.Context, who report.Caller, in *api.Body[NewReport]) (report.View, error) {
-			return desk.Begin(ctx, who, in.Body.Period)
+			return svc.Begin(ctx, who, in.Body.Period)
 		})
-	reportCall(s, engine, api.Operation{Method: "GET", Path: RouteReport, ID: "report", Summary: "A periodic report, and what can be done"},
+	handleReport(s, engine, api.Operation{Method: "GET", Path: RouteReport, ID: "report", Summary: "A periodic report, and what can be done"},
 		func(_ context.Context, who report.Caller, in *which) (report.View, error) {
-			return desk.View(who, in.ID)
+			return svc.View(who, in.ID)
 		})
-	reportCall(s, engine, api.Operation{Method: "PUT", Path: RouteReportSection, ID: "write-report", Summary: "Write the text of a section"},
+	handleReport(s, engine, api.Operation{Method: "PUT", Path: RouteReportSection, ID: "write-report", Summary: "Write the text of a section"},
 		func(ctx context.Context, who report.Caller, in *edit) (report.View, error) {
-			return desk.Write(ctx, who, in.ID, in.Section, in.Body)
+			return svc.Write(ctx, who, in.ID, in.Section, in.Body)
 		})
-	reportCall(s, engine, api.Operation{Method: "POST", Path: RouteReportActions, ID: "act-on-report", Summary: "Submit, sign, return, correct or receipt a report"},
+	handleReport(s, engine, api.Operation{Method: "POST", Path: RouteReportActions, ID: "act-on-report", Summary: "Submit, sign, return, correct or receipt a report"},
 		func(ctx context.Context, who report.Caller, in *action) (report.View, error) {
-			return desk.Act(ctx, who, in.ID, in.Body)
+			return svc.Act(ctx, who, in.ID, in.Body)
 		})
 	casesmod.HandleFile(s, engine, api.Operation{Path: RouteReportPrint, ID: "print-report", Summary: "A report as an official document, or its tables"},
 		func(_ context.Context, who cases.Caller, in *printing) (string, []byte, error) {
-			file, err := desk.Print(report.Caller{Caller: who}, in.ID, in.Format)
+			file, err := svc.Print(report.Caller{Caller: who}, in.ID, in.Format)
 			return in.ID + "." + in.Format, file, reportProblem(err)
 		})
 }
