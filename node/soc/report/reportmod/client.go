@@ -10,22 +10,22 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// Statistics counts a period.
+// Statistics returns the statistics of a period.
 func Statistics(ctx context.Context, c *api.Client, period string) (stats.Figures, error) {
 	return api.Get[stats.Figures](ctx, c, RouteStatistics, api.Values("period", period))
 }
 
-// Reports lists the site's own and those from above, or those from below.
+// Reports lists the site's own reports and those from above or, with below, those from the sites below.
 func Reports(ctx context.Context, c *api.Client, below bool) ([]report.Entry, error) {
 	return api.Get[[]report.Entry](ctx, c, RouteReports, api.Values("below", strconv.FormatBool(below)))
 }
 
-// BeginReport drafts the report of a period, or returns the one there is.
+// BeginReport drafts the report of a period, or returns the existing one.
 func BeginReport(ctx context.Context, c *api.Client, period string) (report.View, error) {
 	return api.Post[report.View](ctx, c, RouteReports, NewReport{period})
 }
 
-// Report returns one.
+// Report returns one report.
 func Report(ctx context.Context, c *api.Client, id string) (report.View, error) {
 	return api.Get[report.View](ctx, c, api.Fill(RouteReport, id), nil)
 }
@@ -35,17 +35,17 @@ func WriteReport(ctx context.Context, c *api.Client, id, section string, e repor
 	return api.Call[report.View](ctx, c, http.MethodPut, api.Fill(RouteReportSection, id, section), nil, e)
 }
 
-// ActOnReport takes a report a step on.
+// ActOnReport takes a workflow action on a report.
 func ActOnReport(ctx context.Context, c *api.Client, id string, r report.Request) (report.View, error) {
 	return api.Post[report.View](ctx, c, api.Fill(RouteReportActions, id), r)
 }
 
-// CheckReport asks the questions behind its numbers again.
+// CheckReport reruns the queries behind a report's numbers.
 func CheckReport(ctx context.Context, c *api.Client, id string) (stats.Check, error) {
 	return api.Get[stats.Check](ctx, c, api.Fill(RouteReportCheck, id), nil)
 }
 
-// PrintReport returns it as pdf, docx or xlsx.
+// PrintReport returns a report as pdf, docx or xlsx.
 func PrintReport(ctx context.Context, c *api.Client, id, format string) ([]byte, error) {
 	return c.File(ctx, api.Fill(RouteReportPrint, id), api.Values("format", format))
 }

@@ -67,7 +67,7 @@ func reportListCommand() command.Command {
 	})
 }
 
-// showingReport prints the report that a call returns.
+// showingReport returns an action that prints the report that call returns.
 func showingReport(f *command.Flags, call func(context.Context, *api.Client) (periodic.View, error)) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		v, err := call(ctx, c)
@@ -79,7 +79,7 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 		}
 		may := make([]string, len(v.May))
 		for i, action := range v.May {
-			if may[i] = action; f.T(action) != action { // it is typed in English
+			if may[i] = action; f.T(action) != action { // the English name is still shown, because users type it
 				may[i] += "（" + f.T(action) + "）"
 			}
 		}
@@ -100,7 +100,7 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 	}
 }
 
-// sectionName keeps the ID, which is typed after `report write`.
+// sectionName returns a section's label. It includes the ID, which users type after `report write`.
 func sectionName(f *command.Flags, s *periodic.Section) string {
 	return api.Wording{ZH: s.ID + "（" + s.Title.ZH + "）", EN: s.ID}.In(f.Env.Lang())
 }

@@ -33,13 +33,13 @@ type Module struct {
 	triage   *triagemod.Module
 	cases    *casesmod.Module
 
-	// Risk is set before the module opens: vulnerabilities are a later module's.
+	// Risk must be set before the module opens, by the later module that manages vulnerabilities.
 	Risk Risk
 
 	svc *report.Service
 }
 
-// Risk tells how a scope stands now.
+// Risk provides the current vulnerabilities and posture score of a scope.
 type Risk interface {
 	Findings(scope string) (open, fixed int, err error)
 	EachFinding(each func(site identity.Site, unit string, level int)) error
@@ -95,12 +95,13 @@ func (m *Module) newService() *report.Service {
 	}
 }
 
-// runReports tells people of reports until ctx ends.
+// runReports notifies users of reports until ctx ends.
 func (m *Module) runReports(ctx context.Context) error {
 	return m.svc.Run(ctx, m.Cluster.IsLeader, m.dispatch.Service.Notifier.Send)
 }
 
-// recordInRegister meets the plan's clock for a report, if the plan has a register that is named like its kind of period.
+// recordInRegister records an issued report, which meets the plan's deadline for it, if the plan has a register named
+// after the report's kind of period.
 func (m *Module) recordInRegister(ctx context.Context, who report.Caller, h report.Head) {
 	entry := cases.Entry{Text: h.Title.ZH}
 	if h.Period.Kind == stats.Month {

@@ -56,7 +56,7 @@ func reportProblem(err error) error {
 	return err
 }
 
-// forStaff keeps a unit's user from what is about all units.
+// forStaff restricts a handler to the site's staff, so that a unit's user cannot see data about all units.
 func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Context, cases.Caller, *I) (O, error) {
 	return func(ctx context.Context, who cases.Caller, in *I) (out O, err error) {
 		if !who.Staff {
