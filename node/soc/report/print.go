@@ -114,7 +114,7 @@ func riskTables(f *stats.Figures) []printdoc.Table {
 }
 
 func countsTable(of string, rows []stats.Row, total stats.Counts) printdoc.Table {
-	measures := []string{stats.Alerts, stats.High, stats.Weaknesses, stats.Unfixed, stats.Tickets, stats.Closed, stats.Late, stats.Incidents}
+	measures := []string{stats.Alerts, stats.High, stats.Vulnerabilities, stats.Unfixed, stats.Tickets, stats.Closed, stats.Late, stats.Incidents}
 	t := printdoc.Table{Caption: "各" + of + "情况", Columns: []string{of}}
 	for _, m := range measures {
 		t.Columns = append(t.Columns, measureName(m))

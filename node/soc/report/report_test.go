@@ -41,7 +41,7 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 		}
 		for _, r := range v.Figures.Regions {
 			for _, m := range stats.Measures()[2:] {
-				if behind := must(s.Behind(t.Context(), stats.Selector{Measure: m, Scope: r.Scope})); behind.Count != r.Counts[m] {
+				if behind := must(s.CasesFor(t.Context(), stats.Selector{Measure: m, Scope: r.Scope})); behind.Count != r.Counts[m] {
 					t.Errorf("%s has %d %s, and %d behind them", r.Name, r.Counts[m], m, behind.Count)
 				}
 			}

@@ -72,7 +72,7 @@ type Number struct {
 
 func measureName(m string) string {
 	return map[string]string{
-		stats.Alerts: "告警", stats.High: "高危以上", stats.Weaknesses: "漏洞", stats.Unfixed: "未修复", stats.Tickets: "工单", stats.Closed: "办结", stats.Late: "超期",
+		stats.Alerts: "告警", stats.High: "高危以上", stats.Vulnerabilities: "漏洞", stats.Unfixed: "未修复", stats.Tickets: "工单", stats.Closed: "办结", stats.Late: "超期",
 		stats.Incidents: "事件", stats.Major: "重大以上", stats.Faulty: "报告有问题", stats.Warnings: "预警",
 	}[m]
 }

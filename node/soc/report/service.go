@@ -128,7 +128,7 @@ func (svc *Service) Check(ctx context.Context, id string) (stats.Check, error) {
 	if err != nil {
 		return stats.Check{}, err
 	}
-	return r.Content.Figures.Against(now), nil
+	return r.Content.Figures.Compare(now), nil
 }
 
 // Begin drafts the report of a period, or returns the existing one.

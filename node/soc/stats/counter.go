@@ -30,8 +30,8 @@ type Counter struct {
 
 	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
 	Findings    func(scope string) (open, fixed int, err error)
-	EachFinding func(each func(site identity.Site, unit string, level int)) error // that is open
-	Score       func(ctx context.Context, scope string) (*int, error)             // nil: the scope has no assets
+	EachFinding func(eachCase func(site identity.Site, unit string, level int)) error // that is open
+	Score       func(ctx context.Context, scope string) (*int, error)                 // nil: the scope has no assets
 }
 
 // Site is one of the tree.
@@ -41,11 +41,11 @@ type Site struct {
 }
 
 const (
-	highFilter = "event.severity:>=3"
-	unitField  = "rule.metadata.fengsui_unit"
-	unitsMax   = 500
-	kindsMax   = 5
-	patience   = 8 * time.Second // of each question
+	highFilter   = "event.severity:>=3"
+	unitField    = "rule.metadata.fengsui_unit"
+	unitsMax     = 500
+	kindsMax     = 5
+	queryTimeout = 8 * time.Second // of each question
 )
 
 // ErrUncounted says that this site could not put its questions.
@@ -74,8 +74,8 @@ func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Figure
 	return &t.Figures, err
 }
 
-// begin returns empty figures with a row for the top of a scope and, unless that stands alone, one for each of its children.
-func (c *Counter) begin(scope string, p Period, until time.Time) (*tally, error) {
+// newTally returns empty figures with a row for the top of a scope and, unless that stands alone, one for each of its children.
+func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, error) {
 	sites, err := c.Sites()
 	if err != nil {
 		return nil, err
@@ -105,26 +105,26 @@ func (c *Counter) begin(scope string, p Period, until time.Time) (*tally, error)
 }
 
 func (c *Counter) count(ctx context.Context, scope string, p Period, until time.Time) (*tally, error) {
-	t, err := c.begin(scope, p, until)
+	t, err := c.newTally(scope, p, until)
 	if err != nil {
 		return nil, err
 	}
-	if err := t.totals(ctx); err != nil {
+	if err := t.countTotals(ctx); err != nil {
 		return nil, err
 	}
-	if err := t.kindsAndBefore(ctx); err != nil {
+	if err := t.countKindsAndPrevious(ctx); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUncounted, err)
 	}
-	t.rank()
+	t.sortRows()
 	return t, nil
 }
 
-// totals counts the alerts and cases of the period.
-func (t *tally) totals(ctx context.Context) error {
-	if err := t.alerts(ctx); err != nil {
+// countTotals counts the alerts and cases of the period.
+func (t *tally) countTotals(ctx context.Context) error {
+	if err := t.countAlerts(ctx); err != nil {
 		return fmt.Errorf("%w: %w", ErrUncounted, err)
 	}
-	if err := t.each(ctx, t.Scope, t.Period.From, t.Until, t.add); err != nil {
+	if err := t.eachCase(ctx, t.Scope, t.Period.From, t.Until, t.add); err != nil {
 		return fmt.Errorf("count the cases of %s: %w", t.Period.Name, err)
 	}
 	return nil
@@ -139,25 +139,25 @@ type Selector struct {
 	Unit    string    `query:"unit" maxLength:"200" doc:"name of a unit's row"`
 }
 
-// Behind is the cases that a number counts.
-type Behind struct {
+// CaseList is the cases that a number counts.
+type CaseList struct {
 	Count int64  `json:"count"`
 	Items []Item `json:"items,omitempty" doc:"at most 500"`
 }
 
-// Behind opens a number.
-func (c *Counter) Behind(ctx context.Context, cell Selector) (b Behind, err error) {
-	err = c.each(ctx, cell.Scope, cell.From, cell.To, func(r *cases.Row, measures []string) {
-		if slices.Contains(measures, cell.Measure) && (cell.Unit == "" || cell.Unit == r.Unit.Name) {
-			b.Count, b.Items = b.Count+1, listed(b.Items, r)
+// CasesFor opens a number.
+func (c *Counter) CasesFor(ctx context.Context, selector Selector) (b CaseList, err error) {
+	err = c.eachCase(ctx, selector.Scope, selector.From, selector.To, func(r *cases.Row, measures []string) {
+		if slices.Contains(measures, selector.Measure) && (selector.Unit == "" || selector.Unit == r.Unit.Name) {
+			b.Count, b.Items = b.Count+1, insertItem(b.Items, r)
 		}
 	})
 	return b, err
 }
 
-func (c *Counter) each(ctx context.Context, scope string, from, to time.Time, f func(r *cases.Row, measures []string)) error {
+func (c *Counter) eachCase(ctx context.Context, scope string, from, to time.Time, f func(r *cases.Row, measures []string)) error {
 	return c.Cases(ctx, cases.Caller{Staff: true}, cases.Filter{From: from, To: to}, func(r *cases.Row) bool {
-		if scope != "" && !c.within(scope, r.Site) {
+		if scope != "" && !c.inScope(scope, r.Site) {
 			return true
 		}
 		if measures := measuresOf(r); measures != nil && !c.Tree.Above(r.Site, c.Site) { // a warning from above is not this site's
@@ -167,14 +167,14 @@ func (c *Counter) each(ctx context.Context, scope string, from, to time.Time, f 
 	})
 }
 
-func (c *Counter) within(scope string, site identity.Site) bool {
+func (c *Counter) inScope(scope string, site identity.Site) bool {
 	code, alone := strings.CutSuffix(scope, "!")
 	return code == site.String() || !alone && c.Tree.Contains(identity.Site(code), site)
 }
 
 // region returns the counts to which a site adds. One that has left the tree gets a row of its own.
 func (t *tally) region(site identity.Site) Counts {
-	if i := slices.IndexFunc(t.Regions, func(r Row) bool { return t.within(r.Scope, site) }); i >= 0 {
+	if i := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, site) }); i >= 0 {
 		return t.Regions[i].Counts
 	}
 	t.Regions = append(t.Regions, Row{Name: site.String(), Scope: site.String() + "!", Counts: Counts{}})
@@ -198,19 +198,19 @@ func (t *tally) add(r *cases.Row, measures []string) {
 	case r.Kind == cases.KindWarning:
 		return
 	case r.Kind == cases.KindIncident:
-		t.Incidents = listed(t.Incidents, r)
+		t.Incidents = insertItem(t.Incidents, r)
 		t.Detect.add(r.Occurred, r.Opened)
 	case r.Closed.IsZero():
-		t.Pending = listed(t.Pending, r)
+		t.Pending = insertItem(t.Pending, r)
 	}
 	t.Respond.add(r.Opened, r.Answered)
 	t.Close.add(r.Opened, r.Closed)
 }
 
-func (t *tally) ask(ctx context.Context, filter string, from, to time.Time, figure *wire.Figure) (*query.Answer, error) {
+func (t *tally) runQuery(ctx context.Context, filter string, from, to time.Time, aggregate *wire.Figure) (*query.Answer, error) {
 	a, err := t.Ask(ctx, &wire.Query{
 		Id: []byte(rand.Text()[:wire.IDBytes]), Asker: t.Site.String(), Scope: t.top.String(), Subtree: !t.alone,
-		Expr: filter, Since: from.UnixNano(), Until: to.UnixNano(), Figure: figure, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(patience.Milliseconds()),
+		Expr: filter, Since: from.UnixNano(), Until: to.UnixNano(), Figure: aggregate, BudgetBytes: wire.QueryBytesMax, RemainingMs: uint32(queryTimeout.Milliseconds()),
 	})
 	if err != nil {
 		return nil, err
@@ -223,9 +223,9 @@ func (t *tally) ask(ctx context.Context, filter string, from, to time.Time, figu
 	return a, nil
 }
 
-func (t *tally) alerts(ctx context.Context) error {
+func (t *tally) countAlerts(ctx context.Context) error {
 	for measure, filter := range map[string]string{Alerts: "*", High: highFilter} {
-		a, err := t.ask(ctx, filter, t.Period.From, t.Until, &wire.Figure{Field: unitField, Top: unitsMax})
+		a, err := t.runQuery(ctx, filter, t.Period.From, t.Until, &wire.Figure{Field: unitField, Top: unitsMax})
 		if err != nil {
 			return err
 		}
@@ -241,17 +241,19 @@ func (t *tally) alerts(ctx context.Context) error {
 			unit.Counts[measure] += int64(v.GetCount())
 		}
 	}
-	if kept := t.kept(); t.Period.From.Before(kept) {
-		t.Kept = kept.Format(time.DateOnly)
+	if start := t.retentionStart(); t.Period.From.Before(start) {
+		t.Kept = start.Format(time.DateOnly)
 	}
-	return t.days(ctx)
+	return t.countDays(ctx)
 }
 
-// kept is the moment before which alerts may have expired.
-func (c *Counter) kept() time.Time { return time.Now().In(Beijing()).AddDate(0, 0, -c.KeptDays) }
+// retentionStart is the moment before which alerts may have expired.
+func (c *Counter) retentionStart() time.Time {
+	return time.Now().In(Beijing()).AddDate(0, 0, -c.KeptDays)
+}
 
-func (t *tally) kindsAndBefore(ctx context.Context) error {
-	a, err := t.ask(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: kindsMax})
+func (t *tally) countKindsAndPrevious(ctx context.Context) error {
+	a, err := t.runQuery(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: kindsMax})
 	if err != nil {
 		return err
 	}
@@ -260,8 +262,8 @@ func (t *tally) kindsAndBefore(ctx context.Context) error {
 			t.Kinds = append(t.Kinds, Value{v.GetValue(), int64(v.GetCount())})
 		}
 	}
-	if from, to := t.Period.before(t.Until); from.After(t.kept()) { // else what has expired would look like a rise
-		if a, err = t.ask(ctx, "*", from, to, nil); err != nil {
+	if from, to := t.Period.previousRange(t.Until); from.After(t.retentionStart()) { // else what has expired would look like a rise
+		if a, err = t.runQuery(ctx, "*", from, to, nil); err != nil {
 			return err
 		}
 		t.Before = int64(a.Matched)
@@ -269,9 +271,9 @@ func (t *tally) kindsAndBefore(ctx context.Context) error {
 	return nil
 }
 
-func (t *tally) days(ctx context.Context) error {
+func (t *tally) countDays(ctx context.Context) error {
 	_, east := t.Period.From.Zone()
-	a, err := t.ask(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{Step: int64(day), Offset: -int64(east) * int64(time.Second)})
+	a, err := t.runQuery(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{Step: int64(day), Offset: -int64(east) * int64(time.Second)})
 	if err != nil {
 		return err
 	}
@@ -285,8 +287,8 @@ func (t *tally) days(ctx context.Context) error {
 	return nil
 }
 
-// rank puts the rows in order, and what belongs to no listed unit behind them.
-func (t *tally) rank() {
+// sortRows puts the rows in order, and what belongs to no listed unit behind them.
+func (t *tally) sortRows() {
 	by := func(measures ...string) func(a, b Row) int {
 		return func(a, b Row) int {
 			for _, m := range measures {
@@ -304,7 +306,7 @@ func (t *tally) rank() {
 	slices.Sort(t.Missing)
 	slices.SortFunc(t.Regions, by(Alerts))
 	slices.SortFunc(t.Units, by(Unfixed, Incidents, Late, Tickets, Alerts))
-	if t.Units = t.Units[:min(len(t.Units), unitsMax)]; !t.ties(t.Units) {
-		t.Units = append(t.Units, Row{Counts: t.beyond(t.Units)})
+	if t.Units = t.Units[:min(len(t.Units), unitsMax)]; !t.addsUp(t.Units) {
+		t.Units = append(t.Units, Row{Counts: t.remainder(t.Units)})
 	}
 }

@@ -18,17 +18,17 @@ import (
 
 // Measures. The words are stored and never change.
 const (
-	Alerts     = "alerts"
-	High       = "high"       // alerts that are high or critical
-	Weaknesses = "weaknesses" // tickets that come from a vulnerability
-	Unfixed    = "unfixed"    // those still open
-	Tickets    = "tickets"
-	Closed     = "closed"
-	Late       = "late" // tickets of which a time has run out
-	Incidents  = "incidents"
-	Major      = "major"  // of the two gravest levels
-	Faulty     = "faulty" // incidents with a report that was late, missing, false or withheld
-	Warnings   = "warnings"
+	Alerts          = "alerts"
+	High            = "high"       // alerts that are high or critical
+	Vulnerabilities = "weaknesses" // tickets that come from a vulnerability
+	Unfixed         = "unfixed"    // those still open
+	Tickets         = "tickets"
+	Closed          = "closed"
+	Late            = "late" // tickets of which a time has run out
+	Incidents       = "incidents"
+	Major           = "major"  // of the two gravest levels
+	Faulty          = "faulty" // incidents with a report that was late, missing, false or withheld
+	Warnings        = "warnings"
 )
 
 // Measures that reports do not print. Incidents also count as level1 (the most severe) to level4, or as Ungraded.
@@ -51,7 +51,7 @@ func levelOf(r *cases.Row) string {
 
 // Measures lists those of a report.
 func Measures() []string {
-	return []string{Alerts, High, Weaknesses, Unfixed, Tickets, Closed, Late, Incidents, Major, Faulty, Warnings}
+	return []string{Alerts, High, Vulnerabilities, Unfixed, Tickets, Closed, Late, Incidents, Major, Faulty, Warnings}
 }
 
 // measuresOf says where a case counts.
@@ -68,7 +68,7 @@ func measuresOf(r *cases.Row) (list []string) {
 	count(Tickets, ticket)
 	count(Closed, ticket && !open)
 	count(Late, ticket && r.Late > 0)
-	count(Weaknesses, ticket && r.Source == "weakness")
+	count(Vulnerabilities, ticket && r.Source == "weakness")
 	count(Unfixed, ticket && r.Source == "weakness" && open)
 	count(Incidents, incident)
 	count(levelOf(r), incident)
@@ -145,8 +145,8 @@ type Item struct {
 // itemsMax bounds a list. The counts go on.
 const itemsMax = 500
 
-// listed puts a case at its place in a list: the gravest, the latest, the oldest first.
-func listed(list []Item, r *cases.Row) []Item {
+// insertItem puts a case at its place in a list: the gravest, the latest, the oldest first.
+func insertItem(list []Item, r *cases.Row) []Item {
 	const ungraded = 99
 	item := Item{Number: r.Number, Kind: r.Kind, Title: r.Title, Site: r.Site, Unit: r.Unit.Name, Level: r.Level, Stage: r.Stage, Opened: r.Opened, Late: r.Late}
 	at, _ := slices.BinarySearchFunc(list, item, func(a, b Item) int {
@@ -172,9 +172,9 @@ type Difference struct {
 	Is      int64  `json:"is"`
 }
 
-// Against compares every count with that of newer figures.
-func (f *Figures) Against(now *Figures) Check {
-	c := Check{Ties: f.ties(f.Regions) && f.ties(f.Units), Missing: now.Missing}
+// Compare compares every count with that of newer figures.
+func (f *Figures) Compare(now *Figures) Check {
+	c := Check{Ties: f.addsUp(f.Regions) && f.addsUp(f.Units), Missing: now.Missing}
 	compare := func(row string, was, is Counts) {
 		for _, m := range Measures() {
 			if c.Numbers++; was[m] != is[m] {
@@ -195,10 +195,10 @@ func (f *Figures) Against(now *Figures) Check {
 	return c
 }
 
-func (f *Figures) ties(rows []Row) bool { return len(f.beyond(rows)) == 0 }
+func (f *Figures) addsUp(rows []Row) bool { return len(f.remainder(rows)) == 0 }
 
-// beyond returns by how much the total differs from the sum of rows.
-func (f *Figures) beyond(rows []Row) Counts {
+// remainder returns by how much the total differs from the sum of rows.
+func (f *Figures) remainder(rows []Row) Counts {
 	rest := Counts{}
 	for m, n := range f.Total {
 		for _, r := range rows {

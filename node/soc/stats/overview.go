@@ -15,11 +15,11 @@ func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until 
 	if err != nil {
 		return nil, err
 	}
-	return &t.Figures, t.findings()
+	return &t.Figures, t.countFindings()
 }
 
-// findings asks for each row as the list of vulnerabilities is asked, so that the two agree.
-func (t *tally) findings() error {
+// countFindings asks for each row as the list of vulnerabilities is asked, so that the two agree.
+func (t *tally) countFindings() error {
 	count := func(scope string, into Counts) error {
 		open, fixed, err := t.Findings(scope)
 		if err != nil {
@@ -36,7 +36,7 @@ func (t *tally) findings() error {
 	if err := count(t.Scope, t.Total); err != nil {
 		return err
 	}
-	rest := t.beyond(t.Regions) // of sites that have left the tree
+	rest := t.remainder(t.Regions) // of sites that have left the tree
 	if maps.DeleteFunc(rest, func(m string, n int64) bool { return m != Findings && m != Fixed || n < 0 }); len(rest) > 0 {
 		t.Regions = append(t.Regions, Row{Counts: rest})
 	}
@@ -58,36 +58,36 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	if err != nil {
 		return nil, err
 	}
-	from, to := p.before(now.Until)
-	earlier := around(p.Kind, from)
+	from, to := p.previousRange(now.Until)
+	earlier := periodAt(p.Kind, from)
 	if p.Kind == Key {
-		earlier = named(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
+		earlier = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
 	}
-	before, err := c.begin(scope, earlier, to)
+	before, err := c.newTally(scope, earlier, to)
 	if err != nil {
 		return nil, err
 	}
-	if err := before.totals(ctx); err != nil {
+	if err := before.countTotals(ctx); err != nil {
 		return nil, err
 	}
 	slices.Sort(before.Missing)
 	o := &Overview{Scores: map[string]int{}}
 	for _, t := range []*tally{now, before} {
-		partial, err := t.workload(ctx)
+		partial, err := t.countWorkload(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("count the alert groups of %s: %w", t.Period.Name, err)
 		}
 		o.Partial = o.Partial || partial
 	}
-	if err := o.score(ctx, now); err != nil {
+	if err := o.addScores(ctx, now); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)
 	}
-	err = now.findings()
+	err = now.countFindings()
 	o.Now, o.Before = now.Figures, before.Figures
 	return o, err
 }
 
-func (t *tally) workload(ctx context.Context) (partial bool, err error) {
+func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 	if !t.Until.After(t.Period.From) {
 		return false, nil
 	}
@@ -104,7 +104,7 @@ func (t *tally) workload(ctx context.Context) (partial bool, err error) {
 	return all.Partial, err
 }
 
-func (o *Overview) score(ctx context.Context, t *tally) (err error) {
+func (o *Overview) addScores(ctx context.Context, t *tally) (err error) {
 	for _, r := range t.Regions {
 		score, err := t.Score(ctx, r.Scope)
 		if err != nil {

@@ -26,7 +26,7 @@ func tree(now time.Time) *Counter {
 	c := &Counter{Site: "440000", KeptDays: 400, Sites: func() ([]Site, error) { return sites, nil }}
 	in := func(scope string) map[identity.Site]int {
 		some := maps.Clone(weights)
-		maps.DeleteFunc(some, func(s identity.Site, _ int) bool { return scope != "" && !c.within(scope, s) })
+		maps.DeleteFunc(some, func(s identity.Site, _ int) bool { return scope != "" && !c.inScope(scope, s) })
 		return some
 	}
 	c.Ask = func(_ context.Context, q *wire.Query) (*query.Answer, error) {
@@ -77,7 +77,7 @@ func tree(now time.Time) *Counter {
 }
 
 // wednesday is noon in the middle of last week.
-func wednesday() time.Time { return around(Week, time.Now()).From.Add(-108 * time.Hour) }
+func wednesday() time.Time { return periodAt(Week, time.Now()).From.Add(-108 * time.Hour) }
 
 func TestAScopeHasARowForEachChildAndTheyAddUp(t *testing.T) {
 	now := wednesday()
@@ -88,7 +88,7 @@ func TestAScopeHasARowForEachChildAndTheyAddUp(t *testing.T) {
 		"440100!": "广州市本级 10 10 0; missing []",
 		"440106":  "天河区 100 100 1; missing []",
 	} {
-		f, err := tree(now).Statistics(t.Context(), scope, around(Week, now), now)
+		f, err := tree(now).Statistics(t.Context(), scope, periodAt(Week, now), now)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -96,8 +96,8 @@ func TestAScopeHasARowForEachChildAndTheyAddUp(t *testing.T) {
 		for _, r := range f.Regions {
 			rows = append(rows, fmt.Sprint(r.Name, " ", r.Counts[Alerts], r.Counts[Findings], r.Counts[Incidents]))
 		}
-		if got := fmt.Sprint(strings.Join(rows, ", "), "; missing ", f.Missing); got != want || !f.ties(f.Regions) {
-			t.Errorf("scope %q: %s, and beyond the rows %v; want %s", scope, got, f.beyond(f.Regions), want)
+		if got := fmt.Sprint(strings.Join(rows, ", "), "; missing ", f.Missing); got != want || !f.addsUp(f.Regions) {
+			t.Errorf("scope %q: %s, and beyond the rows %v; want %s", scope, got, f.remainder(f.Regions), want)
 		}
 	}
 }
@@ -105,7 +105,7 @@ func TestAScopeHasARowForEachChildAndTheyAddUp(t *testing.T) {
 func TestAScopeOutsideTheTreeIsRefused(t *testing.T) {
 	now := wednesday()
 	for _, scope := range []string{"110000", "440199", "440199!", "!"} {
-		if _, err := tree(now).Overview(t.Context(), scope, around(Week, now), now); !errors.Is(err, ErrScope) {
+		if _, err := tree(now).Overview(t.Context(), scope, periodAt(Week, now), now); !errors.Is(err, ErrScope) {
 			t.Errorf("scope %q: %v", scope, err)
 		}
 	}
@@ -119,8 +119,8 @@ func TestFindingsOfASiteThatLeftHaveARow(t *testing.T) {
 		open, fixed, err := known(scope)
 		return open + map[string]int{"": 7}[scope], fixed, err
 	}
-	f, err := c.Statistics(t.Context(), "", around(Week, now), now)
-	if err != nil || !f.ties(f.Regions) || !maps.Equal(f.Regions[len(f.Regions)-1].Counts, Counts{Findings: 7}) {
+	f, err := c.Statistics(t.Context(), "", periodAt(Week, now), now)
+	if err != nil || !f.addsUp(f.Regions) || !maps.Equal(f.Regions[len(f.Regions)-1].Counts, Counts{Findings: 7}) {
 		t.Errorf("%+v, %v", f, err)
 	}
 }
@@ -128,22 +128,22 @@ func TestFindingsOfASiteThatLeftHaveARow(t *testing.T) {
 func TestOverviewComparesWithAsMuchOfThePeriodBefore(t *testing.T) {
 	now := wednesday()
 	c := tree(now)
-	o, err := c.Overview(t.Context(), "", around(Week, now), now)
+	o, err := c.Overview(t.Context(), "", periodAt(Week, now), now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if was := o.Before; was.Period.Name != around(Week, now.AddDate(0, 0, -7)).Name || was.Total[Incidents] != 1 || was.Total["level1"] != 1 || !was.ties(was.Regions) {
+	if was := o.Before; was.Period.Name != periodAt(Week, now.AddDate(0, 0, -7)).Name || was.Total[Incidents] != 1 || was.Total["level1"] != 1 || !was.addsUp(was.Regions) {
 		t.Errorf("before: %+v", was)
 	}
 	city := o.Now.Regions[slices.IndexFunc(o.Now.Regions, func(r Row) bool { return r.Scope == "440100" })].Counts
-	if city[Unassigned] != 2220 || city[TakeSeconds] != 60*city[Taken] || city[Late] != 1 || city[Fixed] != 2220 || !o.Now.ties(o.Now.Regions) {
+	if city[Unassigned] != 2220 || city[TakeSeconds] != 60*city[Taken] || city[Late] != 1 || city[Fixed] != 2220 || !o.Now.addsUp(o.Now.Regions) {
 		t.Errorf("the city has %v of %v", city, o.Now.Total)
 	}
 	if *o.Score != 95 || !maps.Equal(o.Scores, map[string]int{"440100": 93, "440300": 91}) {
 		t.Errorf("scores: %d, %v", *o.Score, o.Scores)
 	}
 	for _, measure := range []string{"level3", Ungraded} {
-		b, err := c.Behind(t.Context(), Selector{Measure: measure, From: o.Now.Period.From, To: o.Now.Until})
+		b, err := c.CasesFor(t.Context(), Selector{Measure: measure, From: o.Now.Period.From, To: o.Now.Until})
 		if err != nil || b.Count != 1 || o.Now.Total[measure] != 1 {
 			t.Errorf("%s: %d, and %d behind them: %v", measure, o.Now.Total[measure], b.Count, err)
 		}
@@ -152,7 +152,7 @@ func TestOverviewComparesWithAsMuchOfThePeriodBefore(t *testing.T) {
 	days := func(first, last int) string {
 		return now.AddDate(0, 0, first).Format(time.DateOnly) + "_" + now.AddDate(0, 0, last).Format(time.DateOnly)
 	}
-	if o, err = c.Overview(t.Context(), "", named(days(-3, -1), now), now); err != nil || o.Before.Period.Name != days(-6, -4) {
+	if o, err = c.Overview(t.Context(), "", periodNamed(days(-3, -1), now), now); err != nil || o.Before.Period.Name != days(-6, -4) {
 		t.Errorf("before a key period: %+v, %v", o, err)
 	}
 }

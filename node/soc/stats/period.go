@@ -46,16 +46,16 @@ var ErrPeriod = errors.New("want a period that has begun: 2026-12, 2026-W51, 202
 
 // ParsePeriod reads the name of a period. The name of a kind is the one that runs now.
 func ParsePeriod(name string, now time.Time) (Period, error) {
-	p := named(name, now)
+	p := periodNamed(name, now)
 	if p.Year < 1999 || p.From.After(now) {
 		return Period{}, fmt.Errorf("%.30q: %w", name, ErrPeriod)
 	}
 	return p, nil
 }
 
-func named(name string, now time.Time) Period {
+func periodNamed(name string, now time.Time) Period {
 	if _, err := time.Parse(time.DateOnly, name); err == nil {
-		p := named(name+"_"+name, now)
+		p := periodNamed(name+"_"+name, now)
 		p.Name, p.Purpose = name, Daily
 		return p
 	}
@@ -71,9 +71,9 @@ func named(name string, now time.Time) Period {
 	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing()) // if it is none, no name below fits
 	for _, kind := range []string{Week, Month, Half, Year} {
 		if name == kind {
-			return around(kind, now)
+			return periodAt(kind, now)
 		}
-		for p := around(kind, year); p.Year <= year.Year(); p = around(kind, p.To) {
+		for p := periodAt(kind, year); p.Year <= year.Year(); p = periodAt(kind, p.To) {
 			if p.Name == name {
 				return p
 			}
@@ -82,8 +82,8 @@ func named(name string, now time.Time) Period {
 	return Period{}
 }
 
-// around returns the period of a kind in which a moment lies.
-func around(kind string, at time.Time) Period {
+// periodAt returns the period of a kind in which a moment lies.
+func periodAt(kind string, at time.Time) Period {
 	at = at.In(Beijing())
 	p := Period{Kind: kind, Year: at.Year()}
 	date := func(month, day int) time.Time {
@@ -105,10 +105,10 @@ func around(kind string, at time.Time) Period {
 	return p
 }
 
-// before returns what a period is compared with: the one before it, or of one that still runs at until, as much of that.
-func (p Period) before(until time.Time) (from, to time.Time) {
+// previousRange returns what a period is compared with: the one before it, or of one that still runs at until, as much of that.
+func (p Period) previousRange(until time.Time) (from, to time.Time) {
 	if from = p.From.Add(-p.To.Sub(p.From)); p.Kind != Key {
-		from = around(p.Kind, p.From.Add(-day)).From
+		from = periodAt(p.Kind, p.From.Add(-day)).From
 	}
 	if to = from.Add(until.Sub(p.From)); until.Equal(p.To) || to.After(p.From) {
 		to = p.From

@@ -33,8 +33,8 @@ func TestLikeIsComparedWithLike(t *testing.T) {
 		month        string
 		passed, want time.Duration
 	}{{"2026-03", 10, 10}, {"2026-03", 30, 28}, {"2026-02", 28, 31}} {
-		p := named(c.month, time.Time{})
-		if from, to := p.before(p.From.Add(c.passed * day)); from.Day() != 1 || to.Sub(from) != c.want*day {
+		p := periodNamed(c.month, time.Time{})
+		if from, to := p.previousRange(p.From.Add(c.passed * day)); from.Day() != 1 || to.Sub(from) != c.want*day {
 			t.Errorf("%d days of %s are compared with %v to %v", c.passed, c.month, from, to)
 		}
 	}

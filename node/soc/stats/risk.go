@@ -50,7 +50,7 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 			units[p.unit] = &RiskRow{Name: p.unit}
 		}
 		out.Total.add(p.level, n)
-		out.Regions[slices.IndexFunc(t.Regions, func(r Row) bool { return t.within(r.Scope, p.site) })].add(p.level, n)
+		out.Regions[slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, p.site) })].add(p.level, n)
 		units[p.unit].add(p.level, n)
 	}
 	rest := cmp.Or(units[""], &RiskRow{})
@@ -70,7 +70,7 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 		out.Units = append(out.Units, *rest)
 	}
 	scores := Overview{Scores: map[string]int{}}
-	if err := scores.score(ctx, t); err != nil {
+	if err := scores.addScores(ctx, t); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)
 	}
 	out.Total.Score = scores.Score

@@ -20,16 +20,16 @@ const trendMonths = 12
 
 // Trend returns the twelve months in which a period ends, the oldest first. It asks no other site: cases are kept above.
 func (c *Counter) Trend(ctx context.Context, scope string, p Period, now time.Time) ([]TrendMonth, error) {
-	t, err := c.begin(scope, p, now)
+	t, err := c.newTally(scope, p, now)
 	if err != nil {
 		return nil, err
 	}
-	last := around(Month, t.Until.Add(-time.Nanosecond))
+	last := periodAt(Month, t.Until.Add(-time.Nanosecond))
 	first, months := last.From.AddDate(0, 1-trendMonths, 0), make([]TrendMonth, trendMonths)
 	for i := range months {
-		months[i].Month = around(Month, first.AddDate(0, i, 0)).Name
+		months[i].Month = periodAt(Month, first.AddDate(0, i, 0)).Name
 	}
-	if err := c.each(ctx, scope, first, last.To, func(r *cases.Row, _ []string) {
+	if err := c.eachCase(ctx, scope, first, last.To, func(r *cases.Row, _ []string) {
 		at := r.Opened.In(Beijing())
 		i := 12*(at.Year()-first.Year()) + int(at.Month()-first.Month())
 		if i < 0 || i >= trendMonths || r.Kind == cases.KindWarning {

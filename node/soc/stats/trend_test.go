@@ -32,7 +32,7 @@ func TestTrendHasIncidentsAndMeanTimesOfTwelveMonths(t *testing.T) {
 		"":       "12 {2026-03 1 {1 120} {1 60}} [{2026-12 0 {0 0} {0 0}} {2027-01 2 {2 40} {2 20}} {2027-02 0 {0 0} {1 9}}]",
 		"440300": "12 {2026-03 0 {0 0} {0 0}} [{2026-12 0 {0 0} {0 0}} {2027-01 0 {0 0} {0 0}} {2027-02 0 {0 0} {0 0}}]",
 	} {
-		months, err := c.Trend(t.Context(), scope, around(Year, now), now)
+		months, err := c.Trend(t.Context(), scope, periodAt(Year, now), now)
 		if err != nil {
 			t.Fatal(err)
 		}

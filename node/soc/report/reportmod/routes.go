@@ -151,7 +151,7 @@ func reportRoutes(s *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			return svc.Overview(ctx, in.Scope, p, time.Now())
 		}))
 	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteStatisticCases, ID: "statistic-cases", Summary: "The cases behind a number"},
-		forStaff(func(ctx context.Context, in *stats.Selector) (stats.Behind, error) { return svc.Behind(ctx, *in) }))
+		forStaff(func(ctx context.Context, in *stats.Selector) (stats.CaseList, error) { return svc.CasesFor(ctx, *in) }))
 	casesmod.HandleCase(s, engine, api.Operation{Method: "GET", Path: RouteReportCheck, ID: "check-report", Summary: "Ask the questions behind a report's numbers again"},
 		forStaff(func(ctx context.Context, in *which) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
 	handleReport(s, engine, api.Operation{Method: "GET", Path: RouteReports, ID: "reports", Summary: "The newest 300 periodic reports"},
