@@ -19,22 +19,22 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// Counter counts for a site and all below it.
+// Counter computes statistics for a site and all sites below it.
 type Counter struct {
 	Site     identity.Site
 	Tree     *topology.Lineage
-	KeptDays int                    // of alerts
-	Sites    func() ([]Site, error) // this one and all below
+	KeptDays int                    // retention of alerts
+	Sites    func() ([]Site, error) // this site and all below it
 	Ask      func(context.Context, *wire.Query) (*query.Answer, error)
 	Cases    func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 
 	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
 	Findings    func(scope string) (open, fixed int, err error)
-	EachFinding func(eachCase func(site identity.Site, unit string, level int)) error // that is open
+	EachFinding func(eachCase func(site identity.Site, unit string, level int)) error // yields each open vulnerability
 	Score       func(ctx context.Context, scope string) (*int, error)                 // nil: the scope has no assets
 }
 
-// Site is one of the tree.
+// Site is one site of the tree.
 type Site struct {
 	Code, Parent identity.Site
 	Name         string
@@ -45,26 +45,26 @@ const (
 	unitField    = "rule.metadata.fengsui_unit"
 	unitsMax     = 500
 	kindsMax     = 5
-	queryTimeout = 8 * time.Second // of each question
+	queryTimeout = 8 * time.Second
 )
 
-// ErrUncounted says that this site could not put its questions.
+// ErrUncounted means that this site could not run its queries.
 var ErrUncounted = errors.New("the alerts cannot be counted now")
 
-// ErrScope says that a scope is outside the tree.
+// ErrScope means that a scope is outside the tree.
 var ErrScope = errors.New("no such site here or below")
 
-// tally is Figures in the making.
+// tally accumulates the statistics of a period.
 type tally struct {
 	*Counter
 	Figures
-	top   identity.Site // of the scope
+	top   identity.Site // top site of the scope
 	alone bool
 	names map[string]string // of sites, by code
 	units map[string]*Row
 }
 
-// Count returns the figures of a period for this site and all below it, as far as the period had passed at a moment. They are what a report stores.
+// Count returns the statistics of a period up to until, for this site and all below it. A report stores this result.
 func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Figures, error) {
 	t, err := c.count(ctx, "", p, until)
 	if err != nil {
@@ -74,7 +74,8 @@ func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Figure
 	return &t.Figures, err
 }
 
-// newTally returns empty figures with a row for the top of a scope and, unless that stands alone, one for each of its children.
+// newTally returns an empty tally with a row for the top site of a scope and, unless the scope is that site alone, a
+// row for each of its children.
 func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, error) {
 	sites, err := c.Sites()
 	if err != nil {
@@ -85,7 +86,7 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 	}
 	code, alone := strings.CutSuffix(cmp.Or(scope, c.Site.String()), "!")
 	t := &tally{Counter: c, top: identity.Site(code), alone: alone, names: map[string]string{}, units: map[string]*Row{}}
-	t.Figures = Figures{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}} // a browser asks no finer
+	t.Figures = Figures{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}} // browsers query with at most this precision
 	for _, s := range sites {
 		code := s.Code.String()
 		if t.names[code] = cmp.Or(s.Name, code); s.Code == t.top {
@@ -130,7 +131,7 @@ func (t *tally) countTotals(ctx context.Context) error {
 	return nil
 }
 
-// Selector names one number that counts cases.
+// Selector identifies one number that counts cases.
 type Selector struct {
 	Measure string    `query:"measure" required:"true" enum:"weaknesses,unfixed,tickets,closed,late,incidents,major,faulty,warnings,level1,level2,level3,level4,ungraded"`
 	From    time.Time `query:"from"`
@@ -139,13 +140,13 @@ type Selector struct {
 	Unit    string    `query:"unit" maxLength:"200" doc:"name of a unit's row"`
 }
 
-// CaseList is the cases that a number counts.
+// CaseList holds the cases that a number counts.
 type CaseList struct {
 	Count int64  `json:"count"`
 	Items []Item `json:"items,omitempty" doc:"at most 500"`
 }
 
-// CasesFor opens a number.
+// CasesFor lists the cases that the selected number counts.
 func (c *Counter) CasesFor(ctx context.Context, selector Selector) (b CaseList, err error) {
 	err = c.eachCase(ctx, selector.Scope, selector.From, selector.To, func(r *cases.Row, measures []string) {
 		if slices.Contains(measures, selector.Measure) && (selector.Unit == "" || selector.Unit == r.Unit.Name) {
@@ -172,7 +173,7 @@ func (c *Counter) inScope(scope string, site identity.Site) bool {
 	return code == site.String() || !alone && c.Tree.Contains(identity.Site(code), site)
 }
 
-// region returns the counts to which a site adds. One that has left the tree gets a row of its own.
+// region returns the counts that a site contributes to. A site that has left the tree gets a row of its own.
 func (t *tally) region(site identity.Site) Counts {
 	if i := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, site) }); i >= 0 {
 		return t.Regions[i].Counts
@@ -235,7 +236,7 @@ func (t *tally) countAlerts(ctx context.Context) error {
 		}
 		for _, v := range a.Figures.GetValues() {
 			names := []string{v.GetValue()}
-			_ = json.Unmarshal([]byte(v.GetValue()), &names) // labels are lists; what is none is the name itself
+			_ = json.Unmarshal([]byte(v.GetValue()), &names) // labels are JSON lists; any other value is the name itself
 			unit := t.unit(strings.Join(names, "、"))
 			unit.Filter = fmt.Sprintf("%s:=%q", unitField, v.GetValue())
 			unit.Counts[measure] += int64(v.GetCount())
@@ -247,7 +248,7 @@ func (t *tally) countAlerts(ctx context.Context) error {
 	return t.countDays(ctx)
 }
 
-// retentionStart is the moment before which alerts may have expired.
+// retentionStart returns the time before which alerts may have expired.
 func (c *Counter) retentionStart() time.Time {
 	return time.Now().In(Beijing()).AddDate(0, 0, -c.KeptDays)
 }
@@ -262,7 +263,7 @@ func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 			t.Kinds = append(t.Kinds, Value{v.GetValue(), int64(v.GetCount())})
 		}
 	}
-	if from, to := t.Period.previousRange(t.Until); from.After(t.retentionStart()) { // else what has expired would look like a rise
+	if from, to := t.Period.previousRange(t.Until); from.After(t.retentionStart()) { // otherwise expired alerts would look like an increase
 		if a, err = t.runQuery(ctx, "*", from, to, nil); err != nil {
 			return err
 		}
@@ -287,7 +288,7 @@ func (t *tally) countDays(ctx context.Context) error {
 	return nil
 }
 
-// sortRows puts the rows in order, and what belongs to no listed unit behind them.
+// sortRows sorts the rows, and appends a row for the counts that belong to no listed unit.
 func (t *tally) sortRows() {
 	by := func(measures ...string) func(a, b Row) int {
 		return func(a, b Row) int {

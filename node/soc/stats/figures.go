@@ -1,9 +1,10 @@
-// Package stats counts what a period has brought, by region and unit: alerts, vulnerabilities, tickets, incidents, warnings.
+// Package stats counts a period's alerts, vulnerabilities, tickets, incidents and warnings, by region and unit.
 //
-// It keeps no counters of its own. Alerts are counted by the same questions to the tree that a person puts in the search, and cases by walking their list;
-// so each number can be opened, and says who did not answer. Drills and dismissed cases do not count. What is said about the numbers it leaves to package report.
+// It keeps no counters of its own. Alerts are counted with the same queries to the tree that a user runs in the search,
+// and cases by iterating over their list. Each number can therefore be drilled down, and the result names the sites
+// that did not answer. Drills and dismissed cases do not count. Package report writes the text about the numbers.
 //
-// Concurrency: a Counter may be used by any number of goroutines.
+// A Counter is safe for concurrent use.
 package stats
 
 import (
@@ -16,17 +17,17 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// Measures. The words are stored and never change.
+// Measures. The names are stored and must never change.
 const (
 	Alerts          = "alerts"
 	High            = "high"       // alerts that are high or critical
 	Vulnerabilities = "weaknesses" // tickets that come from a vulnerability
-	Unfixed         = "unfixed"    // those still open
+	Unfixed         = "unfixed"    // vulnerability tickets that are still open
 	Tickets         = "tickets"
 	Closed          = "closed"
-	Late            = "late" // tickets of which a time has run out
+	Late            = "late" // tickets that missed a deadline
 	Incidents       = "incidents"
-	Major           = "major"  // of the two gravest levels
+	Major           = "major"  // incidents of the two most severe levels
 	Faulty          = "faulty" // incidents with a report that was late, missing, false or withheld
 	Warnings        = "warnings"
 )
@@ -37,9 +38,9 @@ const (
 	Findings    = "findings"     // vulnerabilities that are open or ticketed now, whenever they were found
 	Fixed       = "fixed"        // vulnerabilities that are fixed now
 	Groups      = "groups"       // alert groups
-	Unassigned  = "unassigned"   // those that nobody has
-	Taken       = "taken"        // those on which somebody has acted
-	TakeSeconds = "take_seconds" // the sum of their waits
+	Unassigned  = "unassigned"   // alert groups without an assignee
+	Taken       = "taken"        // alert groups that a user has acted on
+	TakeSeconds = "take_seconds" // total waiting time of the taken groups
 )
 
 func levelOf(r *cases.Row) string {
@@ -49,12 +50,12 @@ func levelOf(r *cases.Row) string {
 	return "level" + strconv.Itoa(r.Level.Rank)
 }
 
-// Measures lists those of a report.
+// Measures lists the measures that a report prints.
 func Measures() []string {
 	return []string{Alerts, High, Vulnerabilities, Unfixed, Tickets, Closed, Late, Incidents, Major, Faulty, Warnings}
 }
 
-// measuresOf says where a case counts.
+// measuresOf returns the measures that a case counts towards.
 func measuresOf(r *cases.Row) (list []string) {
 	if r.Drill || r.Outcome != "" {
 		return nil
@@ -78,10 +79,11 @@ func measuresOf(r *cases.Row) (list []string) {
 	return list
 }
 
-// Counts are numbers by measure; what is absent is 0.
+// Counts holds numbers by measure. An absent measure is 0.
 type Counts map[string]int64
 
-// Figures are the numbers of a period. Cases belong to the period in which they were opened, and count as they stood when they were counted.
+// Figures holds the statistics of a period. Cases belong to the period in which they were opened, and count with their
+// state at the time of counting.
 type Figures struct {
 	Scope     string    `json:"scope,omitempty" doc:"as asked; absent: this site and all below it"`
 	Period    Period    `json:"period"`
@@ -142,10 +144,10 @@ type Item struct {
 	Late   int           `json:"late,omitempty" doc:"times that were not kept"`
 }
 
-// itemsMax bounds a list. The counts go on.
+// itemsMax limits the length of a list. The counts are not limited.
 const itemsMax = 500
 
-// insertItem puts a case at its place in a list: the gravest, the latest, the oldest first.
+// insertItem inserts a case into a sorted list: most severe first, then most deadlines missed, then oldest.
 func insertItem(list []Item, r *cases.Row) []Item {
 	const ungraded = 99
 	item := Item{Number: r.Number, Kind: r.Kind, Title: r.Title, Site: r.Site, Unit: r.Unit.Name, Level: r.Level, Stage: r.Stage, Opened: r.Opened, Late: r.Late}
@@ -156,7 +158,7 @@ func insertItem(list []Item, r *cases.Row) []Item {
 	return list[:min(len(list), itemsMax)]
 }
 
-// Check says how figures stand to a new count.
+// Check is the result of comparing stored statistics with a new count.
 type Check struct {
 	Numbers int          `json:"numbers" doc:"that were compared"`
 	Differ  []Difference `json:"differ,omitempty"`
@@ -172,7 +174,7 @@ type Difference struct {
 	Is      int64  `json:"is"`
 }
 
-// Compare compares every count with that of newer figures.
+// Compare compares every count with that of newer statistics.
 func (f *Figures) Compare(now *Figures) Check {
 	c := Check{Ties: f.addsUp(f.Regions) && f.addsUp(f.Units), Missing: now.Missing}
 	compare := func(row string, was, is Counts) {
@@ -197,7 +199,7 @@ func (f *Figures) Compare(now *Figures) Check {
 
 func (f *Figures) addsUp(rows []Row) bool { return len(f.remainder(rows)) == 0 }
 
-// remainder returns by how much the total differs from the sum of rows.
+// remainder returns the difference between the total and the sum of the rows.
 func (f *Figures) remainder(rows []Row) Counts {
 	rest := Counts{}
 	for m, n := range f.Total {

@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// Statistics returns the figures of a period within a scope, with the vulnerabilities that each region has now.
-// A scope is a site with all below it, or with "!" behind its code that site alone; "" is this site's whole subtree.
+// Statistics returns the statistics of a period within a scope, with each region's current vulnerabilities. A scope is
+// a site code, which includes the sites below unless it is followed by "!". The empty scope is this site's whole
+// subtree.
 func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until time.Time) (*Figures, error) {
 	t, err := c.count(ctx, scope, p, until)
 	if err != nil {
@@ -18,7 +19,8 @@ func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until 
 	return &t.Figures, t.countFindings()
 }
 
-// countFindings asks for each row as the list of vulnerabilities is asked, so that the two agree.
+// countFindings counts each row's vulnerabilities with the same query as the list of vulnerabilities, so that the two
+// agree.
 func (t *tally) countFindings() error {
 	count := func(scope string, into Counts) error {
 		open, fixed, err := t.Findings(scope)
@@ -36,14 +38,15 @@ func (t *tally) countFindings() error {
 	if err := count(t.Scope, t.Total); err != nil {
 		return err
 	}
-	rest := t.remainder(t.Regions) // of sites that have left the tree
+	rest := t.remainder(t.Regions) // from sites that have left the tree
 	if maps.DeleteFunc(rest, func(m string, n int64) bool { return m != Findings && m != Fixed || n < 0 }); len(rest) > 0 {
 		t.Regions = append(t.Regions, Row{Counts: rest})
 	}
 	return nil
 }
 
-// Overview is a period as managers read it: beside the period before, and with how each region responds and stands.
+// Overview is a period's statistics for managers: compared with the previous period, and with each region's response
+// and posture.
 type Overview struct {
 	Now     Figures        `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
 	Before  Figures        `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`

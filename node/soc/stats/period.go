@@ -15,17 +15,17 @@ const (
 	Month = "month"
 	Half  = "half"
 	Year  = "year"
-	Key   = "key" // any days: a key period (重保)
+	Key   = "key" // any range of days: a key period (重保)
 )
 
-// Purposes of a report on some days.
+// Purposes of a report on a range of days.
 const (
 	Daily      = "daily"  // one day, named 2026-12-26
 	First      = "first"  // a provider's first analysis of threats, named 2026-10-01_2026-10-07_first
-	Acceptance = "accept" // the end of a contract, likewise
+	Acceptance = "accept" // the end of a contract, named in the same way
 )
 
-// Period is whole days of Beijing time.
+// Period is a range of whole days in Beijing time.
 type Period struct {
 	Name    string    `json:"name" example:"2026-12"`
 	Kind    string    `json:"kind" enum:"week,month,half,year,key"`
@@ -36,15 +36,16 @@ type Period struct {
 	To      time.Time `json:"to" doc:"exclusive"`
 }
 
-// Beijing is the time in which days are counted, so that three tiers mean the same by a month.
+// Beijing returns the time zone in which days are counted, so that all tiers agree on the bounds of a month.
 func Beijing() *time.Location { return chinatime.Zone() }
 
 const day = 24 * time.Hour
 
-// ErrPeriod says that a name is none of a period that has begun.
+// ErrPeriod means that a name does not denote a period that has begun.
 var ErrPeriod = errors.New("want a period that has begun: 2026-12, 2026-W51, 2026-H2, 2026, up to a year as 2026-10-01_2026-10-07, or week, month, half, year")
 
-// ParsePeriod reads the name of a period. The name of a kind is the one that runs now.
+// ParsePeriod parses the name of a period. The name of a kind, such as "month", selects the current period of that
+// kind.
 func ParsePeriod(name string, now time.Time) (Period, error) {
 	p := periodNamed(name, now)
 	if p.Year < 1999 || p.From.After(now) {
@@ -68,7 +69,7 @@ func periodNamed(name string, now time.Time) Period {
 		}
 		return Period{Name: name, Kind: Key, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
 	}
-	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing()) // if it is none, no name below fits
+	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing()) // on error, no name below matches
 	for _, kind := range []string{Week, Month, Half, Year} {
 		if name == kind {
 			return periodAt(kind, now)
@@ -82,7 +83,7 @@ func periodNamed(name string, now time.Time) Period {
 	return Period{}
 }
 
-// periodAt returns the period of a kind in which a moment lies.
+// periodAt returns the period of a kind that contains the given time.
 func periodAt(kind string, at time.Time) Period {
 	at = at.In(Beijing())
 	p := Period{Kind: kind, Year: at.Year()}
@@ -105,7 +106,8 @@ func periodAt(kind string, at time.Time) Period {
 	return p
 }
 
-// previousRange returns what a period is compared with: the one before it, or of one that still runs at until, as much of that.
+// previousRange returns the range that a period is compared with: the previous period or, if p is still running at
+// until, an equally long part of it.
 func (p Period) previousRange(until time.Time) (from, to time.Time) {
 	if from = p.From.Add(-p.To.Sub(p.From)); p.Kind != Key {
 		from = periodAt(p.Kind, p.From.Add(-day)).From

@@ -10,7 +10,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Risk is the open vulnerabilities and the posture at the moment of counting, whatever the period and whether or not anybody has opened a ticket.
+// Risk holds the open vulnerabilities and the posture at the time of counting, regardless of the period and of tickets.
 type Risk struct {
 	Total   RiskRow   `json:"total"`
 	Regions []RiskRow `json:"regions"`
@@ -30,7 +30,7 @@ func (r *RiskRow) add(level int, n int64) {
 	r.Levels[min(max(level, 1), len(r.Levels))-1] += n
 }
 
-// risk counts for the regions that the figures have.
+// risk computes the Risk for the tally's regions.
 func (t *tally) risk(ctx context.Context) (*Risk, error) {
 	type place struct {
 		site  identity.Site
@@ -42,7 +42,7 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}
 	for p := range found {
-		t.region(p.site) // one that has left the tree gets a row
+		t.region(p.site) // adds a row for a site that has left the tree
 	}
 	out, units := &Risk{Regions: make([]RiskRow, len(t.Regions))}, map[string]*RiskRow{}
 	for p, n := range found {

@@ -8,7 +8,7 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// TrendMonth is one month of a trend, counted as in Figures.
+// TrendMonth is one month of a trend, counted in the same way as [Figures].
 type TrendMonth struct {
 	Month     string `json:"month" example:"2026-12"`
 	Incidents int64  `json:"incidents"`
@@ -18,7 +18,8 @@ type TrendMonth struct {
 
 const trendMonths = 12
 
-// Trend returns the twelve months in which a period ends, the oldest first. It asks no other site: cases are kept above.
+// Trend returns the twelve months up to the end of a period, oldest first. It queries no other site, because cases are
+// replicated to the sites above.
 func (c *Counter) Trend(ctx context.Context, scope string, p Period, now time.Time) ([]TrendMonth, error) {
 	t, err := c.newTally(scope, p, now)
 	if err != nil {
