@@ -55,7 +55,7 @@ func newSite(t testing.TB, store *lwwstore.Store) *site {
 		Raise:  func(a *alert.Alert) { s.alerts = append(s.alerts, fmt.Sprint(a.Msg, a.Metadata["business_system"])) },
 		Record: func(b *event.Batch) bool { s.events += b.Len(); return true },
 		Alerts: func(context.Context, triage.Filter) (triage.Listing, error) {
-			return triage.Listing{Groups: []triage.Group{{Origin: county, Likeness: triage.Likeness{Source: "203.0.113.9", Target: "10.0.0.3"}}}}, nil
+			return triage.Listing{Groups: []triage.Group{{Origin: county, GroupKey: triage.GroupKey{Source: "203.0.113.9", Target: "10.0.0.3"}}}}, nil
 		},
 		Vulnerabilities: func(_ identity.Site, a netip.Addr) (count, level int) { return min(weak[a], 1), weak[a] },
 	})

@@ -20,7 +20,7 @@ func TestALeakShowsInThePostureWithTypeLevelAndAsset(t *testing.T) {
 	if p := s.posture(t); p.Threats != 0 || len(p.Alerts) != 0 {
 		t.Fatalf("before the leak: %+v", p)
 	}
-	group := triage.Group{Likeness: triage.Likeness{Rule: leak.Rule, Indicator: leak.Indicator}, Level: int(leak.Level())}
+	group := triage.Group{GroupKey: triage.GroupKey{Rule: leak.Rule, Indicator: leak.Indicator}, Level: int(leak.Level())}
 	p, err := s.Posture("", triage.Listing{Total: 1, Groups: []triage.Group{group}, Facets: map[string][]triage.Tally{"level": {{Value: "2", Count: 1}}}})
 	check(t, err)
 	if len(p.Alerts) != 1 {

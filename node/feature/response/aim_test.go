@@ -9,9 +9,9 @@ import (
 
 func TestRulesGoByRoles(t *testing.T) {
 	roles := triage.Roles{Attacker: attacker, Victim: server, VictimInside: true}
-	exploit := &triage.Group{Likeness: triage.Likeness{Source: attacker, Target: server}, Roles: roles}
-	shell := &triage.Group{Likeness: triage.Likeness{Source: server, Target: attacker}, Roles: roles}
-	lookup := &triage.Group{Likeness: triage.Likeness{Source: server, Target: "8.8.8.8"}, Roles: triage.Roles{Victim: server}}
+	exploit := &triage.Group{GroupKey: triage.GroupKey{Source: attacker, Target: server}, Roles: roles}
+	shell := &triage.Group{GroupKey: triage.GroupKey{Source: server, Target: attacker}, Roles: roles}
+	lookup := &triage.Group{GroupKey: triage.GroupKey{Source: server, Target: "8.8.8.8"}, Roles: triage.Roles{Victim: server}}
 	for _, c := range []struct {
 		do, whom string
 		g        *triage.Group
@@ -26,7 +26,7 @@ func TestRulesGoByRoles(t *testing.T) {
 		{plan.Isolate, plan.Attacker, lookup, server},
 	} {
 		if got := targetOf(plan.Act{Do: c.do, Whom: c.whom}, c.g); got != c.want {
-			t.Errorf("%s the %s of %+v: %q, want %q", c.do, c.whom, c.g.Likeness, got, c.want)
+			t.Errorf("%s the %s of %+v: %q, want %q", c.do, c.whom, c.g.GroupKey, got, c.want)
 		}
 	}
 }

@@ -223,7 +223,7 @@ func (s *site) lift(id string) { must(s.Lift(s.t.Context(), id, Lifting{Reason: 
 
 func (s *site) alert(detector string, level int, source, target string) {
 	defer s.locked()()
-	s.groups = append(s.groups, triage.Group{ID: "g", Likeness: triage.Likeness{Detector: detector, Source: source, Target: target}, Level: level, Count: 1, Last: time.Now()})
+	s.groups = append(s.groups, triage.Group{ID: "g", GroupKey: triage.GroupKey{Detector: detector, Source: source, Target: target}, Level: level, Count: 1, Last: time.Now()})
 }
 
 // reaches waits for an order, "" for the first of the board, to be in a state.

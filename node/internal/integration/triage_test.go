@@ -198,7 +198,7 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 
 	matches := func() (n uint64) {
 		for _, g := range sure(triagemod.AlertGroups(ctx, county.Client, triage.Filter{Text: attack.Rule, Limit: 1000})).Groups {
-			if g.Likeness == attack.Likeness {
+			if g.GroupKey == attack.GroupKey {
 				n += g.Count
 			}
 		}
@@ -249,10 +249,10 @@ func TestTheStoreGathersAsTheLedgerDoes(t *testing.T) {
 		fresh, stored := map[triage.ID]triage.Group{}, map[triage.ID]triage.Group{}
 		for _, g := range sure(n.triage().Service.List(ctx, triage.Person{}, triage.Filter{From: from, To: to, Limit: 10})).Groups {
 			id := g.ID
-			g.ID, g.Standing, g.Received, g.Climb = "", triage.Standing{}, time.Time{}, 0
+			g.ID, g.Status, g.Received, g.ReplicationDelay = "", triage.Status{}, time.Time{}, 0
 			fresh[id] = g
 		}
-		err := n.triage().AlertFeed().Stored(ctx, "440000", from, to, 10, func(g *triage.Group) { stored[g.Identify()] = *g })
+		err := n.triage().AlertFeed().Stored(ctx, "440000", from, to, 10, func(g *triage.Group) { stored[g.ComputeID()] = *g })
 		if err == nil && (len(fresh) != 4 || !maps.EqualFunc(fresh, stored, same)) {
 			err = fmt.Errorf("the ledger gives\n%+v\nthe store\n%+v", fresh, stored)
 		}

@@ -47,7 +47,7 @@ type Attacks struct {
 }
 
 // Attacks joins the groups of a filter's scope and time, and returns the attacks of which some group passes the rest of it. An attack is seen whole.
-func (d *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, error) {
+func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, error) {
 	if f.After != "" {
 		return Attacks{}, errNoPages
 	}
@@ -56,16 +56,16 @@ func (d *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, er
 	if err != nil {
 		return Attacks{}, err
 	}
-	groups, period, err := d.during(ctx, &f, now)
+	groups, period, err := svc.groupsInPeriod(ctx, &f, now)
 	if err != nil {
 		return Attacks{}, err
 	}
-	j, err := d.correlate(groups, now)
+	j, err := svc.correlate(groups, now)
 	if err != nil {
 		return Attacks{}, err
 	}
 	if f.Attack != "" {
-		groups = j.beside(f.Attack)
+		groups = j.groupsInSameAttack(f.Attack)
 	}
 	out, attackOf, passes := Attacks{Attacks: []Attack{}, Partial: period.Partial}, map[*Group]*correlate.Attack{}, map[*correlate.Attack]bool{}
 	for _, a := range j.attacks {
@@ -73,7 +73,7 @@ func (d *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, er
 			attackOf[j.rows[i].group] = a
 		}
 	}
-	if _, err := d.matching(m, groups, now, func(g *Group) {
+	if _, err := svc.filterGroups(m, groups, now, func(g *Group) {
 		out.Groups, out.Alerts = out.Groups+1, out.Alerts+g.Count
 		if a := attackOf[g]; a != nil {
 			passes[a] = true
@@ -106,26 +106,26 @@ func urgency(a *correlate.Attack) alert.Level {
 	return a.Level + alert.Low
 }
 
-// joined is attacks, and the groups that their findings stand for.
-type joined struct {
+// correlation is attacks, and the groups that their findings stand for.
+type correlation struct {
 	attacks []*correlate.Attack
 	rows    []row
 }
 
 // correlate leaves out what somebody has marked false: that is how people take apart what does not belong together.
-func (d *Service) correlate(groups []*Group, now time.Time) (j joined, err error) {
-	standings, err := d.standingsOf(groups)
+func (svc *Service) correlate(groups []*Group, now time.Time) (j correlation, err error) {
+	standings, err := svc.statusesOf(groups)
 	if err != nil {
 		return j, err
 	}
-	findings, ahead := make([]correlate.Finding, 0, len(groups)), d.clocks()
+	findings, ahead := make([]correlate.Finding, 0, len(groups)), svc.clockOffsets()
 	j.rows = make([]row, 0, len(groups))
 	for i, g := range groups {
-		if state := standings[i].at(now, g).State; state != StateFalse {
+		if state := standings[i].current(now, g).State; state != StateFalse {
 			j.rows = append(j.rows, row{g, standings[i], state})
 			findings = append(findings, correlate.Finding{
 				Site: string(g.Origin), Source: g.Source, Target: g.Target, Port: g.Port, Entity: g.Entity, Stage: g.Stage, Level: alert.Level(g.Level),
-				First: g.First.Add(-ahead[g.Origin]), Last: g.Last.Add(-ahead[g.Origin]), ID: string(g.ID), Roles: g.sides(),
+				First: g.First.Add(-ahead[g.Origin]), Last: g.Last.Add(-ahead[g.Origin]), ID: string(g.ID), Roles: g.correlateRoles(),
 			})
 		}
 	}
@@ -133,28 +133,28 @@ func (d *Service) correlate(groups []*Group, now time.Time) (j joined, err error
 	return j, nil
 }
 
-// beside returns the groups of the attack to which one belongs.
-func (j joined) beside(id ID) (groups []*Group) {
-	for _, a := range j.attacks {
-		if slices.ContainsFunc(a.Findings, func(i int) bool { return j.rows[i].group.ID == id }) {
+// groupsInSameAttack returns the groups of the attack to which one belongs.
+func (c correlation) groupsInSameAttack(id ID) (groups []*Group) {
+	for _, a := range c.attacks {
+		if slices.ContainsFunc(a.Findings, func(i int) bool { return c.rows[i].group.ID == id }) {
 			for _, i := range a.Findings {
-				groups = append(groups, j.rows[i].group)
+				groups = append(groups, c.rows[i].group)
 			}
 		}
 	}
 	return groups
 }
 
-func (j joined) describe(a *correlate.Attack, now time.Time) Attack {
-	first := j.rows[a.Findings[0]].group
+func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
+	first := c.rows[a.Findings[0]].group
 	out := Attack{
 		ID: first.ID, Level: int(a.Level), Raised: true, Breached: a.Breached, Stages: a.Stages, Attackers: a.Attackers, Victims: a.Victims,
 		First: first.First, Last: a.Last, Groups: len(a.Findings),
 	}
 	shown := map[correlate.Stage]int{}
 	for _, i := range a.Findings {
-		g := *j.rows[i].group
-		if g.Standing = j.rows[i].standing.at(now, &g); g.State == StateOpen {
+		g := *c.rows[i].group
+		if g.Status = c.rows[i].status.current(now, &g); g.State == StateOpen {
 			out.Open++
 		}
 		out.Alerts, out.Raised = out.Alerts+g.Count, out.Raised && g.Level > out.Level

@@ -22,12 +22,12 @@ func (o *office) twoAttacks(ordinary int) {
 		foe, home, server, next := fmt.Sprint("198.51.100.", n), fmt.Sprint("203.0.113.", n), fmt.Sprint("10.0.1.", n), fmt.Sprint("10.0.2.", n)
 		for i := range 300 {
 			g := []Group{
-				{Stage: correlate.Reconnaissance, Likeness: Likeness{Detector: "signature", Source: foe, Target: fmt.Sprint("10.0.1.", i)}},
-				{Stage: correlate.Access, Likeness: Likeness{Detector: "signature", Source: foe, Target: "10.0.0.80"}, Techniques: "T1190"},
-				{Stage: correlate.Foothold, Likeness: Likeness{Detector: "scenario", Source: foe, Target: server}, Techniques: "T1505.003"},
-				{Stage: correlate.Control, Likeness: Likeness{Detector: "intel", Source: server, Target: home}},
-				{Stage: correlate.Movement, Likeness: Likeness{Detector: "sigma", Source: server, Target: next}},
-				{Stage: correlate.Exfiltration, Likeness: Likeness{Detector: "scenario", Source: next, Target: fmt.Sprint("192.0.2.", n)}},
+				{Stage: correlate.Reconnaissance, GroupKey: GroupKey{Detector: "signature", Source: foe, Target: fmt.Sprint("10.0.1.", i)}},
+				{Stage: correlate.Access, GroupKey: GroupKey{Detector: "signature", Source: foe, Target: "10.0.0.80"}, Techniques: "T1190"},
+				{Stage: correlate.Foothold, GroupKey: GroupKey{Detector: "scenario", Source: foe, Target: server}, Techniques: "T1505.003"},
+				{Stage: correlate.Control, GroupKey: GroupKey{Detector: "intel", Source: server, Target: home}},
+				{Stage: correlate.Movement, GroupKey: GroupKey{Detector: "sigma", Source: server, Target: next}},
+				{Stage: correlate.Exfiltration, GroupKey: GroupKey{Detector: "scenario", Source: next, Target: fmt.Sprint("192.0.2.", n)}},
 			}[i/50]
 			g.Msg = foe
 			add(i, g)
@@ -36,9 +36,9 @@ func (o *office) twoAttacks(ordinary int) {
 	for i := range ordinary {
 		stranger, server := fmt.Sprintf("60.%d.%d.%d", i>>16, i>>8&255, i&255), fmt.Sprint("10.0.1.", i%2)
 		add(i%300, []Group{
-			{Stage: correlate.Reconnaissance, Likeness: Likeness{Source: stranger, Target: server}},
-			{Stage: correlate.Access, Likeness: Likeness{Source: stranger, Target: server}},
-			{Likeness: Likeness{Source: server, Target: stranger}},
+			{Stage: correlate.Reconnaissance, GroupKey: GroupKey{Source: stranger, Target: server}},
+			{Stage: correlate.Access, GroupKey: GroupKey{Source: stranger, Target: server}},
+			{GroupKey: GroupKey{Source: server, Target: stranger}},
 		}[i%3])
 	}
 }

@@ -10,14 +10,14 @@ import (
 	"fengsui/analyze/correlate"
 )
 
-// cuts tells whether a verb has an address dropped.
-func (v Verb) cuts() bool { return v == Block || v == Isolate }
+// blocksAddress tells whether a verb has an address dropped.
+func (v Verb) blocksAddress() bool { return v == Block || v == Isolate }
 
-// auditedMax is how many addresses a line of the audit names, as many as it names groups.
-const auditedMax = 20
+// maxAuditedAddresses is how many addresses a line of the audit names, as many as it names groups.
+const maxAuditedAddresses = 20
 
-// audited says for the audit what is done, and to which addresses.
-func audited(verb Verb, done []Receipt) string {
+// auditText says for the audit what is done, and to which addresses.
+func auditText(verb Verb, done []Receipt) string {
 	var addresses []string
 	for _, r := range done {
 		if r.Address != "" && !slices.Contains(addresses, r.Address) {
@@ -27,18 +27,18 @@ func audited(verb Verb, done []Receipt) string {
 	if len(addresses) == 0 {
 		return string(verb)
 	}
-	if more := len(addresses) - auditedMax; more > 0 {
-		addresses = append(addresses[:auditedMax], fmt.Sprint("+", more))
+	if more := len(addresses) - maxAuditedAddresses; more > 0 {
+		addresses = append(addresses[:maxAuditedAddresses], fmt.Sprint("+", more))
 	}
 	return string(verb) + " " + strings.Join(addresses, " ")
 }
 
-// checkAddresses writes the addresses of a decision as groups have them.
-func (want *Decision) checkAddresses() error {
-	if !want.Verb.cuts() && (want.Address != "" || len(want.Confirm) > 0) {
+// normalizeAddresses writes the addresses of a decision as groups have them.
+func (d *Decision) normalizeAddresses() error {
+	if !d.Verb.blocksAddress() && (d.Address != "" || len(d.Confirm) > 0) {
 		return fmt.Errorf("%w: only %q and %q name addresses", ErrInvalid, Block, Isolate)
 	}
-	list := append([]string{want.Address}, want.Confirm...)
+	list := append([]string{d.Address}, d.Confirm...)
 	for i, text := range list {
 		if i == 0 && text == "" {
 			continue
@@ -49,15 +49,15 @@ func (want *Decision) checkAddresses() error {
 		}
 		list[i] = a.Unmap().String()
 	}
-	want.Address, want.Confirm = list[0], list[1:]
+	d.Address, d.Confirm = list[0], list[1:]
 	return nil
 }
 
-// owner says what stands at one end of a group, and whether that is the site's own. The origin has said so when the alert was raised; the directory knows of
+// addressOwner says what stands at one end of a group, and whether that is the site's own. The origin has said so when the alert was raised; the directory knows of
 // what was registered since, and of alerts from older nodes. In doubt an address is the site's own, which costs a question.
-func (d *Service) owner(g *Group, address string) (asset string, own bool) {
-	if d.cfg.Owner != nil {
-		asset, own = d.cfg.Owner(g.Origin, address)
+func (svc *Service) addressOwner(g *Group, address string) (asset string, own bool) {
+	if svc.cfg.Owner != nil {
+		asset, own = svc.cfg.Owner(g.Origin, address)
 	}
 	switch {
 	case address == g.Attacker:
@@ -66,22 +66,22 @@ func (d *Service) owner(g *Group, address string) (asset string, own bool) {
 		asset = cmp.Or(asset, g.VictimAsset)
 	}
 	a, _ := netip.ParseAddr(address) // what is none is not private
-	said := address == g.Source && g.SourceInside || address == g.Target && g.TargetInside
-	unplaced := g.Asset != "" && !g.SourceInside && !g.TargetInside // an older node has named an asset, and not said at which end
-	return asset, own || said || unplaced || asset != "" || correlate.Private(a)
+	markedInside := address == g.Source && g.SourceInside || address == g.Target && g.TargetInside
+	sideUnknown := g.Asset != "" && !g.SourceInside && !g.TargetInside // an older node has named an asset, and not said at which end
+	return asset, own || markedInside || sideUnknown || asset != "" || correlate.Private(a)
 }
 
 // AddressIn is the address that a block or an isolation means in a group; "" if the group does not tell.
-func (want *Decision) AddressIn(g *Group) string {
+func (d *Decision) AddressIn(g *Group) string {
 	address, _ := g.Parties()
-	if want.Verb == Isolate {
+	if d.Verb == Isolate {
 		address = g.OwnHost()
 	}
-	return cmp.Or(want.Address, address)
+	return cmp.Or(d.Address, address)
 }
 
-// aim returns the address that a block or an isolation of a group drops, or why there is none.
-func (d *Service) aim(want *Decision, g *Group) (string, *Refusal) {
+// addressToBlock returns the address that a block or an isolation of a group drops, or why there is none.
+func (svc *Service) addressToBlock(want *Decision, g *Group) (string, *Refusal) {
 	address := want.AddressIn(g)
 	switch {
 	case address == "" && want.Verb == Isolate:
@@ -91,15 +91,15 @@ func (d *Service) aim(want *Decision, g *Group) (string, *Refusal) {
 	case address != g.Source && address != g.Target:
 		return "", refuse("address", "%s is at neither end of these alerts", address)
 	}
-	if err := d.cfg.Blockable(g.Origin, address); err != nil {
+	if err := svc.cfg.Blockable(g.Origin, address); err != nil {
 		return "", refuse("address", "%s cannot be blocked: %v", address, err)
 	}
 	return address, nil
 }
 
-// unconfirmed refuses to drop one of the site's own addresses unless the decision repeats it.
-func (d *Service) unconfirmed(want *Decision, g *Group, address string) (r *Refusal) {
-	asset, own := d.owner(g, address)
+// checkConfirmation refuses to drop one of the site's own addresses unless the decision repeats it.
+func (svc *Service) checkConfirmation(want *Decision, g *Group, address string) (r *Refusal) {
+	asset, own := svc.addressOwner(g, address)
 	named := address
 	if asset != "" {
 		named += " (" + asset + ")"

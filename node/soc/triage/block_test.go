@@ -18,10 +18,10 @@ const portal, stranger = "10.0.0.1", "198.51.100.88"
 
 func (o *office) seen(rule, source, target string, g Group) ID {
 	now := time.Now()
-	g.Origin, g.Likeness = county, Likeness{Detector: "signature", Rule: rule, Source: source, Target: target}
+	g.Origin, g.GroupKey = county, GroupKey{Detector: "signature", Rule: rule, Source: source, Target: target}
 	g.Level, g.Count, g.First, g.Last, g.Received = 1, 1, now, now, now
 	o.alerts = append(o.alerts, g)
-	return g.Identify()
+	return g.ComputeID()
 }
 
 func TestWhatABlockDrops(t *testing.T) {
@@ -53,7 +53,7 @@ func TestWhatABlockDrops(t *testing.T) {
 	f(shell, Decision{Verb: Isolate, Confirm: []string{"::ffff:10.0.0.1"}}, "drops "+portal)
 	g, course, err := o.Group(t.Context(), shell)
 	if err != nil || g.BlockedAddress != stranger || g.Isolated.IsZero() {
-		t.Errorf("%+v, %v", g.Standing, err)
+		t.Errorf("%+v, %v", g.Status, err)
 	}
 	if d, line := lineOf(county, &course[1]); course[1].Verb != Block || d.Kind != policy.KindBlocklist || line != portal+" at "+county {
 		t.Errorf("an isolation must be a block for older nodes: %+v", course[1])
@@ -74,9 +74,9 @@ func TestWhatABlockDrops(t *testing.T) {
 }
 
 func TestAnEarlierBlockKeepsItsAddress(t *testing.T) {
-	c := derive([]acts.Act{{ID: "a", Origin: city, Body: []byte(`{"verb":"block","order":{"detector":"","source":"10.0.0.1","until":"2100-01-01T00:00:00Z"}}`)}})
-	if _, line := lineOf(county, &c.acts[0]); line != portal+" at "+county || c.standing.BlockedAddress != portal || c.standing.Blocked.IsZero() {
-		t.Errorf("%s, %+v", line, c.standing)
+	c := deriveHistory([]acts.Act{{ID: "a", Origin: city, Body: []byte(`{"verb":"block","order":{"detector":"","source":"10.0.0.1","until":"2100-01-01T00:00:00Z"}}`)}})
+	if _, line := lineOf(county, &c.acts[0]); line != portal+" at "+county || c.status.BlockedAddress != portal || c.status.Blocked.IsZero() {
+		t.Errorf("%s, %+v", line, c.status)
 	}
 }
 

@@ -54,8 +54,8 @@ func (g *Group) keyOfHost(host string) bucketKey {
 	return g.keyAtSite(host)
 }
 
-// inBucket returns the test for the groups of a bucket, whose id is BY:SCOPE:VALUE.
-func inBucket(id string) (func(*Group) bool, error) {
+// bucketPredicate returns the test for the groups of a bucket, whose id is BY:SCOPE:VALUE.
+func bucketPredicate(id string) (func(*Group) bool, error) {
 	by, rest, _ := strings.Cut(id, ":")
 	keyOf := groupings[by]
 	if keyOf == nil || !strings.Contains(rest, ":") {
@@ -101,18 +101,18 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 			b = &bucket{key: key, level: g.Level}
 			byKey[key], buckets = b, append(buckets, b)
 		}
-		b.add(&rows[i], o.ahead.last(g))
+		b.add(&rows[i], o.clockOffsets.lastAlertTime(g))
 	}
 	page := newPage[*bucket](o, q.Limit)
 	for _, b := range buckets {
-		page.offer(o.ofBucket(b), b)
+		page.offer(o.bucketPosition(b), b)
 	}
-	shown, next := page.close(func(*bucket) int { return 1 })
+	shown, next := page.finish(func(*bucket) int { return 1 })
 	l.Groups, l.Next, l.Rows = []Group{}, next, len(buckets)
 	for _, b := range shown {
 		out := Bucket{
 			ID: q.By + ":" + b.key.scope + ":" + b.key.value, Value: b.key.value,
-			Groups: b.groups, Open: b.open, Alerts: b.alerts, Level: b.level, Outcome: b.outcome, Newest: b.newest.shown(now),
+			Groups: b.groups, Open: b.open, Alerts: b.alerts, Level: b.level, Outcome: b.outcome, Newest: b.newest.withStatus(now),
 		}
 		if q.By != "rule" {
 			out.Site = identity.Site(b.key.scope)

@@ -15,61 +15,61 @@ const closedBatch = 1024
 
 // closedGroups follows the log for the site's own groups that are closed. It holds no more than the log does.
 type closedGroups struct {
-	mu    sync.Mutex
-	read  uint64
-	since map[string]time.Time
+	mu          sync.Mutex
+	logPosition uint64
+	closedUpTo  map[string]time.Time
 }
 
 // Closed returns the groups raised at this site that were marked false or closed, each with the time up to which its alerts are dealt with. It reads no
 // alerts, so it cannot tell whether a repeat that was still being folded has opened a group again: a closing covers only what is older than foldWindow.
-func (d *Service) Closed(foldWindow time.Duration) (map[string]time.Time, error) {
-	c := &d.closed
+func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, error) {
+	c := &svc.closed
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	changed := map[acts.Case]bool{}
-	read, err := d.cfg.Log.Changes(c.read, func(one acts.Case, _ identity.Site) {
-		if one.Topic == topic && one.Home == d.cfg.Log.Site {
+	read, err := svc.cfg.Log.Changes(c.logPosition, func(one acts.Case, _ identity.Site) {
+		if one.Topic == topic && one.Home == svc.cfg.Log.Site {
 			changed[one] = true
 		}
 	})
 	if err != nil {
 		return nil, err
 	}
-	if c.since == nil {
-		c.since = map[string]time.Time{}
+	if c.closedUpTo == nil {
+		c.closedUpTo = map[string]time.Time{}
 	}
 	for cases := range slices.Chunk(slices.Collect(maps.Keys(changed)), closedBatch) {
-		lists, err := d.cfg.Log.Read(cases...)
+		lists, err := svc.cfg.Log.Read(cases...)
 		if err != nil {
 			return nil, err
 		}
 		for i, list := range lists {
 			id := idOf(cases[i])
-			if upTo := derive(list).closedUpTo(id, foldWindow); upTo.IsZero() {
-				delete(c.since, string(id))
+			if upTo := deriveHistory(list).closedUpTo(id, foldWindow); upTo.IsZero() {
+				delete(c.closedUpTo, string(id))
 			} else {
-				c.since[string(id)] = upTo
+				c.closedUpTo[string(id)] = upTo
 			}
 		}
 	}
-	expired := time.Now().Add(-kept)
-	maps.DeleteFunc(c.since, func(_ string, upTo time.Time) bool { return upTo.Before(expired) })
-	c.read = read
-	return maps.Clone(c.since), nil
+	expired := time.Now().Add(-actRetention)
+	maps.DeleteFunc(c.closedUpTo, func(_ string, upTo time.Time) bool { return upTo.Before(expired) })
+	c.logPosition = read
+	return maps.Clone(c.closedUpTo), nil
 }
 
 // closedUpTo is zero for a group that is not closed.
-func (c course) closedUpTo(id ID, foldWindow time.Duration) time.Time {
-	if c.standing == nil {
+func (h history) closedUpTo(id ID, foldWindow time.Duration) time.Time {
+	if h.status == nil {
 		return time.Time{}
 	}
-	for _, a := range slices.Backward(c.acts) {
+	for _, a := range slices.Backward(h.acts) {
 		switch {
 		case a.Undone:
-		case a.Verb == Close && c.standing.State == StateDone:
+		case a.Verb == Close && h.status.State == StateDone:
 			return a.At.Add(-foldWindow)
-		case a.Verb == False && c.standing.State == StateFalse: // new alerts do not open it again
-			began, _ := id.day()
+		case a.Verb == False && h.status.State == StateFalse: // new alerts do not open it again
+			began, _ := id.dayStart()
 			return later(a.At, began.Add(day))
 		}
 	}

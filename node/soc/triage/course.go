@@ -60,12 +60,12 @@ func (p Person) covers(other Person) bool {
 
 // Order is a block or a suppression, to be obeyed at the group's site. Source is the address that a block drops, whichever end of the alerts it was.
 type Order struct {
-	Likeness
+	GroupKey
 	Until time.Time `json:"until"`
 }
 
-// Deed is what an act says. It travels between sites as JSON: fields are only ever added.
-type Deed struct {
+// Action is what an act says. It travels between sites as JSON: fields are only ever added.
+type Action struct {
 	Verb    Verb      `json:"verb"`
 	By      Person    `json:"by"`
 	Text    string    `json:"text,omitempty"`
@@ -82,14 +82,14 @@ type Deed struct {
 type Act struct {
 	ID string    `json:"id"`
 	At time.Time `json:"at"`
-	Deed
+	Action
 	Unsigned bool `json:"unsigned,omitempty" doc:"it came without the signature of its site"`
 	Undone   bool `json:"undone,omitempty"`
 	Late     bool `json:"late,omitempty" doc:"somebody at another site had taken the group first, and keeps it"`
 }
 
-// Standing is what the acts of a group amount to.
-type Standing struct {
+// Status is what the acts of a group amount to.
+type Status struct {
 	State          State     `json:"state" enum:"open,taken,handed,false,done"`
 	Holder         *Person   `json:"holder,omitempty" doc:"who has it, was handed it, or ended it"`
 	Blocked        time.Time `json:"blocked,omitzero" doc:"until when an address is to be blocked for it"`
@@ -102,10 +102,10 @@ type Standing struct {
 	upToCount uint64
 }
 
-// at is how a group stands with the alerts it has now: orders run out, and what was closed and goes on is open again.
-func (s *Standing) at(now time.Time, g *Group) Standing {
+// current is how a group stands with the alerts it has now: orders run out, and what was closed and goes on is open again.
+func (s *Status) current(now time.Time, g *Group) Status {
 	if s == nil {
-		return Standing{State: StateOpen}
+		return Status{State: StateOpen}
 	}
 	out := *s
 	if s.State == StateDone && (g.Last.After(s.upTo) || g.Count > s.upToCount) {
@@ -123,54 +123,54 @@ func (s *Standing) at(now time.Time, g *Group) Standing {
 	return out
 }
 
-// course is the acts of a group, in order, and what they amount to.
-type course struct {
-	acts     []Act
-	standing *Standing // nil: there are none
+// history is the acts of a group, in order, and what they amount to.
+type history struct {
+	acts   []Act
+	status *Status // nil: there are none
 }
 
-// derive reads the acts of a group. It is pure. What cannot be read, or is of a newer version, changes nothing.
-func derive(list []acts.Act) (c course) {
+// deriveHistory reads the acts of a group. It is pure. What cannot be read, or is of a newer version, changes nothing.
+func deriveHistory(list []acts.Act) (c history) {
 	if len(list) == 0 {
 		return c
 	}
 	for _, raw := range list {
 		a := Act{ID: raw.ID, At: raw.At, Unsigned: raw.Unsigned}
-		if json.Unmarshal(raw.Body, &a.Deed) != nil {
+		if json.Unmarshal(raw.Body, &a.Action) != nil {
 			continue
 		}
 		if _, err := json.Marshal(a); err != nil { // some times can be read and not written: one would spoil every list it is in
 			continue
 		}
 		a.By.Site = raw.Origin // whatever the body claims
-		if undone := c.find(a.Undoes); a.Verb == Undo && mayUndo(a.By.Site, undone) {
+		if undone := c.find(a.Undoes); a.Verb == Undo && canUndo(a.By.Site, undone) {
 			undone.Undone = true
 		}
 		c.acts = append(c.acts, a)
 	}
-	c.standing = &Standing{State: StateOpen, Acts: len(c.acts)}
+	c.status = &Status{State: StateOpen, Acts: len(c.acts)}
 	for i := range c.acts {
 		if a := &c.acts[i]; !a.Undone {
-			c.standing.apply(a)
+			c.status.apply(a)
 		}
 	}
 	return c
 }
 
-func (c course) find(id string) *Act {
-	if i := slices.IndexFunc(c.acts, func(a Act) bool { return a.ID == id }); i >= 0 {
-		return &c.acts[i]
+func (h history) find(id string) *Act {
+	if i := slices.IndexFunc(h.acts, func(a Act) bool { return a.ID == id }); i >= 0 {
+		return &h.acts[i]
 	}
 	return nil
 }
 
-// mayUndo lets a site undo what was done there or below: a county does not lift the province's block. By tiers, so that the new city of a county
+// canUndo lets a site undo what was done there or below: a county does not lift the province's block. By tiers, so that the new city of a county
 // that was moved can undo what the old one did.
-func mayUndo(site identity.Site, a *Act) bool {
+func canUndo(site identity.Site, a *Act) bool {
 	return a != nil && a.Verb != Undo && !topology.Outranks(a.By.Site, site)
 }
 
-func (s *Standing) apply(a *Act) {
+func (s *Status) apply(a *Act) {
 	by := a.By
 	switch a.Verb {
 	case Take:
@@ -182,14 +182,14 @@ func (s *Standing) apply(a *Act) {
 			s.State, s.Holder = StateHanded, a.To
 		}
 	case False:
-		s.State, s.Holder, s.Suppressed = StateFalse, &by, a.Order.outlasts(s.Suppressed)
+		s.State, s.Holder, s.Suppressed = StateFalse, &by, a.Order.maxUntil(s.Suppressed)
 	case Close:
 		s.State, s.Holder, s.upTo, s.upToCount = StateDone, &by, a.UpTo, a.Count
 	case Reopen:
 		s.State, s.Holder = StateOpen, nil
 	case Block:
 		if a.Isolate {
-			s.Isolated = a.Order.outlasts(s.Isolated)
+			s.Isolated = a.Order.maxUntil(s.Isolated)
 		} else if a.Order != nil && !a.Order.Until.Before(s.Blocked) {
 			s.Blocked, s.BlockedAddress = a.Order.Until, a.Order.Source
 		}
@@ -199,8 +199,8 @@ func (s *Standing) apply(a *Act) {
 	}
 }
 
-// outlasts returns the later of t and the order's end.
-func (o *Order) outlasts(t time.Time) time.Time {
+// maxUntil returns the later of t and the order's end.
+func (o *Order) maxUntil(t time.Time) time.Time {
 	if o != nil && o.Until.After(t) {
 		return o.Until
 	}

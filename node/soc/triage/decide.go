@@ -31,8 +31,8 @@ type Decision struct {
 	Confirm  []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
 
-// Orders tells whether a decision becomes a policy.
-func (d Decision) Orders() bool { return d.Verb.cuts() || d.Suppress != "" }
+// CreatesOrder tells whether a decision becomes a policy.
+func (d Decision) CreatesOrder() bool { return d.Verb.blocksAddress() || d.Suppress != "" }
 
 // How long orders last unless somebody says.
 const (
@@ -68,30 +68,30 @@ func refuse(code, format string, args ...any) *Refusal {
 }
 
 // Decide does the same to each group that allows it, in one commit.
-func (d *Service) Decide(ctx context.Context, by Person, want Decision) (Outcome, error) {
-	if err := d.complete(&want); err != nil {
+func (svc *Service) Decide(ctx context.Context, by Person, want Decision) (Outcome, error) {
+	if err := svc.normalizeDecision(&want); err != nil {
 		return Outcome{}, err
 	}
 	ids := slices.Compact(slices.Sorted(slices.Values(want.Groups)))
 	groups := make([]*Group, len(ids))
 	for i, id := range ids {
 		var err error
-		if groups[i], err = d.find(ctx, id); err != nil && !errors.Is(err, ErrUnknown) {
+		if groups[i], err = svc.find(ctx, id); err != nil && !errors.Is(err, ErrUnknown) {
 			return Outcome{}, err
 		}
 	}
-	return d.enter(ctx, want.Verb, ids, func(i int, c course) (*Deed, *Refusal) {
+	return svc.commitActions(ctx, want.Verb, ids, func(i int, c history) (*Action, *Refusal) {
 		if groups[i] == nil {
 			return nil, refuse("unknown", "%v", ErrUnknown)
 		}
-		return d.judge(by, &want, groups[i], c.standing.at(time.Now(), groups[i]))
+		return svc.evaluateDecision(by, &want, groups[i], c.status.current(time.Now(), groups[i]))
 	})
 }
 
-// complete checks what does not depend on the group, and fills in the receiver's name.
-func (d *Service) complete(want *Decision) error {
+// normalizeDecision checks what does not depend on the group, and fills in the receiver's name.
+func (svc *Service) normalizeDecision(want *Decision) error {
 	want.Text = strings.TrimSpace(want.Text)
-	if err := want.checkAddresses(); err != nil {
+	if err := want.normalizeAddresses(); err != nil {
 		return err
 	}
 	switch {
@@ -111,11 +111,11 @@ func (d *Service) complete(want *Decision) error {
 		want.To = &Person{Site: site}
 		return nil
 	}
-	people, err := d.cfg.People()
+	people, err := svc.cfg.People()
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(people, Person{Site: cmp.Or(want.To.Site, d.cfg.Log.Site), Name: want.To.Name}.covers)
+	i := slices.IndexFunc(people, Person{Site: cmp.Or(want.To.Site, svc.cfg.Log.Site), Name: want.To.Name}.covers)
 	if i < 0 {
 		return fmt.Errorf("%w: nobody called %q takes alerts at this site", ErrInvalid, want.To.Name)
 	}
@@ -123,36 +123,36 @@ func (d *Service) complete(want *Decision) error {
 	return nil
 }
 
-// judge returns the deed that a decision is for one group, or why there is none; neither when the group is as wanted.
-func (d *Service) judge(by Person, want *Decision, g *Group, s Standing) (*Deed, *Refusal) {
-	deed := &Deed{Verb: want.Verb, By: by, Text: want.Text, To: want.To}
-	if s.Holder != nil && !s.Holder.covers(by) && want.Verb != Note && !want.Verb.cuts() {
-		if deed.Over = want.Over; !want.Over {
+// evaluateDecision returns the deed that a decision is for one group, or why there is none; neither when the group is as wanted.
+func (svc *Service) evaluateDecision(by Person, want *Decision, g *Group, s Status) (*Action, *Refusal) {
+	action := &Action{Verb: want.Verb, By: by, Text: want.Text, To: want.To}
+	if s.Holder != nil && !s.Holder.covers(by) && want.Verb != Note && !want.Verb.blocksAddress() {
+		if action.Over = want.Over; !want.Over {
 			return nil, &Refusal{Code: "held", Text: fmt.Sprintf("%s was first: it is %s", s.Holder, s.State), Holder: s.Holder}
 		}
 	}
-	lasts := func(hours int) time.Time {
+	expiry := func(hours int) time.Time {
 		return time.Now().Add(time.Duration(cmp.Or(want.Hours, hours)) * time.Hour).UTC().Truncate(time.Second)
 	}
 	switch {
-	case want.Verb == Take && s.State == StateTaken && !deed.Over, want.Verb == Reopen && s.State == StateOpen, want.Verb == Close && s.State == StateDone:
+	case want.Verb == Take && s.State == StateTaken && !action.Over, want.Verb == Reopen && s.State == StateOpen, want.Verb == Close && s.State == StateDone:
 		return nil, nil
-	case want.Verb == Hand && !d.cfg.Log.Tree.Contains(want.To.Site, g.Origin):
+	case want.Verb == Hand && !svc.cfg.Log.Tree.Contains(want.To.Site, g.Origin):
 		return nil, refuse("site", "%s does not see alerts of %s", want.To.Site, g.Origin)
 	case want.Verb == Close:
-		deed.UpTo, deed.Count = g.Last, g.Count
-	case want.Verb.cuts():
-		address, refusal := d.aim(want, g)
+		action.UpTo, action.Count = g.Last, g.Count
+	case want.Verb.blocksAddress():
+		address, refusal := svc.addressToBlock(want, g)
 		if refusal != nil {
 			return nil, refusal
 		}
 		if want.Hours == 0 && (want.Verb == Block && s.BlockedAddress == address || want.Verb == Isolate && !s.Isolated.IsZero() && want.Address == "") {
 			return nil, nil
 		}
-		if refusal := d.unconfirmed(want, g, address); refusal != nil {
+		if refusal := svc.checkConfirmation(want, g, address); refusal != nil {
 			return nil, refusal
 		}
-		deed.Verb, deed.Isolate, deed.Order = Block, want.Verb == Isolate, &Order{Likeness{Source: address}, lasts(BlockHours)}
+		action.Verb, action.Isolate, action.Order = Block, want.Verb == Isolate, &Order{GroupKey{Source: address}, expiry(BlockHours)}
 	case want.Suppress != "" && g.Detector == "platform":
 		return nil, refuse("foreign", "a foreign platform has raised it, and takes no suppressions: change the rule there")
 	case want.Suppress != "":
@@ -160,25 +160,25 @@ func (d *Service) judge(by Person, want *Decision, g *Group, s Standing) (*Deed,
 		if !ok {
 			return nil, refuse("broad", "it names no rule or no such end, so more than its like would be suppressed: change the rule instead")
 		}
-		deed.Order = &Order{like, lasts(SuppressHours)}
+		action.Order = &Order{like, expiry(SuppressHours)}
 	}
-	return deed, nil
+	return action, nil
 }
 
 // widen leaves out the end that a suppression is not to look at; false when what remains does not tell the like from others.
-func (l Likeness) widen(keep string) (Likeness, bool) {
+func (k GroupKey) widen(keep string) (GroupKey, bool) {
 	switch keep {
 	case "source":
-		l.Target, l.Entity = "", ""
+		k.Target, k.Entity = "", ""
 	case "target":
-		l.Source = ""
+		k.Source = ""
 	}
-	cut := slices.ContainsFunc([]string{l.Rule, l.Indicator, l.Entity}, func(s string) bool { return strings.HasSuffix(s, cutMark) })
-	return l, l.Rule+l.Indicator != "" && l.Source+l.Target+l.Entity != "" && !cut
+	cut := slices.ContainsFunc([]string{k.Rule, k.Indicator, k.Entity}, func(s string) bool { return strings.HasSuffix(s, truncationMark) })
+	return k, k.Rule+k.Indicator != "" && k.Source+k.Target+k.Entity != "" && !cut
 }
 
 // Undo takes acts back: groups stand as if those had not been, and their orders end.
-func (d *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Outcome, error) {
+func (svc *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Outcome, error) {
 	ids := make([]ID, len(receipts))
 	for i, r := range receipts {
 		if slices.Contains(ids, r.Group) {
@@ -186,34 +186,34 @@ func (d *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Outc
 		}
 		ids[i] = r.Group
 	}
-	return d.enter(ctx, Undo, ids, func(i int, c course) (*Deed, *Refusal) {
+	return svc.commitActions(ctx, Undo, ids, func(i int, c history) (*Action, *Refusal) {
 		switch a := c.find(receipts[i].Act); {
 		case a == nil || a.Verb == Undo:
 			return nil, refuse("unknown", "it has no such act that could be undone")
-		case !mayUndo(d.cfg.Log.Site, a):
+		case !canUndo(svc.cfg.Log.Site, a):
 			return nil, refuse("above", "that was done at %s: ask there", a.By.Site)
 		case a.Undone:
 			return nil, nil
 		}
-		return &Deed{Verb: Undo, By: by, Undoes: receipts[i].Act}, nil
+		return &Action{Verb: Undo, By: by, Undoes: receipts[i].Act}, nil
 	})
 }
 
 // attemptsMax bounds how often others may come between reading groups and acting on them.
 const attemptsMax = 8
 
-// enter has each group judged and commits the deeds. When somebody was faster, all is judged again by what they did.
-func (d *Service) enter(ctx context.Context, verb Verb, ids []ID, judge func(i int, c course) (*Deed, *Refusal)) (Outcome, error) {
+// commitActions has each group judged and commits the deeds. When somebody was faster, all is judged again by what they did.
+func (svc *Service) commitActions(ctx context.Context, verb Verb, ids []ID, evaluate func(i int, c history) (*Action, *Refusal)) (Outcome, error) {
 	for range attemptsMax {
-		out, drafts, err := d.draft(ids, judge)
+		out, drafts, err := svc.draftActs(ids, evaluate)
 		if err != nil || len(drafts) == 0 {
 			return out, err
 		}
-		made, err := d.cfg.Log.Append(ctx, audited(verb, out.Done), drafts...)
+		made, err := svc.cfg.Log.Append(ctx, auditText(verb, out.Done), drafts...)
 		if err != nil && !errors.Is(err, acts.ErrChanged) {
 			return Outcome{}, err
 		}
-		if d.cfg.Settle(ctx); err != nil {
+		if svc.cfg.WaitApplied(ctx); err != nil {
 			continue
 		}
 		for i, act := range made {
@@ -224,33 +224,33 @@ func (d *Service) enter(ctx context.Context, verb Verb, ids []ID, judge func(i i
 	return Outcome{}, acts.ErrChanged
 }
 
-func (d *Service) draft(ids []ID, judge func(i int, c course) (*Deed, *Refusal)) (out Outcome, drafts []acts.Draft, err error) {
+func (svc *Service) draftActs(ids []ID, evaluate func(i int, c history) (*Action, *Refusal)) (out Outcome, drafts []acts.Draft, err error) {
 	out = Outcome{Done: []Receipt{}, Refused: []Refusal{}}
 	for i, id := range ids {
-		read, err := d.cfg.Log.Read(id.asCase())
+		read, err := svc.cfg.Log.Read(id.asCase())
 		if err != nil {
 			return out, nil, err
 		}
-		course := derive(read[0])
-		deed, refusal := judge(i, course)
-		began, _ := id.day()
-		expires := began.Add(kept)
-		if deed != nil && !expires.After(deed.Order.outlasts(time.Now())) {
+		hist := deriveHistory(read[0])
+		action, refusal := evaluate(i, hist)
+		began, _ := id.dayStart()
+		expires := began.Add(actRetention)
+		if action != nil && !expires.After(action.Order.maxUntil(time.Now())) {
 			refusal = refuse("old", "what is decided about it is kept until %s only", beijing.Format(expires, time.DateOnly))
 		}
 		switch {
 		case refusal != nil:
 			refusal.Group = id
 			out.Refused = append(out.Refused, *refusal)
-		case deed != nil:
-			body, err := json.Marshal(deed)
+		case action != nil:
+			body, err := json.Marshal(action)
 			if err != nil {
 				return out, nil, fmt.Errorf("write an act: %w", err)
 			}
 			receipt := Receipt{Group: id}
-			if deed.Verb == Block {
-				receipt.Address = deed.Order.Source
-			} else if undone := course.find(deed.Undoes); undone != nil && undone.Verb == Block && undone.Order != nil {
+			if action.Verb == Block {
+				receipt.Address = action.Order.Source
+			} else if undone := hist.find(action.Undoes); undone != nil && undone.Verb == Block && undone.Order != nil {
 				receipt.Address = undone.Order.Source
 			}
 			out.Done = append(out.Done, receipt)

@@ -34,8 +34,8 @@ func (g *Group) connectionHash() uint64 {
 	return maphash.Comparable(connectionSeed, connection{g.Origin, g.Source, g.Target, g.SourcePort, g.Port})
 }
 
-// ofOneRequest tells whether a group's alerts each rest on one request, and not on what was counted over many.
-func (g *Group) ofOneRequest() bool {
+// isPerRequest tells whether a group's alerts each rest on one request, and not on what was counted over many.
+func (g *Group) isPerRequest() bool {
 	return g.Source != "" && g.Target != "" && (g.Detector == alert.Signature || g.Detector == webattack.Name)
 }
 
@@ -43,18 +43,18 @@ func (g *Group) ofOneRequest() bool {
 func foldRequests(rows []row) iter.Seq[[]row] {
 	return func(yield func([]row) bool) {
 		folded := make([]bool, len(rows))
-		for turns := byConnection(rows); len(turns) > 0; {
-			n := oneRequest(turns, rows)
+		for sorted := byConnection(rows); len(sorted) > 0; {
+			n := countSameRequest(sorted, rows)
 			if n > 1 {
-				line := make([]row, n)
-				for i, t := range turns[:n] {
-					line[i], folded[t.place] = rows[t.place], true
+				requestRows := make([]row, n)
+				for i, t := range sorted[:n] {
+					requestRows[i], folded[t.index] = rows[t.index], true
 				}
-				if slices.SortFunc(line, mostTellingFirst); !yield(line) {
+				if slices.SortFunc(requestRows, mostInformativeFirst); !yield(requestRows) {
 					return
 				}
 			}
-			turns = turns[n:]
+			sorted = sorted[n:]
 		}
 		for i := range rows { // last, and as they lie in memory
 			if !folded[i] && !yield(rows[i:i+1]) {
@@ -64,39 +64,39 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 	}
 }
 
-// turn is a row among those of its connection. It is small, for there may be a hundred thousand to sort.
-type turn struct {
+// connectionRow is a row among those of its connection. It is small, for there may be a hundred thousand to sort.
+type connectionRow struct {
 	connection uint64 // and state, so that a row never shows one state for another
 	at         int64
-	place      int
+	index      int
 }
 
 // byConnection returns the rows that may be folded, by connection and then by time.
-func byConnection(rows []row) []turn {
-	turns := make([]turn, 0, len(rows))
+func byConnection(rows []row) []connectionRow {
+	sorted := make([]connectionRow, 0, len(rows))
 	for i, r := range rows {
-		if g := r.group; g.ofOneRequest() {
-			turns = append(turns, turn{g.keys.connection + uint64(slices.Index(stateOrder, r.state)), g.Packet.UnixNano(), i})
+		if g := r.group; g.isPerRequest() {
+			sorted = append(sorted, connectionRow{g.keys.connection + uint64(slices.Index(stateOrder, r.state)), g.Packet.UnixNano(), i})
 		}
 	}
-	slices.SortFunc(turns, func(a, b turn) int {
+	slices.SortFunc(sorted, func(a, b connectionRow) int {
 		if a.connection != b.connection {
 			return cmp.Compare(a.connection, b.connection)
 		}
-		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(rows[a.place].group.ID, rows[b.place].group.ID))
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(rows[a.index].group.ID, rows[b.index].group.ID))
 	})
-	return turns
+	return sorted
 }
 
-// oneRequest returns how many turns, from the first on, belong to one request.
-func oneRequest(turns []turn, rows []row) (n int) {
-	began := turns[0].at
-	for n = 1; n < min(len(turns), rowMax) && turns[n].connection == turns[0].connection; n++ {
-		before, g, since := rows[turns[n-1].place].group, rows[turns[n].place].group, time.Duration(turns[n].at-began)
+// countSameRequest returns how many turns, from the first on, belong to one request.
+func countSameRequest(sorted []connectionRow, rows []row) (n int) {
+	began := sorted[0].at
+	for n = 1; n < min(len(sorted), rowMax) && sorted[n].connection == sorted[0].connection; n++ {
+		before, g, since := rows[sorted[n-1].index].group, rows[sorted[n].index].group, time.Duration(sorted[n].at-began)
 		switch {
 		case since == 0, g.SourcePort != 0 && since <= requestSpan: // without ports there is no connection, and a request is one packet
-		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == turns[0].at && since <= signatureLag:
-			began = turns[n].at
+		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == sorted[0].at && since <= signatureLag:
+			began = sorted[n].at
 		default:
 			return n
 		}
@@ -104,7 +104,7 @@ func oneRequest(turns []turn, rows []row) (n int) {
 	return n
 }
 
-func mostTellingFirst(x, y row) int {
+func mostInformativeFirst(x, y row) int {
 	a, b := x.group, y.group
 	if c := cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(b.keys.specificity, a.keys.specificity)); c != 0 {
 		return c

@@ -17,47 +17,47 @@ import (
 
 // Bounds of what is held in memory.
 const (
-	recentSpan = 7 * day
-	groupsMax  = 120_000 // under a kilobyte each
-	storedMax  = 100_000 // of one answer of the store
-	storedFor  = time.Minute
-	answersMax = 16
-	textMax    = 256 // bytes of any text of a group; its alert has the rest
+	recentSpan       = 7 * day
+	groupsMax        = 120_000 // under a kilobyte each
+	storedMax        = 100_000 // of one answer of the store
+	storeCacheTTL    = time.Minute
+	maxCachedResults = 16
+	textMax          = 256 // bytes of any text of a group; its alert has the rest
 )
 
 // ErrNoStore is what Alerts.Stored returns on a node without an event store.
 var ErrNoStore = errors.New("this node keeps no event store")
 
-// add joins a part to its group, and returns the group as it was and as it is.
-func add(groups map[ID]*Group, part *Group) (before, after *Group) {
-	part.ID = part.Identify()
-	part.active.set(part.First)
-	part.active.set(part.Last)
+// addPart joins a part to its group, and returns the group as it was and as it is.
+func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
+	part.ID = part.ComputeID()
+	part.activeMinutes.set(part.First)
+	part.activeMinutes.set(part.Last)
 	for _, text := range []*string{
 		&part.Detector, &part.Rule, &part.Indicator, &part.Entity, &part.Msg, &part.Category, &part.Zone, &part.Asset,
 		&part.AttackerAsset, &part.VictimAsset, &part.TitleZH, &part.Techniques, &part.Payload, &part.Family,
 	} {
 		if len(*text) > textMax {
-			*text = strings.ToValidUTF8((*text)[:textMax], "") + cutMark
+			*text = strings.ToValidUTF8((*text)[:textMax], "") + truncationMark
 		}
 		*text = unique.Make(*text).Value() // most groups say the same
 	}
 	part.keys = keysOf(part)
 	before = groups[part.ID]
-	after = join(before, part)
+	after = mergeGroups(before, part)
 	groups[part.ID] = after
 	return before, after
 }
 
-// cutMark ends a text that was cut.
-const cutMark = "…"
+// truncationMark ends a text that was cut.
+const truncationMark = "…"
 
-// recent is the groups of the last days. It reads on in the ledger when it is asked, and only then.
-type recent struct {
-	alerts Alerts
-	most   int
+// recentGroups is the groups of the last days. It reads on in the ledger when it is asked, and only then.
+type recentGroups struct {
+	alerts    Alerts
+	maxGroups int
 
-	held    atomic.Int64 // len(groups), for those who must not wait for mu
+	size    atomic.Int64 // len(groups), for those who must not wait for mu
 	evicted atomic.Uint64
 
 	mu     sync.Mutex
@@ -69,18 +69,18 @@ type recent struct {
 }
 
 // catchUp returns the horizon: groups may lack alerts that are older.
-func (r *recent) catchUp(ctx context.Context) (time.Time, error) {
+func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) { // an hour more, for "7 days" by a browser's clock
 		r.since = since
 		maps.DeleteFunc(r.groups, func(_ ID, g *Group) bool { return g.Last.Before(since) && g.Received.Before(since) })
-		r.relist()
+		r.rebuildFreeList()
 	} else if since.Before(r.since) { // the clock was ahead
 		r.since, r.missed = since, time.Time{}
 		clear(r.groups)
-		r.relist()
+		r.rebuildFreeList()
 	}
 	missed, err := r.alerts.Fresh(ctx, r.since, func(part *Group) {
-		if before, after := add(r.groups, part); before != nil {
+		if before, after := addPart(r.groups, part); before != nil {
 			r.list[before.place-1], after.place = after, before.place
 		} else if n := len(r.free); n > 0 {
 			after.place, r.free = r.free[n-1], r.free[:n-1]
@@ -88,18 +88,18 @@ func (r *recent) catchUp(ctx context.Context) (time.Time, error) {
 		} else {
 			r.list, after.place = append(r.list, after), len(r.list)+1
 		}
-		if len(r.groups) > r.most {
-			r.makeRoom()
-			r.relist()
+		if len(r.groups) > r.maxGroups {
+			r.evict()
+			r.rebuildFreeList()
 		}
 	})
-	r.held.Store(int64(len(r.groups)))
+	r.size.Store(int64(len(r.groups)))
 	r.missed = later(r.missed, missed)
 	return later(r.since, r.missed), err
 }
 
-// relist empties the places of groups that are gone. The others keep theirs, for readers share them.
-func (r *recent) relist() {
+// rebuildFreeList empties the places of groups that are gone. The others keep theirs, for readers share them.
+func (r *recentGroups) rebuildFreeList() {
 	r.free = r.free[:0]
 	for i, g := range slices.Backward(r.list) {
 		if g == nil || r.groups[g.ID] != g {
@@ -118,8 +118,8 @@ func later(a, b time.Time) time.Time {
 // County is who pays for a site when room is short: sites that a county invents below itself buy none.
 func County(s identity.Site) identity.Site { return s[:min(len(s), 6)] }
 
-// makeRoom lets a tenth go. Each site keeps its gravest and newest, and those with the most give way: one county's flood hides no other's alert.
-func (r *recent) makeRoom() {
+// evict lets a tenth go. Each site keeps its gravest and newest, and those with the most give way: one county's flood hides no other's alert.
+func (r *recentGroups) evict() {
 	all := slices.SortedFunc(maps.Values(r.groups), func(a, b *Group) int { return cmp.Or(cmp.Compare(a.Level, b.Level), b.Last.Compare(a.Last)) })
 	var ranks [][]*Group // the first of each site, the second of each, …
 	counts := map[identity.Site]int{}
@@ -130,41 +130,41 @@ func (r *recent) makeRoom() {
 		}
 		ranks[n] = append(ranks[n], g)
 	}
-	for _, g := range slices.Concat(ranks...)[r.most*9/10:] {
+	for _, g := range slices.Concat(ranks...)[r.maxGroups*9/10:] {
 		delete(r.groups, g.ID)
 		r.evicted.Add(1)
 		r.missed = later(r.missed, g.Received)
 	}
 }
 
-// Held tells how many groups are in memory, and how many had to leave it.
-func (d *Service) Held() (groups int64, evicted uint64) {
-	return d.recent.held.Load(), d.recent.evicted.Load()
+// CacheStats tells how many groups are in memory, and how many had to leave it.
+func (svc *Service) CacheStats() (groups int64, evicted uint64) {
+	return svc.recent.size.Load(), svc.recent.evicted.Load()
 }
 
-func (r *recent) all(ctx context.Context) (groups []*Group, horizon time.Time, err error) {
+func (r *recentGroups) all(ctx context.Context) (groups []*Group, horizon time.Time, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	horizon, err = r.catchUp(ctx)
 	return slices.DeleteFunc(slices.Clone(r.list), func(g *Group) bool { return g == nil }), horizon, err
 }
 
-func (r *recent) find(ctx context.Context, id ID) (g *Group, horizon time.Time, err error) {
+func (r *recentGroups) find(ctx context.Context, id ID) (g *Group, horizon time.Time, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	horizon, err = r.catchUp(ctx)
 	return r.groups[id], horizon, err
 }
 
-// older asks the event store, and remembers its answers for a while: facets and pages ask the same again.
-type older struct {
+// storeCache asks the event store, and remembers its answers for a while: facets and pages ask the same again.
+type storeCache struct {
 	alerts Alerts
 
 	mu      sync.Mutex
-	answers []stored // the oldest first
+	results []cachedResult // the oldest first
 }
 
-type stored struct {
+type cachedResult struct {
 	scope    Scope
 	from, to time.Time
 	at       time.Time
@@ -173,62 +173,62 @@ type stored struct {
 }
 
 // gather returns the groups of the days from one moment to another, and whether those are all.
-func (o *older) gather(ctx context.Context, scope Scope, from, to time.Time) (groups map[ID]*Group, whole bool, err error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	s := stored{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
-	o.answers = slices.DeleteFunc(o.answers, func(a stored) bool { return time.Since(a.at) > storedFor })
+func (c *storeCache) gather(ctx context.Context, scope Scope, from, to time.Time) (groups map[ID]*Group, complete bool, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s := cachedResult{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
+	c.results = slices.DeleteFunc(c.results, func(a cachedResult) bool { return time.Since(a.at) > storeCacheTTL })
 	held := 0
-	for _, a := range o.answers {
+	for _, a := range c.results {
 		if a.scope == scope && a.from.Equal(s.from) && a.to.Equal(s.to) {
 			return a.groups, a.parts < storedMax, nil
 		}
 		held += a.parts
 	}
-	for held > storedMax || len(o.answers) >= answersMax {
-		held -= o.answers[0].parts
-		o.answers = slices.Delete(o.answers, 0, 1)
+	for held > storedMax || len(c.results) >= maxCachedResults {
+		held -= c.results[0].parts
+		c.results = slices.Delete(c.results, 0, 1)
 	}
-	if err := o.alerts.Stored(ctx, scope, s.from, s.to, storedMax, func(part *Group) {
+	if err := c.alerts.Stored(ctx, scope, s.from, s.to, storedMax, func(part *Group) {
 		s.parts++
-		add(s.groups, part)
+		addPart(s.groups, part)
 	}); err != nil {
 		return nil, false, err
 	}
 	s.at = time.Now()
-	o.answers = append(o.answers, s)
+	c.results = append(c.results, s)
 	return s.groups, s.parts < storedMax, nil
 }
 
-// fuller makes one of what memory and the store know of a group; either may be nil. Memory has the newest alerts, the store the oldest.
-func fuller(fresh, stored *Group) *Group {
+// mergeWithStored makes one of what memory and the store know of a group; either may be nil. Memory has the newest alerts, the store the oldest.
+func mergeWithStored(fresh, stored *Group) *Group {
 	if fresh == nil || stored == nil {
 		return cmp.Or(fresh, stored)
 	}
-	g := join(stored, fresh)
+	g := mergeGroups(stored, fresh)
 	g.Count = max(fresh.Count, stored.Count)
 	return g
 }
 
 // gather returns groups among which are those of a scope and time. Before partial, unless it is zero, some are missing.
-func (d *Service) gather(ctx context.Context, scope Scope, from, to time.Time) (groups []*Group, partial time.Time, err error) {
-	groups, horizon, err := d.recent.all(ctx)
+func (svc *Service) gather(ctx context.Context, scope Scope, from, to time.Time) (groups []*Group, partial time.Time, err error) {
+	groups, horizon, err := svc.recent.all(ctx)
 	if err != nil || !from.Before(horizon) {
 		return groups, time.Time{}, err
 	}
 	if horizon.Before(to) {
 		to = horizon
 	}
-	stored, whole, err := d.older.gather(ctx, scope, from, to)
+	stored, complete, err := svc.older.gather(ctx, scope, from, to)
 	if err != nil && !errors.Is(err, ErrNoStore) && ctx.Err() == nil { // the newest alerts are shown all the same
-		d.cfg.Log.Logger.Warn("older alerts could not be read from the event store", "error", err)
+		svc.cfg.Log.Logger.Warn("older alerts could not be read from the event store", "error", err)
 	}
-	if !whole {
+	if !complete {
 		partial = horizon
 	}
 	rest := maps.Clone(stored)
 	for i, g := range groups {
-		groups[i] = fuller(g, rest[g.ID])
+		groups[i] = mergeWithStored(g, rest[g.ID])
 		delete(rest, g.ID)
 	}
 	return slices.AppendSeq(groups, maps.Values(rest)), partial, nil

@@ -21,14 +21,14 @@ const (
 	// DayOffset is how far the days of groups are ahead of UTC. It is Beijing's and no setting, for all sites must cut days alike.
 	DayOffset = chinatime.Offset
 	dayLayout = "20060102"
-	// kept is how long after its day the acts of a group are held: a year's inspection finds them.
-	kept = 400 * day
+	// actRetention is how long after its day the acts of a group are held: a year's inspection finds them.
+	actRetention = 400 * day
 	// hashBytes is enough that no attacker finds an address whose alerts fall into a group that was marked false.
 	hashBytes = 10
 )
 
-// Likeness is what the alerts of a group have in common, besides site and day.
-type Likeness struct {
+// GroupKey is what the alerts of a group have in common, besides site and day.
+type GroupKey struct {
 	Detector  string `json:"detector"`
 	Rule      string `json:"rule,omitempty" doc:"a signature's sid, a Sigma rule's id"`
 	Indicator string `json:"indicator,omitempty"`
@@ -41,23 +41,23 @@ type Likeness struct {
 type Group struct {
 	ID     ID            `json:"id" doc:"the same at every tier"`
 	Origin identity.Site `json:"origin"`
-	Likeness
+	GroupKey
 	Roles
-	OutcomeFrom ID            `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
-	Level       int           `json:"level" doc:"1 critical to 4 low"`
-	Msg         string        `json:"msg"`
-	TitleZH     string        `json:"title_zh,omitempty" doc:"the rule's Chinese title"`
-	Category    string        `json:"category,omitempty"`
-	Port        uint16        `json:"port,omitempty" doc:"of the target"`
-	SourcePort  uint16        `json:"source_port,omitempty" doc:"of the newest alert"`
-	Zone        string        `json:"zone,omitempty" doc:"of the site's own end"`
-	Asset       string        `json:"asset,omitempty" doc:"what stands there"`
-	Count       uint64        `json:"count" doc:"matches, folded repeats included"`
-	First       time.Time     `json:"first"`
-	Last        time.Time     `json:"last"`
-	Received    time.Time     `json:"-"` // when this site committed the newest; zero for groups from the event store
-	Climb       time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
-	Standing
+	OutcomeFrom      ID            `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
+	Level            int           `json:"level" doc:"1 critical to 4 low"`
+	Msg              string        `json:"msg"`
+	TitleZH          string        `json:"title_zh,omitempty" doc:"the rule's Chinese title"`
+	Category         string        `json:"category,omitempty"`
+	Port             uint16        `json:"port,omitempty" doc:"of the target"`
+	SourcePort       uint16        `json:"source_port,omitempty" doc:"of the newest alert"`
+	Zone             string        `json:"zone,omitempty" doc:"of the site's own end"`
+	Asset            string        `json:"asset,omitempty" doc:"what stands there"`
+	Count            uint64        `json:"count" doc:"matches, folded repeats included"`
+	First            time.Time     `json:"first"`
+	Last             time.Time     `json:"last"`
+	Received         time.Time     `json:"-"` // when this site committed the newest; zero for groups from the event store
+	ReplicationDelay time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
+	Status
 
 	Stage      correlate.Stage `json:"stage,omitempty" doc:"of an attack, as far as its rule tells"`
 	Techniques string          `json:"techniques,omitempty" doc:"of ATT&CK, with spaces between"`
@@ -66,24 +66,24 @@ type Group struct {
 	Payload string `json:"-"` // of the newest alert that quotes one; "" for groups from the event store
 	Family  string `json:"-"` // of malware, where the rule names one
 
-	Newest uint64    `json:"-"` // the number by which this site's ledger finds that alert
-	Packet time.Time `json:"-"` // that alert's own time, also where Last is that of its detection
-	place  int       // in recent.list, from 1; 0 for groups from the event store
-	active minutes
-	keys   keys
+	Newest        uint64    `json:"-"` // the number by which this site's ledger finds that alert
+	Packet        time.Time `json:"-"` // that alert's own time, also where Last is that of its detection
+	place         int       // in recent.list, from 1; 0 for groups from the event store
+	activeMinutes minuteBitmap
+	keys          derivedKeys
 }
 
 // ID names a group: site, day and a digest of its likeness, as in 440106-20261225-9f2c41d07be3a6558c10.
 type ID string
 
-// Identify returns the ID of the group that g is, or is a part of.
-func (g *Group) Identify() ID {
+// ComputeID returns the ID of the group that g is, or is a part of.
+func (g *Group) ComputeID() ID {
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q%q%q%q%q%q", g.Detector, g.Rule, g.Indicator, g.Entity, g.Source, g.Target))
 	return ID(fmt.Sprintf("%s-%s-%x", g.Origin, g.Last.UTC().Add(DayOffset).Format(dayLayout), sum[:hashBytes]))
 }
 
-// join returns the group of both parts; the first may be nil. Groups are shared among readers, so neither is changed.
-func join(a, b *Group) *Group {
+// mergeGroups returns the group of both parts; the first may be nil. Groups are shared among readers, so neither is changed.
+func mergeGroups(a, b *Group) *Group {
 	if a == nil {
 		return b
 	}
@@ -91,8 +91,8 @@ func join(a, b *Group) *Group {
 		a, b = b, a
 	}
 	sum := *b
-	for i, word := range a.active {
-		sum.active[i] |= word
+	for i, word := range a.activeMinutes {
+		sum.activeMinutes[i] |= word
 	}
 	sum.Count, sum.Level = a.Count+b.Count, min(a.Level, b.Level)
 	sum.Payload = cmp.Or(b.Payload, a.Payload)
@@ -115,8 +115,8 @@ func (id ID) asCase() acts.Case {
 
 func idOf(c acts.Case) ID { return ID(c.Home.String() + "-" + c.Key) }
 
-// day is when the group's day begins; false when id is no ID.
-func (id ID) day() (time.Time, bool) {
+// dayStart is when the group's day begins; false when id is no ID.
+func (id ID) dayStart() (time.Time, bool) {
 	c := id.asCase()
 	date, hash, _ := strings.Cut(c.Key, "-")
 	t, err := time.Parse(dayLayout, date)
@@ -128,20 +128,20 @@ func (id ID) day() (time.Time, bool) {
 
 func dayOf(t time.Time) time.Time { return t.Add(DayOffset).Truncate(day).Add(-DayOffset).UTC() }
 
-// minutes has a bit for each minute of its day in which a group is known to have had an alert. The event store tells only of the first and the last.
-type minutes [(24*60 + 63) / 64]uint64
+// minuteBitmap has a bit for each minute of its day in which a group is known to have had an alert. The event store tells only of the first and the last.
+type minuteBitmap [(24*60 + 63) / 64]uint64
 
-func (m *minutes) set(t time.Time) {
+func (m *minuteBitmap) set(t time.Time) {
 	n := t.Sub(dayOf(t)) / time.Minute
 	m[n/64] |= 1 << (n % 64)
 }
 
-// moments yields when a group had alerts, in Unix nanoseconds to the minute, the oldest first.
-func (g *Group) moments(yield func(int64) bool) {
+// alertTimes yields when a group had alerts, in Unix nanoseconds to the minute, the oldest first.
+func (g *Group) alertTimes(yield func(int64) bool) {
 	first, last := g.First.UnixNano(), g.Last.UnixNano()
 	began := last - (last+int64(DayOffset))%int64(day)
-	for i := range g.active {
-		for word := g.active[i]; word != 0; word &= word - 1 {
+	for i := range g.activeMinutes {
+		for word := g.activeMinutes[i]; word != 0; word &= word - 1 {
 			if !yield(max(began+int64(i*64+bits.TrailingZeros64(word))*int64(time.Minute), first)) {
 				return
 			}

@@ -95,24 +95,24 @@ type Bar struct {
 }
 
 const (
-	bars       = 60
-	talliesMax = 200
-	spanMax    = 10 * 366 * day
+	histogramBars = 60
+	talliesMax    = 200
+	spanMax       = 10 * 366 * day
 )
 
 // List returns a page of what a filter chooses for somebody, the newest first.
-func (d *Service) List(ctx context.Context, me Person, f Filter) (Listing, error) {
-	return d.Search(ctx, me, Query{Filter: f})
+func (svc *Service) List(ctx context.Context, me Person, f Filter) (Listing, error) {
+	return svc.Search(ctx, me, Query{Filter: f})
 }
 
 // Search returns a page of what a filter chooses for somebody, sorted, folded or put into buckets as the query says.
-func (d *Service) Search(ctx context.Context, me Person, q Query) (Listing, error) {
+func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, error) {
 	now := time.Now().UTC()
-	order, err := newOrder(&q, d.clocks())
+	order, err := newOrder(&q, svc.clockOffsets())
 	if err != nil {
 		return Listing{}, err
 	}
-	rows, out, err := d.choose(ctx, me, &q.Filter, now)
+	rows, out, err := svc.selectRows(ctx, me, &q.Filter, now)
 	if err != nil {
 		return out, err
 	}
@@ -126,41 +126,41 @@ func (d *Service) Search(ctx context.Context, me Person, q Query) (Listing, erro
 
 // row is a group and how it stands.
 type row struct {
-	group    *Group
-	standing *Standing
-	state    State
+	group  *Group
+	status *Status
+	state  State
 }
 
-// shown returns a copy of the group with its standing.
-func (r row) shown(now time.Time) Group {
+// withStatus returns a copy of the group with its standing.
+func (r row) withStatus(now time.Time) Group {
 	g := *r.group
-	g.Standing = r.standing.at(now, r.group)
+	g.Status = r.status.current(now, r.group)
 	return g
 }
 
-// choose returns the groups that pass a filter, and a listing with the figures about them.
-func (d *Service) choose(ctx context.Context, me Person, f *Filter, now time.Time) ([]row, Listing, error) {
+// selectRows returns the groups that pass a filter, and a listing with the figures about them.
+func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now time.Time) ([]row, Listing, error) {
 	m, err := newMatcher(me, f)
 	if err != nil {
 		return nil, Listing{}, err
 	}
-	groups, out, err := d.during(ctx, f, now)
+	groups, out, err := svc.groupsInPeriod(ctx, f, now)
 	if err != nil {
 		return nil, out, err
 	}
 	if f.Attack != "" {
-		j, err := d.correlate(groups, now)
+		j, err := svc.correlate(groups, now)
 		if err != nil {
 			return nil, out, err
 		}
-		groups = j.beside(f.Attack)
+		groups = j.groupsInSameAttack(f.Attack)
 	}
 	span := out.To.Sub(out.From)
-	step := max(span/bars, time.Second)
-	for i := range min(bars, (span+step-1)/step) {
+	step := max(span/histogramBars, time.Second)
+	for i := range min(histogramBars, (span+step-1)/step) {
 		out.Bars = append(out.Bars, Bar{At: out.From.Add(i * step)})
 	}
-	rows, err := d.matching(m, groups, now, func(g *Group) { out.plot(g, step) })
+	rows, err := svc.filterGroups(m, groups, now, func(g *Group) { out.addToHistogram(g, step) })
 	out.Total, out.Facets = len(rows), m.facets.tallies()
 	return rows, out, err
 }
@@ -174,18 +174,18 @@ func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
 	}
 	for line := range lines {
 		count++
-		page.offer(o.ofLine(line), line)
+		page.offer(o.rowPosition(line), line)
 	}
 	var shown [][]row
-	shown, l.Next = page.close(func(line []row) int { return len(line) })
+	shown, l.Next = page.finish(func(line []row) int { return len(line) })
 	l.Groups = make([]Group, len(shown))
 	for i, line := range shown {
-		l.Groups[i] = line[0].shown(now)
+		l.Groups[i] = line[0].withStatus(now)
 		for _, r := range line[1:] {
 			if l.Folded == nil {
 				l.Folded = map[ID][]Group{}
 			}
-			l.Folded[line[0].group.ID] = append(l.Folded[line[0].group.ID], r.shown(now))
+			l.Folded[line[0].group.ID] = append(l.Folded[line[0].group.ID], r.withStatus(now))
 		}
 	}
 	if q.Fold {
@@ -205,11 +205,11 @@ type Matches struct {
 }
 
 // Matches returns the IDs of all groups that pass a filter, whatever its limit.
-func (d *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, error) {
+func (svc *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, error) {
 	if f.After != "" {
 		return Matches{}, errNoPages
 	}
-	rows, l, err := d.choose(ctx, me, &f, time.Now().UTC())
+	rows, l, err := svc.selectRows(ctx, me, &f, time.Now().UTC())
 	out := Matches{Groups: []ID{}, Total: l.Total, Limit: MatchesMax, Partial: l.Partial}
 	if len(rows) <= MatchesMax {
 		for _, r := range rows {
@@ -222,24 +222,26 @@ func (d *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, er
 
 var errNoPages = fmt.Errorf("%w: this answer has no pages: leave out after", ErrInvalid)
 
-// during returns the groups of a filter's scope and time, and a listing that says which time that is.
-func (d *Service) during(ctx context.Context, f *Filter, now time.Time) (groups []*Group, out Listing, err error) {
+// groupsInPeriod returns the groups of a filter's scope and time, and a listing that says which time that is.
+func (svc *Service) groupsInPeriod(ctx context.Context, f *Filter, now time.Time) (groups []*Group, out Listing, err error) {
 	out.To = cmp.Or(f.To, now)
 	out.From = cmp.Or(f.From, out.To.Add(-day))
 	if span := out.To.Sub(out.From); span <= 0 || span > spanMax {
 		return nil, out, fmt.Errorf("%w: from must lie before to, by ten years at most", ErrInvalid)
 	}
-	groups, out.Partial, err = d.gather(ctx, f.Scope, out.From, out.To)
+	groups, out.Partial, err = svc.gather(ctx, f.Scope, out.From, out.To)
 	if err == nil {
-		err = d.followUp(groups, groups)
+		err = svc.upgradeOutcomes(groups, groups)
 	}
-	return slices.DeleteFunc(groups, func(g *Group) bool { return !g.within(out.From, f.To) || !f.Scope.covers(d.cfg.Log.Tree, g.Origin) }), out, err
+	return slices.DeleteFunc(groups, func(g *Group) bool {
+		return !g.hasAlertsIn(out.From, f.To) || !f.Scope.covers(svc.cfg.Log.Tree, g.Origin)
+	}), out, err
 }
 
-// plot counts a group once in each bar in which it had alerts.
-func (l *Listing) plot(g *Group, step time.Duration) {
+// addToHistogram counts a group once in each bar in which it had alerts.
+func (l *Listing) addToHistogram(g *Group, step time.Duration) {
 	last, from, to := -1, l.From.UnixNano(), l.To.UnixNano()
-	for at := range g.moments {
+	for at := range g.alertTimes {
 		if i := min(int((at-from)/int64(step)), len(l.Bars)-1); i > last && at >= from && at <= to {
 			l.Bars[i].Levels[g.Level-1]++
 			last = i
@@ -247,8 +249,8 @@ func (l *Listing) plot(g *Group, step time.Duration) {
 	}
 }
 
-// within tells whether a group has alerts in a time. One without an end also takes what has arrived in it, from a site that was cut off or whose clock is wrong.
-func (g *Group) within(from, to time.Time) bool {
+// hasAlertsIn tells whether a group has alerts in a time. One without an end also takes what has arrived in it, from a site that was cut off or whose clock is wrong.
+func (g *Group) hasAlertsIn(from, to time.Time) bool {
 	if to.IsZero() {
 		return !later(g.Last, g.Received).Before(from)
 	}

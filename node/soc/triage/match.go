@@ -15,7 +15,7 @@ import (
 type matcher struct {
 	me     Person
 	filter *Filter
-	words  []word
+	words  []termMatcher
 	bucket func(*Group) bool // nil: any
 	source netip.Prefix      // zero: any
 	target netip.Prefix
@@ -24,7 +24,7 @@ type matcher struct {
 }
 
 func newMatcher(me Person, f *Filter) (m *matcher, err error) {
-	m = &matcher{me: me, filter: f, words: parseWords(f.Text), facets: newFacets(f)}
+	m = &matcher{me: me, filter: f, words: parseTerms(f.Text), facets: newFacets(f)}
 	if m.source, err = parseNetwork("source", f.Source); err != nil {
 		return m, err
 	}
@@ -32,7 +32,7 @@ func newMatcher(me Person, f *Filter) (m *matcher, err error) {
 		return m, err
 	}
 	if f.Bucket != "" {
-		m.bucket, err = inBucket(f.Bucket)
+		m.bucket, err = bucketPredicate(f.Bucket)
 	}
 	return m, err
 }
@@ -57,30 +57,30 @@ func inNetwork(network netip.Prefix, address string) bool {
 	return err == nil && network.Contains(a)
 }
 
-// matching returns the groups that pass, and shows each to passed while it is in the processor's cache. It overwrites what it is given.
-func (d *Service) matching(m *matcher, groups []*Group, now time.Time, passed func(*Group)) ([]row, error) {
+// filterGroups returns the groups that pass, and shows each to passed while it is in the processor's cache. It overwrites what it is given.
+func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onMatch func(*Group)) ([]row, error) {
 	f := m.filter
-	systemOf := d.systemFinder()
+	systemOf := svc.systemFinder()
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
 		return g.Count < f.MinCount || !inNetwork(m.source, g.Source) || !inNetwork(m.target, g.Target) ||
-			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) || !m.says(g) || f.System != "" && systemOf(g) != f.System
+			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) || !m.matchesText(g) || f.System != "" && systemOf(g) != f.System
 	})
-	standings, err := d.standingsOf(groups)
+	statuses, err := svc.statusesOf(groups)
 	if err != nil {
 		return nil, err
 	}
 	rows := make([]row, 0, len(groups))
 	for i, g := range groups {
-		s := standings[i].at(now, g)
+		s := statuses[i].current(now, g)
 		if (!f.Mine || s.Holder != nil && s.Holder.covers(m.me)) && m.facets.count(g, s.State) {
-			rows = append(rows, row{g, standings[i], s.State})
-			passed(g)
+			rows = append(rows, row{g, statuses[i], s.State})
+			onMatch(g)
 		}
 	}
 	return rows, nil
 }
 
-func (m *matcher) says(g *Group) bool {
+func (m *matcher) matchesText(g *Group) bool {
 	if len(m.words) == 0 {
 		return true
 	}
@@ -88,7 +88,7 @@ func (m *matcher) says(g *Group) bool {
 	for _, s := range [...]string{g.Msg, g.TitleZH, g.Rule, g.Source, g.Target, g.Indicator, g.Entity, g.Asset, g.AttackerAsset} {
 		m.text = append(appendLower(m.text, s), ' ')
 	}
-	return !slices.ContainsFunc(m.words, func(has word) bool { return !has(g, m.text) })
+	return !slices.ContainsFunc(m.words, func(has termMatcher) bool { return !has(g, m.text) })
 }
 
 // appendLower allocates nothing for ASCII, which most texts are.
@@ -109,10 +109,10 @@ func appendLower(b []byte, s string) []byte {
 type facets [10]facet
 
 type facet struct {
-	name   string
-	chosen []string
-	common []Tally // the first few values: most facets have no more, and comparing is quicker than hashing
-	counts map[string]int
+	name     string
+	selected []string
+	common   []Tally // the first few values: most facets have no more, and comparing is quicker than hashing
+	counts   map[string]int
 }
 
 const commonMax = 8
@@ -133,16 +133,16 @@ func (f *facet) add(value string) {
 
 func newFacets(f *Filter) *facets {
 	all := &facets{
-		{name: "level", chosen: f.Levels},
-		{name: "state", chosen: f.States},
-		{name: "kind", chosen: f.Kinds},
-		{name: "site", chosen: f.Sites},
-		{name: "zone", chosen: f.Zones},
-		{name: "threat", chosen: f.Threats},
-		{name: "cause", chosen: f.Causes},
-		{name: "device", chosen: f.Devices},
-		{name: "watch", chosen: f.Watches},
-		{name: "outcome", chosen: f.Outcomes},
+		{name: "level", selected: f.Levels},
+		{name: "state", selected: f.States},
+		{name: "kind", selected: f.Kinds},
+		{name: "site", selected: f.Sites},
+		{name: "zone", selected: f.Zones},
+		{name: "threat", selected: f.Threats},
+		{name: "cause", selected: f.Causes},
+		{name: "device", selected: f.Devices},
+		{name: "watch", selected: f.Watches},
+		{name: "outcome", selected: f.Outcomes},
 	}
 	for i := range all {
 		all[i].counts = map[string]int{}
@@ -155,7 +155,7 @@ func (f *facets) count(g *Group, state State) bool {
 	values := [...]string{strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone, g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome)}
 	failed := -1
 	for i, v := range values {
-		if len(f[i].chosen) > 0 && !slices.Contains(f[i].chosen, v) {
+		if len(f[i].selected) > 0 && !slices.Contains(f[i].selected, v) {
 			if failed >= 0 {
 				return false
 			}

@@ -35,65 +35,65 @@ type Publisher interface {
 type Orders struct {
 	Log       *acts.Log
 	Publisher Publisher
-	Leads     func() bool // only the node that leads issues
+	IsLeader  func() bool // only the node that leads issues
 
-	read     uint64
-	stale    map[ID]bool
-	standing map[ID][]Act
-	issued   map[Document]string
-	compared time.Time          // when issued was read; zero: it is not to be believed
-	judged   int64              // what the clock said when orders were last let run out
-	chart    *topology.Document // by which they were chosen
+	logPosition     uint64
+	stale           map[ID]bool
+	active          map[ID][]Act
+	issued          map[Document]string
+	issuedReadAt    time.Time          // when issued was read; zero: it is not to be believed
+	lastExpiryCheck int64              // what the clock said when orders were last let run out
+	tree            *topology.Document // by which they were chosen
 }
 
-// ordersEvery is how soon it is noticed that an order has run out, that this node leads, or that issuing can be tried again.
-const ordersEvery = 5 * time.Second
+// ordersPollInterval is how soon it is noticed that an order has run out, that this node leads, or that issuing can be tried again.
+const ordersPollInterval = 5 * time.Second
 
-// compareEvery is how soon it is noticed that a site below holds other orders than this one has issued.
-const compareEvery = time.Minute
+// compareInterval is how soon it is noticed that a site below holds other orders than this one has issued.
+const compareInterval = time.Minute
 
 const documentHead = "# Written from what people have decided about alerts. Change it there, not here.\n"
 
 // Run keeps the documents current until ctx ends.
 func (o *Orders) Run(ctx context.Context) error {
-	o.read, o.stale, o.standing, o.issued = 0, map[ID]bool{}, map[ID][]Act{}, map[Document]string{}
-	o.compared = time.Time{}
+	o.logPosition, o.stale, o.active, o.issued = 0, map[ID]bool{}, map[ID][]Act{}, map[Document]string{}
+	o.issuedReadAt = time.Time{}
 	for {
 		changed := o.Log.Ledger.Watch()
-		if !o.Leads() {
-			o.compared = time.Time{}
+		if !o.IsLeader() {
+			o.issuedReadAt = time.Time{}
 		} else if err := o.publish(ctx); err != nil && ctx.Err() == nil {
-			o.compared = time.Time{}
+			o.issuedReadAt = time.Time{}
 			o.Log.Logger.Warn("blocks and suppressions wait to be issued", "error", err)
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
-		case <-time.After(ordersEvery):
+		case <-time.After(ordersPollInterval):
 		}
 	}
 }
 
 func (o *Orders) publish(ctx context.Context) error {
-	if time.Since(o.compared) > compareEvery {
+	if time.Since(o.issuedReadAt) > compareInterval {
 		issued, err := o.Publisher.Issued(ctx)
 		if err != nil {
 			return err
 		}
 		maps.Copy(o.issued, issued) // those for a site that has left the tree are known from here alone
-		o.compared = time.Now()
+		o.issuedReadAt = time.Now()
 	}
-	if err := o.follow(); err != nil {
+	if err := o.refreshActive(); err != nil {
 		return err
 	}
 	lines := map[Document][]string{}
 	for d := range o.issued {
-		if o.chart.Contains(o.Log.Site, d.Site) {
+		if o.tree.Contains(o.Log.Site, d.Site) {
 			lines[d] = nil
 		}
 	}
-	for id, list := range o.standing {
+	for id, list := range o.active {
 		for _, a := range list {
 			d, line := lineOf(id.asCase().Home, &a)
 			if line += " # " + string(id); d.Kind == policy.KindBlocklist {
@@ -114,38 +114,38 @@ func (o *Orders) publish(ctx context.Context) error {
 	return nil
 }
 
-// follow brings the orders that stand up to date.
-func (o *Orders) follow() (err error) {
+// refreshActive brings the orders that stand up to date.
+func (o *Orders) refreshActive() (err error) {
 	now := time.Now()
-	if now.Unix() < o.judged { // the clock was ahead: what seemed to have run out may stand
-		o.read = 0
+	if now.Unix() < o.lastExpiryCheck { // the clock was ahead: what seemed to have run out may stand
+		o.logPosition = 0
 	}
-	if chart := o.Log.Tree.Document(); chart != o.chart {
-		o.chart, o.read = chart, 0
+	if tree := o.Log.Tree.Document(); tree != o.tree {
+		o.tree, o.logPosition = tree, 0
 	}
-	o.judged = now.Unix()
-	if o.read, err = o.Log.Changes(o.read, func(c acts.Case, origin identity.Site) {
+	o.lastExpiryCheck = now.Unix()
+	if o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {
 		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) { // sites below neither give nor undo this site's orders
 			o.stale[idOf(c)] = true
 		}
 	}); err != nil {
 		return err
 	}
-	void := func(a Act) bool { // a city carries on the orders of the one from which it has taken a county over
+	isInactive := func(a Act) bool { // a city carries on the orders of the one from which it has taken a county over
 		return a.Order == nil || a.Undone || len(a.By.Site.Prefix()) != len(o.Log.Site.Prefix()) || !a.Order.Until.After(now)
 	}
-	for id, list := range o.standing {
-		o.standing[id] = slices.DeleteFunc(list, void)
+	for id, list := range o.active {
+		o.active[id] = slices.DeleteFunc(list, isInactive)
 	}
 	for id := range o.stale {
 		read, err := o.Log.Read(id.asCase())
 		if err != nil {
 			return err
 		}
-		o.standing[id] = slices.DeleteFunc(derive(read[0]).acts, void)
+		o.active[id] = slices.DeleteFunc(deriveHistory(read[0]).acts, isInactive)
 		delete(o.stale, id)
 	}
-	maps.DeleteFunc(o.standing, func(id ID, list []Act) bool { return len(list) == 0 || !o.chart.Contains(o.Log.Site, id.asCase().Home) })
+	maps.DeleteFunc(o.active, func(id ID, list []Act) bool { return len(list) == 0 || !o.tree.Contains(o.Log.Site, id.asCase().Home) })
 	return nil
 }
 

@@ -9,24 +9,24 @@ import (
 	"strings"
 )
 
-// top keeps the first items of those it is offered, without sorting them all.
-type top[T any] struct {
+// topN keeps the first items of those it is offered, without sorting them all.
+type topN[T any] struct {
 	compare func(a, b *T) int
 	limit   int
 	items   []T
 	more    bool // some were left out, and the first limit items are in order
 }
 
-func (t *top[T]) offer(item T) {
+func (t *topN[T]) offer(item T) {
 	t.items = append(t.items, item)
 	if n := len(t.items) - 1; t.more && t.compare(&t.items[n], &t.items[t.limit-1]) > 0 {
 		t.items = t.items[:n]
 	} else if n >= 2*t.limit {
-		t.cut()
+		t.trim()
 	}
 }
 
-func (t *top[T]) cut() {
+func (t *topN[T]) trim() {
 	var x, y T // one pair for all calls: what compare is given escapes
 	slices.SortFunc(t.items, func(a, b T) int {
 		x, y = a, b
@@ -43,27 +43,27 @@ const pageGroupsMax = 10_000
 // page is the rows or buckets that follow a position. It goes by values and not by offsets, so what arrives between two pages shifts nothing.
 type page[T any] struct {
 	order *order
-	top   top[placed[T]]
+	top   topN[positioned[T]]
 }
 
-type placed[T any] struct {
+type positioned[T any] struct {
 	position
 	item T
 }
 
 func newPage[T any](o *order, limit int) *page[T] {
-	return &page[T]{o, top[placed[T]]{limit: max(limit, 1), compare: func(a, b *placed[T]) int { return o.compare(&a.position, &b.position) }}}
+	return &page[T]{o, topN[positioned[T]]{limit: max(limit, 1), compare: func(a, b *positioned[T]) int { return o.compare(&a.position, &b.position) }}}
 }
 
 func (p *page[T]) offer(at position, item T) {
 	if p.order.after == nil || p.order.compare(&at, p.order.after) > 0 {
-		p.top.offer(placed[T]{at, item})
+		p.top.offer(positioned[T]{at, item})
 	}
 }
 
-// close returns the page, and the cursor of the next one unless it is the last. size tells how many groups an item carries.
-func (p *page[T]) close(size func(T) int) (items []T, next string) {
-	p.top.cut()
+// finish returns the page, and the cursor of the next one unless it is the last. size tells how many groups an item carries.
+func (p *page[T]) finish(size func(T) int) (items []T, next string) {
+	p.top.trim()
 	groups := 0
 	for _, it := range p.top.items {
 		if groups += size(it.item); groups > max(pageGroupsMax, p.top.limit) {
@@ -77,11 +77,11 @@ func (p *page[T]) close(size func(T) int) (items []T, next string) {
 	return items, next
 }
 
-// plainOrder is the name of the order of a list without parameters, whose cursors are TIME.ID.
-const plainOrder = "-time-desc"
+// defaultOrder is the name of the order of a list without parameters, whose cursors are TIME.ID.
+const defaultOrder = "-time-desc"
 
 func (o *order) cursor(p *position) string {
-	if o.name == plainOrder {
+	if o.name == defaultOrder {
 		return fmt.Sprintf("%d.%s", p.at, p.id)
 	}
 	b, _ := binary.Append(nil, binary.BigEndian, cursorHead{p.missing, p.high, p.low, p.at, uint16(len(p.text))}) // it has a fixed size
@@ -100,12 +100,12 @@ var errCursor = fmt.Errorf("%w: after is not the \"next\" of a page", ErrInvalid
 
 func (o *order) readCursor(cursor string) (*position, error) {
 	head, rest, _ := strings.Cut(cursor, ".")
-	if o.name == plainOrder {
+	if o.name == defaultOrder {
 		at, err := strconv.ParseInt(head, 10, 64)
 		if err != nil {
 			return nil, errCursor
 		}
-		return &position{sortKey: number(at), at: at, id: rest}, nil
+		return &position{sortKey: numberKey(at), at: at, id: rest}, nil
 	}
 	b, err := base64.RawURLEncoding.DecodeString(rest)
 	if err != nil || head != o.name {

@@ -17,7 +17,7 @@ func TestEachKindOfThreatCountsWhatItsFilterLists(t *testing.T) {
 		{Detector: "sigma", Class: "windows security", Stage: "access", Techniques: "T1110.003"},
 	} {
 		for i := range n + 1 {
-			o.raiseFrom(fmt.Sprint("192.0.2.", i), Group{Likeness: Likeness{Detector: signs.Detector}, Buckets: category.Of(signs)})
+			o.raiseFrom(fmt.Sprint("192.0.2.", i), Group{GroupKey: GroupKey{Detector: signs.Detector}, Buckets: category.Of(signs)})
 		}
 	}
 	all := must(o.List(t.Context(), chen, Filter{Limit: 100}))

@@ -25,8 +25,8 @@ func (g *Group) OwnHost() string {
 	return g.Victim
 }
 
-// sides says the roles as correlate does.
-func (g *Group) sides() correlate.Roles {
+// correlateRoles says the roles as correlate does.
+func (g *Group) correlateRoles() correlate.Roles {
 	side := func(address string) alert.Side {
 		switch address {
 		case "":
@@ -39,8 +39,8 @@ func (g *Group) sides() correlate.Roles {
 	return correlate.Roles{Attacker: side(g.Attacker), Victim: side(g.Victim), Outcome: g.Outcome}
 }
 
-// followSpan is how long after an attempt a success between the same two is taken for its result.
-const followSpan = 10 * time.Minute
+// followUpWindow is how long after an attempt a success between the same two is taken for its result.
+const followUpWindow = 10 * time.Minute
 
 // pair is an attacker and a victim at one site.
 type pair struct {
@@ -50,22 +50,22 @@ type pair struct {
 
 func (g *Group) pair() pair { return pair{g.Origin, g.Attacker, g.Victim} }
 
-// undecided tells that what follows may still show that a group has succeeded. A scan succeeds in nothing, and a honeypot is never compromised.
-func (g *Group) undecided() bool {
+// canStillSucceed tells that what follows may still show that a group has succeeded. A scan succeeds in nothing, and a honeypot is never compromised.
+func (g *Group) canStillSucceed() bool {
 	return g.Outcome == alert.OutcomeAttempt && g.Attacker != "" && g.Victim != "" && g.Stage != correlate.Reconnaissance && g.Detector != "decoy"
 }
 
-// proves tells that a group shows its attacker to have got in: it says so, or the victim calls back. A listed address is contacted for many reasons.
-func (g *Group) proves() bool {
+// provesCompromise tells that a group shows its attacker to have got in: it says so, or the victim calls back. A listed address is contacted for many reasons.
+func (g *Group) provesCompromise() bool {
 	callsBack := g.Stage == correlate.Control && g.Victim == g.Source && g.Detector != alert.Intel
 	return g.Attacker != "" && g.Victim != "" && (g.Outcome == alert.OutcomeSucceeded || callsBack)
 }
 
-// followedBy returns the group as the earliest of the proofs that follow it leaves it. Groups are shared among readers, so it changes none.
-func (g *Group) followedBy(proofs []*Group) *Group {
+// withOutcomeFrom returns the group as the earliest of the proofs that follow it leaves it. Groups are shared among readers, so it changes none.
+func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 	var found *Group
 	for _, p := range proofs {
-		if p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followSpan && (found == nil || p.First.Before(found.First)) {
+		if p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow && (found == nil || p.First.Before(found.First)) {
 			found = p
 		}
 	}
@@ -80,18 +80,18 @@ func (g *Group) followedBy(proofs []*Group) *Group {
 // proofsMax bounds the proofs of one pair that are looked at.
 const proofsMax = 64
 
-// followUp raises, in place, the outcome of the attempts that a success follows. What somebody has marked false proves nothing.
-func (d *Service) followUp(groups, among []*Group) error {
+// upgradeOutcomes raises, in place, the outcome of the attempts that a success follows. What somebody has marked false proves nothing.
+func (svc *Service) upgradeOutcomes(groups, among []*Group) error {
 	var candidates []*Group
 	for _, g := range among {
-		if g.proves() {
+		if g.provesCompromise() {
 			candidates = append(candidates, g)
 		}
 	}
 	if len(candidates) == 0 {
 		return nil
 	}
-	standings, err := d.standingsOf(candidates)
+	standings, err := svc.statusesOf(candidates)
 	if err != nil {
 		return err
 	}
@@ -102,15 +102,15 @@ func (d *Service) followUp(groups, among []*Group) error {
 		}
 	}
 	for i, g := range groups {
-		if g.undecided() {
-			groups[i] = g.followedBy(proofs[g.pair()])
+		if g.canStillSucceed() {
+			groups[i] = g.withOutcomeFrom(proofs[g.pair()])
 		}
 	}
 	return nil
 }
 
-// around returns groups among which are those that may follow one.
-func (d *Service) around(ctx context.Context, g *Group) ([]*Group, error) {
-	groups, _, err := d.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followSpan))
+// possibleProofs returns groups among which are those that may follow one.
+func (svc *Service) possibleProofs(ctx context.Context, g *Group) ([]*Group, error) {
+	groups, _, err := svc.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followUpWindow))
 	return slices.DeleteFunc(groups, func(other *Group) bool { return other.pair() != g.pair() }), err
 }

@@ -65,9 +65,9 @@ func TestWhatEachColumnSortsBy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newOffice(t)
 		for _, g := range []Group{
-			{Likeness: Likeness{Rule: "10"}, Msg: "ET SCAN alpha", TitleZH: "z", Level: 3, Count: 9, Asset: "b", Roles: Roles{Attacker: "10.0.0.10", Victim: "2001:db8::1", Outcome: alert.OutcomeFailed}},
-			{Likeness: Likeness{Rule: "9"}, Msg: "ET EXPLOIT Beta", Level: 1, Count: 10, Asset: "a", Roles: Roles{Attacker: "10.0.0.9", Victim: portal, Outcome: alert.OutcomeSucceeded}},
-			{Likeness: Likeness{Rule: "named", Source: "1.1.1.1"}, Msg: "charlie", Level: 2, Count: 1},
+			{GroupKey: GroupKey{Rule: "10"}, Msg: "ET SCAN alpha", TitleZH: "z", Level: 3, Count: 9, Asset: "b", Roles: Roles{Attacker: "10.0.0.10", Victim: "2001:db8::1", Outcome: alert.OutcomeFailed}},
+			{GroupKey: GroupKey{Rule: "9"}, Msg: "ET EXPLOIT Beta", Level: 1, Count: 10, Asset: "a", Roles: Roles{Attacker: "10.0.0.9", Victim: portal, Outcome: alert.OutcomeSucceeded}},
+			{GroupKey: GroupKey{Rule: "named", Source: "1.1.1.1"}, Msg: "charlie", Level: 2, Count: 1},
 		} {
 			<-time.After(time.Second)
 			g.Origin, g.First, g.Last = county, time.Now(), time.Now()
@@ -92,7 +92,7 @@ func (o *office) scatter(random *rand.Rand, n int) {
 		at := time.Now().Add(-time.Duration(random.IntN(3)) * time.Second)
 		g := Group{
 			Origin: identity.Site(pick(county, sibling)), Level: 1 + random.IntN(4), Count: 1 + random.Uint64N(3), First: at, Last: at, Packet: at, SourcePort: 4000,
-			Likeness: Likeness{Detector: "signature", Rule: fmt.Sprint(len(o.alerts) % 97), Source: pick(stranger, "10.0.0.9", "2001:db8::1"), Target: fmt.Sprint("10.0.0.", len(o.alerts)/97)},
+			GroupKey: GroupKey{Detector: "signature", Rule: fmt.Sprint(len(o.alerts) % 97), Source: pick(stranger, "10.0.0.9", "2001:db8::1"), Target: fmt.Sprint("10.0.0.", len(o.alerts)/97)},
 			Msg:      pick("ET INFO a.b", "b", "\xff:", "标题"), Asset: pick("", "portal", "a:b"),
 		}
 		g.Roles = Roles{Attacker: pick("", g.Source), Victim: pick("", g.Target), Outcome: alert.Outcome(pick("", "failed", "attempt"))}
@@ -224,19 +224,19 @@ func TestTheAuditNamesWhatIsBlocked(t *testing.T) {
 	blocked := must(o.Decide(ctx, chen, Decision{Verb: Block, Groups: []ID{o.request("1", 1, 1, ""), o.request("2", 1, 1, "")}})).Done
 	undone := must(o.Undo(ctx, chen, blocked)).Done
 	var many []Receipt
-	for i := range auditedMax + 2 {
+	for i := range maxAuditedAddresses + 2 {
 		many = append(many, Receipt{Address: fmt.Sprint("192.0.2.", i)})
 	}
-	got := []string{audited(Block, blocked), audited(Undo, undone), audited(Take, []Receipt{{}})}
-	if want := []string{"block " + stranger, "undo " + stranger, "take"}; !slices.Equal(got, want) || !strings.HasSuffix(audited(Block, many), " 192.0.2.19 +2") {
-		t.Error(got, audited(Block, many))
+	got := []string{auditText(Block, blocked), auditText(Undo, undone), auditText(Take, []Receipt{{}})}
+	if want := []string{"block " + stranger, "undo " + stranger, "take"}; !slices.Equal(got, want) || !strings.HasSuffix(auditText(Block, many), " 192.0.2.19 +2") {
+		t.Error(got, auditText(Block, many))
 	}
 }
 
 // A cursor that is read is written again as one that means the same.
 func FuzzCursor(f *testing.F) {
 	o := must(newOrder(&Query{Sort: "title"}, nil))
-	f.Add(o.cursor(&position{text("a.b"), -1, "id"}))
+	f.Add(o.cursor(&position{textKey("a.b"), -1, "id"}))
 	f.Add(o.name + ".AAAA")
 	f.Fuzz(func(t *testing.T, cursor string) {
 		if p, err := o.readCursor(cursor); err == nil && *must(o.readCursor(o.cursor(p))) != *p {
@@ -247,7 +247,7 @@ func FuzzCursor(f *testing.F) {
 
 func TestAGroupDoesNotInheritTheStandingOfItsPlace(t *testing.T) {
 	o, ctx := newOffice(t), t.Context()
-	o.recent.most = 10
+	o.recent.maxGroups = 10
 	taken := map[ID]bool{}
 	for i := range 60 {
 		if id := o.raise(county, 1, fmt.Sprint(i%25)); i%3 == 0 && len(must(o.Decide(ctx, chen, Decision{Verb: Take, Groups: []ID{id}})).Done) > 0 {

@@ -76,30 +76,30 @@ func (g *Group) tool(byTitle map[string]string) string {
 }
 
 // Similar finds the groups of other sources that resemble one, among those in memory: each is looked at twice, and none is compared with any but that one.
-func (d *Service) Similar(ctx context.Context, id ID) (Similar, error) {
-	g, err := d.find(ctx, id)
+func (svc *Service) Similar(ctx context.Context, id ID) (Similar, error) {
+	g, err := svc.find(ctx, id)
 	if err != nil {
 		return Similar{}, err
 	}
-	all, _, err := d.recent.all(ctx)
+	all, _, err := svc.recent.all(ctx)
 	if err != nil {
 		return Similar{}, err
 	}
-	standings, err := d.standingsOf(all)
+	statuses, err := svc.statusesOf(all)
 	if err != nil {
 		return Similar{}, err
 	}
 	now, rows := time.Now(), make([]row, 0, len(all))
 	for i, other := range all {
-		if state := standings[i].at(now, other).State; state != StateFalse {
-			rows = append(rows, row{group: other, standing: standings[i], state: state})
+		if state := statuses[i].current(now, other).State; state != StateFalse {
+			rows = append(rows, row{group: other, status: statuses[i], state: state})
 		}
 	}
-	best := resembling(g, rows)
+	best := bestMatches(g, rows)
 	out := Similar{Groups: []SimilarGroup{}, Sources: len(best)}
 	for _, r := range best[:min(len(best), similarMax)] {
 		found := SimilarGroup{Group: *r.group, Source: r.group.actor().name, Reason: r.reason, Similarity: r.similarity, Tool: r.tool}
-		found.Group.Standing = r.standing.at(now, r.group)
+		found.Group.Status = r.status.current(now, r.group)
 		out.Groups = append(out.Groups, found)
 	}
 	return out, nil
@@ -111,15 +111,15 @@ type resemblance struct {
 	similarity   int
 }
 
-func (a resemblance) compare(b resemblance) int {
+func (r resemblance) compare(b resemblance) int {
 	reasons := []string{ByPayload, ByTool, ByRules}
 	return cmp.Or(
-		slices.Index(reasons, a.reason)-slices.Index(reasons, b.reason), b.similarity-a.similarity, b.group.Last.Compare(a.group.Last), cmp.Compare(a.group.ID, b.group.ID),
+		slices.Index(reasons, r.reason)-slices.Index(reasons, b.reason), b.similarity-r.similarity, b.group.Last.Compare(r.group.Last), cmp.Compare(r.group.ID, b.group.ID),
 	)
 }
 
-// resembling returns the best of each other actor, the best first.
-func resembling(g *Group, rows []row) []resemblance {
+// bestMatches returns the best of each other actor, the best first.
+func bestMatches(g *Group, rows []row) []resemblance {
 	me, byTitle, best := g.actor(), map[string]string{}, map[actor]resemblance{}
 	tool, byRules := g.tool(byTitle), ruleOverlaps(me, rows)
 	var payload, theirs correlate.Sketch

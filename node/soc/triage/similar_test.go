@@ -11,17 +11,17 @@ import (
 func (o *office) raiseFrom(source string, g Group) ID {
 	g.Origin, g.Source, g.Target, g.Level, g.Count, g.First, g.Last = county, source, "10.0.0.80", 3, 1, time.Now(), time.Now()
 	o.alerts = append(o.alerts, g)
-	return g.Identify()
+	return g.ComputeID()
 }
 
 func TestSimilarPayloadsAndToolsRelateSources(t *testing.T) {
 	o := newOffice(t)
 	web := func(source, payload string) ID {
-		return o.raiseFrom(source, Group{Likeness: Likeness{Detector: "web", Rule: "web-command-injection"}, Payload: payload})
+		return o.raiseFrom(source, Group{GroupKey: GroupKey{Detector: "web", Rule: "web-command-injection"}, Payload: payload})
 	}
 	signatures := func(source, title string, rules ...int) (id ID) {
 		for _, rule := range rules {
-			id = o.raiseFrom(source, Group{Likeness: Likeness{Detector: "signature", Rule: fmt.Sprint(rule)}, Msg: title})
+			id = o.raiseFrom(source, Group{GroupKey: GroupKey{Detector: "signature", Rule: fmt.Sprint(rule)}, Msg: title})
 		}
 		return id
 	}
@@ -47,8 +47,8 @@ func TestSimilarPayloadsAndToolsRelateSources(t *testing.T) {
 	signatures("192.0.2.2", "Probe", 11, 12, 13, 14)
 	signatures("192.0.2.3", "Probe", 12, 13)
 	signatures("192.0.2.4", "Probe", 11, 12, 13, 20, 21, 22, 23, 24, 25)
-	file := o.raiseFrom("192.0.2.5", Group{Likeness: Likeness{Detector: "yara", Indicator: "yara:Shell"}})
-	o.raiseFrom("192.0.2.6", Group{Likeness: Likeness{Detector: "yara", Indicator: "yara:Shell"}})
+	file := o.raiseFrom("192.0.2.5", Group{GroupKey: GroupKey{Detector: "yara", Indicator: "yara:Shell"}})
+	o.raiseFrom("192.0.2.6", Group{GroupKey: GroupKey{Detector: "yara", Indicator: "yara:Shell"}})
 
 	similar(dropper, "198.51.100.3 payload", "198.51.100.2 payload")
 	similar(alone)

@@ -16,18 +16,18 @@ import (
 	"fengsui/node/soc/triage/guidance"
 )
 
-// Clocks says of the sites whose clock is off how far it is ahead of this site's.
-type Clocks map[identity.Site]time.Duration
+// ClockOffsets says of the sites whose clock is off how far it is ahead of this site's.
+type ClockOffsets map[identity.Site]time.Duration
 
-func (d *Service) clocks() Clocks {
-	if d.cfg.Clocks == nil {
+func (svc *Service) clockOffsets() ClockOffsets {
+	if svc.cfg.Clocks == nil {
 		return nil
 	}
-	return d.cfg.Clocks()
+	return svc.cfg.Clocks()
 }
 
-// last is when a group had its newest alert by this site's clock, which cannot have been after that arrived.
-func (c Clocks) last(g *Group) int64 {
+// lastAlertTime is when a group had its newest alert by this site's clock, which cannot have been after that arrived.
+func (c ClockOffsets) lastAlertTime(g *Group) int64 {
 	at := g.Last.UnixNano() - int64(c[g.Origin])
 	if !g.Received.IsZero() {
 		return min(at, g.Received.UnixNano())
@@ -42,12 +42,12 @@ type sortKey struct {
 	text      string
 }
 
-func number(n int64) sortKey { return sortKey{high: uint64(n) ^ 1<<63} }
+func numberKey(n int64) sortKey { return sortKey{high: uint64(n) ^ 1<<63} }
 
-func text(s string) sortKey { return sortKey{missing: s == "", text: s} }
+func textKey(s string) sortKey { return sortKey{missing: s == "", text: s} }
 
-// address sorts addresses by their numbers, and names after them.
-func address(s string) sortKey {
+// addressKey sorts addresses by their numbers, and names after them.
+func addressKey(s string) sortKey {
 	if s == "" {
 		return sortKey{missing: true}
 	}
@@ -59,9 +59,9 @@ func address(s string) sortKey {
 	return sortKey{high: binary.BigEndian.Uint64(b[:8]), low: binary.BigEndian.Uint64(b[8:])}
 }
 
-func level(l int) sortKey { return number(-int64(l)) }
+func levelKey(l int) sortKey { return numberKey(-int64(l)) }
 
-func outcome(o alert.Outcome) sortKey {
+func outcomeKey(o alert.Outcome) sortKey {
 	rank := slices.Index([]alert.Outcome{alert.OutcomeFailed, alert.OutcomeAttempt, alert.OutcomeSucceeded}, o)
 	return sortKey{missing: rank < 0, high: uint64(rank + 1)}
 }
@@ -75,22 +75,22 @@ type position struct {
 
 // order is how one query sorts, and where its page begins.
 type order struct {
-	name       string
-	by, sort   string
-	descending bool
-	ahead      Clocks
-	after      *position // nil: the first page
+	name         string
+	by, sort     string
+	descending   bool
+	clockOffsets ClockOffsets
+	after        *position // nil: the first page
 }
 
 var (
-	rowSorts    = []string{"time", "level", "count", "outcome", "title", "title_zh", "rule", "attacker", "victim", "asset", "site", "state"}
-	bucketSorts = []string{"time", "level", "count", "outcome", "name", "name_zh", "groups", "open"}
-	mostFirst   = []string{"time", "level", "count", "outcome", "groups", "open"}
-	stateOrder  = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalse}
+	rowSorts            = []string{"time", "level", "count", "outcome", "title", "title_zh", "rule", "attacker", "victim", "asset", "site", "state"}
+	bucketSorts         = []string{"time", "level", "count", "outcome", "name", "name_zh", "groups", "open"}
+	descendingByDefault = []string{"time", "level", "count", "outcome", "groups", "open"}
+	stateOrder          = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalse}
 )
 
-func newOrder(q *Query, ahead Clocks) (o *order, err error) {
-	o = &order{by: q.By, sort: cmp.Or(q.Sort, "time"), ahead: ahead}
+func newOrder(q *Query, ahead ClockOffsets) (o *order, err error) {
+	o = &order{by: q.By, sort: cmp.Or(q.Sort, "time"), clockOffsets: ahead}
 	sorts := rowSorts
 	if q.By != "" {
 		sorts, o.sort = bucketSorts, cmp.Or(q.Sort, "level")
@@ -103,7 +103,7 @@ func newOrder(q *Query, ahead Clocks) (o *order, err error) {
 	case !slices.Contains(sorts, o.sort):
 		return nil, fmt.Errorf("%w: this list sorts by one of %s", ErrInvalid, strings.Join(sorts, ", "))
 	}
-	o.descending = q.Order == "desc" || q.Order == "" && slices.Contains(mostFirst, o.sort)
+	o.descending = q.Order == "desc" || q.Order == "" && slices.Contains(descendingByDefault, o.sort)
 	if o.name = q.By + "-" + o.sort + "-asc"; o.descending {
 		o.name = q.By + "-" + o.sort + "-desc"
 	}
@@ -132,19 +132,19 @@ func (o *order) compare(a, b *position) int {
 	return strings.Compare(a.id, b.id)
 }
 
-// keys is what sorting and folding need of a group's newest alert. It is worked out once, and not for each list.
-type keys struct {
+// derivedKeys is what sorting and folding need of a group's newest alert. It is worked out once, and not for each list.
+type derivedKeys struct {
 	title, titleZH string // as the list shows them: without the vendor's prefix, whatever their case
 	specificity    int
 	connection     uint64 // a hash
 }
 
-func keysOf(g *Group) keys {
+func keysOf(g *Group) derivedKeys {
 	name := func(title string) string {
 		_, name := guidance.SplitTitle(title)
 		return unique.Make(strings.ToLower(name)).Value()
 	}
-	k := keys{title: name(g.Msg), specificity: g.specificity(), connection: g.connectionHash()}
+	k := derivedKeys{title: name(g.Msg), specificity: g.specificity(), connection: g.connectionHash()}
 	if k.titleZH = k.title; g.TitleZH != "" {
 		k.titleZH = name(g.TitleZH)
 	}
@@ -153,44 +153,44 @@ func keysOf(g *Group) keys {
 
 func (g *Group) title(chinese bool) sortKey {
 	if chinese {
-		return text(g.keys.titleZH)
+		return textKey(g.keys.titleZH)
 	}
-	return text(g.keys.title)
+	return textKey(g.keys.title)
 }
 
-// ofLine places a row by its first group, and by the gravest outcome of all.
-func (o *order) ofLine(line []row) position {
+// rowPosition places a row by its first group, and by the gravest outcome of all.
+func (o *order) rowPosition(line []row) position {
 	g := line[0].group
-	p := position{at: o.ahead.last(g), id: string(g.ID)}
+	p := position{at: o.clockOffsets.lastAlertTime(g), id: string(g.ID)}
 	switch o.sort {
 	case "time":
-		p.sortKey = number(p.at)
+		p.sortKey = numberKey(p.at)
 	case "level":
-		p.sortKey = level(g.Level)
+		p.sortKey = levelKey(g.Level)
 	case "count":
 		p.high = g.Count
 	case "outcome":
-		gravest := g.Outcome
+		mostSevere := g.Outcome
 		for _, r := range line[1:] {
-			gravest = gravest.Graver(r.group.Outcome)
+			mostSevere = mostSevere.Graver(r.group.Outcome)
 		}
-		p.sortKey = outcome(gravest)
+		p.sortKey = outcomeKey(mostSevere)
 	case "title", "title_zh":
 		p.sortKey = g.title(o.sort == "title_zh")
 	case "rule":
 		p.sortKey = ruleKey(g)
 	case "attacker":
 		from, _ := g.Parties()
-		p.sortKey = address(from)
+		p.sortKey = addressKey(from)
 		p.missing = g.Attacker == ""
 	case "victim":
 		_, to := g.Parties()
-		p.sortKey = address(cmp.Or(to, g.Entity))
+		p.sortKey = addressKey(cmp.Or(to, g.Entity))
 		p.missing = g.victim() == ""
 	case "asset":
-		p.sortKey = text(g.Asset)
+		p.sortKey = textKey(g.Asset)
 	case "site":
-		p.sortKey = text(string(g.Origin))
+		p.sortKey = textKey(string(g.Origin))
 	case "state":
 		p.high = uint64(slices.Index(stateOrder, line[0].state))
 	}
@@ -205,13 +205,13 @@ func ruleKey(g *Group) sortKey {
 	return sortKey{missing: g.Rule == "", high: 1 << 32, text: g.Rule}
 }
 
-func (o *order) ofBucket(b *bucket) position {
+func (o *order) bucketPosition(b *bucket) position {
 	p := position{at: b.at, id: b.key.scope + ":" + b.key.value}
 	switch chinese := o.sort == "name_zh"; o.sort {
 	case "time":
-		p.sortKey = number(b.at)
+		p.sortKey = numberKey(b.at)
 	case "level": // of one level, the largest first
-		p.sortKey = level(b.level)
+		p.sortKey = levelKey(b.level)
 		p.low = uint64(b.groups)
 	case "count":
 		p.high = b.alerts
@@ -220,15 +220,15 @@ func (o *order) ofBucket(b *bucket) position {
 	case "open":
 		p.high = uint64(b.open)
 	case "outcome":
-		p.sortKey = outcome(b.outcome)
+		p.sortKey = outcomeKey(b.outcome)
 	default:
 		switch o.by {
 		case "rule":
 			p.sortKey = b.newest.group.title(chinese)
 		case "asset":
-			p.sortKey = text(b.key.value)
+			p.sortKey = textKey(b.key.value)
 		default:
-			p.sortKey = address(b.key.value)
+			p.sortKey = addressKey(b.key.value)
 		}
 	}
 	return p

@@ -32,14 +32,14 @@ type SystemAlerts struct {
 }
 
 // systemFinder returns a function, for one goroutine, that names a group's business system: that of the site's own host, else of the target or the source.
-func (d *Service) systemFinder() func(*Group) string {
+func (svc *Service) systemFinder() func(*Group) string {
 	sites := map[identity.Site]func(netip.Addr) string{}
 	return func(g *Group) string {
-		if d.cfg.Systems == nil {
+		if svc.cfg.Systems == nil {
 			return NoSystem
 		}
 		if sites[g.Origin] == nil {
-			sites[g.Origin] = d.cfg.Systems(g.Origin)
+			sites[g.Origin] = svc.cfg.Systems(g.Origin)
 		}
 		for _, host := range [...]string{g.OwnHost(), g.Target, g.Source} {
 			if a, err := netip.ParseAddr(host); err == nil {
@@ -53,12 +53,12 @@ func (d *Service) systemFinder() func(*Group) string {
 }
 
 // BySystem counts all alerts that pass a filter, each under one business system. Systems of the same name at several sites are one.
-func (d *Service) BySystem(ctx context.Context, me Person, f Filter) (Distribution, error) {
+func (svc *Service) BySystem(ctx context.Context, me Person, f Filter) (Distribution, error) {
 	if f.After != "" {
 		return Distribution{}, errNoPages
 	}
-	rows, l, err := d.choose(ctx, me, &f, time.Now().UTC())
-	out, sums, systemOf := Distribution{Partial: l.Partial}, map[string]SystemAlerts{}, d.systemFinder()
+	rows, l, err := svc.selectRows(ctx, me, &f, time.Now().UTC())
+	out, sums, systemOf := Distribution{Partial: l.Partial}, map[string]SystemAlerts{}, svc.systemFinder()
 	for _, r := range rows {
 		name := systemOf(r.group)
 		s := cmp.Or(sums[name], SystemAlerts{System: name, Level: r.group.Level})

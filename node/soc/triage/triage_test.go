@@ -49,7 +49,7 @@ func newOffice(t testing.TB) *office {
 	o := &office{documents: map[Document]string{}}
 	o.Service = New(Config{
 		Log:    &acts.Log{Site: city, Ledger: table.Handle, Sealer: must(gmcrypto.NewSealer(make([]byte, 16))), Logger: slog.New(slog.DiscardHandler)},
-		Alerts: o, Settle: func(context.Context) {}, People: func() ([]Person, error) { return []Person{chen, lin}, nil },
+		Alerts: o, WaitApplied: func(context.Context) {}, People: func() ([]Person, error) { return []Person{chen, lin}, nil },
 		Blockable: func(_ identity.Site, address string) error { return policy.Blockable(address, nil) },
 	})
 	return o
@@ -57,9 +57,9 @@ func newOffice(t testing.TB) *office {
 
 func (o *office) raise(site identity.Site, level int, source string) ID {
 	now := time.Now()
-	g := Group{Origin: site, Likeness: Likeness{Detector: "signature", Rule: "7", Source: source, Target: "10.0.0.1"}, Level: level, Count: 1, First: now, Last: now, Received: now}
+	g := Group{Origin: site, GroupKey: GroupKey{Detector: "signature", Rule: "7", Source: source, Target: "10.0.0.1"}, Level: level, Count: 1, First: now, Last: now, Received: now}
 	o.alerts = append(o.alerts, g)
-	return g.Identify()
+	return g.ComputeID()
 }
 
 func (o *office) Fresh(_ context.Context, _ time.Time, show func(*Group)) (time.Time, error) {
@@ -75,7 +75,7 @@ func (o *office) Stored(_ context.Context, _ Scope, from, to time.Time, _ int, s
 		return ErrNoStore
 	}
 	for _, g := range o.alerts {
-		if g.within(from, to) {
+		if g.hasAlertsIn(from, to) {
 			show(&g)
 		}
 	}
@@ -158,7 +158,7 @@ func TestOrdersComeAndGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, ctx := newOffice(t), t.Context()
 		var running sync.WaitGroup
-		running.Go(func() { _ = (&Orders{Log: o.cfg.Log, Publisher: o, Leads: func() bool { return true }}).Run(ctx) })
+		running.Go(func() { _ = (&Orders{Log: o.cfg.Log, Publisher: o, IsLeader: func() bool { return true }}).Run(ctx) })
 		t.Cleanup(running.Wait)
 		expect := func(kind, want string) {
 			t.Helper()
@@ -174,10 +174,10 @@ func TestOrdersComeAndGo(t *testing.T) {
 		must(o.Undo(ctx, lin, marked.Done))
 		expect(policy.KindSuppress, "")
 		expect(policy.KindBlocklist, "192.0.2.1 at 440106")
-		<-time.After(time.Hour + ordersEvery)
+		<-time.After(time.Hour + ordersPollInterval)
 		expect(policy.KindBlocklist, "")
 		_ = o.Issue(ctx, Document{policy.KindBlocklist, county}, "what a restore has forgotten")
-		<-time.After(2 * compareEvery)
+		<-time.After(2 * compareInterval)
 		expect(policy.KindBlocklist, "")
 	})
 }
@@ -185,7 +185,7 @@ func TestOrdersComeAndGo(t *testing.T) {
 func TestPagesFacetsAndAFlood(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, ctx := newOffice(t), t.Context()
-		o.recent.most = 100
+		o.recent.maxGroups = 100
 		quiet := o.raise(sibling, 4, "192.0.2.1")
 		for i := range 600 {
 			<-time.After(time.Second)
@@ -236,7 +236,7 @@ func TestAGroupIsInEachBarInWhichItHadAlerts(t *testing.T) {
 
 func TestInventedSitesBuyNoRoomAndAClockMayComeBack(t *testing.T) {
 	o := newOffice(t)
-	o.recent.most, o.recent.since = 20, time.Now().Add(100*day)
+	o.recent.maxGroups, o.recent.since = 20, time.Now().Add(100*day)
 	o.raise(sibling, 2, "192.0.2.1")
 	for i := range 100 {
 		o.raise(identity.Site(fmt.Sprintf("%s%03d", county, i)), 1, "192.0.2.1")
@@ -251,10 +251,12 @@ func TestABlockGoesWithAMovedCounty(t *testing.T) {
 		o, tree := newOffice(t), &topology.Lineage{}
 		must(o.Decide(t.Context(), chen, Decision{Verb: Block, Groups: []ID{o.raise(county, 1, "192.0.2.1")}, Text: "why", Hours: 1}))
 		other := &acts.Log{Site: "440300", Tree: tree, Ledger: o.cfg.Log.Ledger, Sealer: o.cfg.Log.Sealer, Logger: o.cfg.Log.Logger} // it holds the same acts
-		go func() { _ = (&Orders{Log: other, Publisher: o, Leads: func() bool { return true }}).Run(t.Context()) }()
+		go func() {
+			_ = (&Orders{Log: other, Publisher: o, IsLeader: func() bool { return true }}).Run(t.Context())
+		}()
 		for _, place := range []topology.Place{{Parent: city, Backup: other.Site}, {Parent: other.Site}} {
 			tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{county: place}})
-			<-time.After(2 * ordersEvery)
+			<-time.After(2 * ordersPollInterval)
 			list := must(o.Issued(t.Context()))[Document{policy.KindBlocklist, county}]
 			if strings.Contains(list, "192.0.2.1") != (place.Parent == other.Site) {
 				t.Errorf("%+v: the other city has issued %q", place, list)
@@ -265,8 +267,8 @@ func TestABlockGoesWithAMovedCounty(t *testing.T) {
 
 func TestWrongClocksDoNotChangeTheOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		o, wrong := newOffice(t), Clocks{county: day, sibling: -day}
-		o.cfg.Clocks = func() Clocks { return wrong }
+		o, wrong := newOffice(t), ClockOffsets{county: day, sibling: -day}
+		o.cfg.Clocks = func() ClockOffsets { return wrong }
 		for i, site := range []identity.Site{county, city, sibling} {
 			o.raise(site, 1, "192.0.2.1")
 			o.alerts[i].Last = time.Now().Add(wrong[site])
@@ -289,8 +291,8 @@ func FuzzDerive(f *testing.F) {
 	f.Add([]byte(`{"verb":"block","order":{"until":"2999-01-01T00:00:00+24:00"}}`))
 	block := acts.Act{ID: "a", Origin: city, Body: []byte(`{"verb":"block","order":{"until":"2100-01-01T00:00:00Z"}}`)}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		c := derive([]acts.Act{block, {ID: "b", Origin: county, Body: body}, {ID: "c", Origin: city, Body: []byte(`{"verb":"take"}`)}})
-		if _, err := json.Marshal(c.acts); err != nil || c.standing.Blocked.Year() < 2099 || c.find("b") != nil && c.find("b").By.Site != county {
+		c := deriveHistory([]acts.Act{block, {ID: "b", Origin: county, Body: body}, {ID: "c", Origin: city, Body: []byte(`{"verb":"take"}`)}})
+		if _, err := json.Marshal(c.acts); err != nil || c.status.Blocked.Year() < 2099 || c.find("b") != nil && c.find("b").By.Site != county {
 			t.Errorf("%+v, %v", c.acts, err)
 		}
 	})

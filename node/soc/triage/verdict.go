@@ -16,12 +16,12 @@ type Verdict struct {
 }
 
 // Changed returns a channel that is closed at the next act.
-func (d *Service) Changed() <-chan struct{} { return d.cfg.Log.Ledger.Watch() }
+func (svc *Service) Changed() <-chan struct{} { return svc.cfg.Log.Ledger.Watch() }
 
 // Verdicts lists the groups that have got an act after a place in the log, and returns where to go on.
-func (d *Service) Verdicts(after uint64) (list []Verdict, next uint64, err error) {
+func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err error) {
 	changed := map[acts.Case]bool{}
-	if next, err = d.cfg.Log.Changes(after, func(c acts.Case, _ identity.Site) {
+	if next, err = svc.cfg.Log.Changes(after, func(c acts.Case, _ identity.Site) {
 		if c.Topic == topic {
 			changed[c] = true
 		}
@@ -29,14 +29,14 @@ func (d *Service) Verdicts(after uint64) (list []Verdict, next uint64, err error
 		return nil, after, err
 	}
 	for c := range changed {
-		read, err := d.cfg.Log.Read(c)
+		read, err := svc.cfg.Log.Read(c)
 		if err != nil {
 			return nil, after, err
 		}
-		course := derive(read[0])
-		v := Verdict{Group: idOf(c), False: course.standing != nil && course.standing.State == StateFalse}
-		for _, a := range course.acts {
-			if v.At = later(v.At, a.At); a.Verb == Block && !a.Isolate && !a.Undone && a.Order != nil && a.By.Site == d.cfg.Log.Site {
+		hist := deriveHistory(read[0])
+		v := Verdict{Group: idOf(c), False: hist.status != nil && hist.status.State == StateFalse}
+		for _, a := range hist.acts {
+			if v.At = later(v.At, a.At); a.Verb == Block && !a.Isolate && !a.Undone && a.Order != nil && a.By.Site == svc.cfg.Log.Site {
 				v.Blocked = a.Order.Source
 			}
 		}

@@ -63,5 +63,5 @@ func (p *Policies) read(b *bbolt.Bucket, d Document, into map[Document]string) e
 	return err
 }
 
-// Reserved tells whether a name is that of a document which Orders writes.
-func Reserved(name string) bool { return strings.HasPrefix(name, DocumentPrefix) }
+// IsReservedName tells whether a name is that of a document which Orders writes.
+func IsReservedName(name string) bool { return strings.HasPrefix(name, DocumentPrefix) }

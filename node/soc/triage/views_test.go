@@ -34,7 +34,7 @@ func (o *office) spreadOverThreeHosts() {
 	} {
 		at := began.Add(time.Duration(a.minute) * time.Minute)
 		o.alerts = append(o.alerts, Group{
-			Origin: county, Likeness: Likeness{Detector: "signature", Rule: a.msg, Source: a.source, Target: a.target}, Msg: a.msg, Category: a.kind, Stage: a.stage,
+			Origin: county, GroupKey: GroupKey{Detector: "signature", Rule: a.msg, Source: a.source, Target: a.target}, Msg: a.msg, Category: a.kind, Stage: a.stage,
 			Level: 3, Count: a.count, First: at, Last: at,
 		})
 	}
@@ -112,7 +112,7 @@ func TestAllAlertsAreDistributedByBusinessSystem(t *testing.T) {
 		}
 		o.spreadOverThreeHosts()
 		o.raise(sibling, 1, intruder) // its target is a system of another site
-		must(o.Decide(t.Context(), chen, Decision{Verb: Take, Groups: []ID{o.alerts[0].Identify()}}))
+		must(o.Decide(t.Context(), chen, Decision{Verb: Take, Groups: []ID{o.alerts[0].ComputeID()}}))
 		got := must(o.BySystem(t.Context(), chen, Filter{}))
 		if want := "[{门户 50 2 2 3} {- 10 2 2 1} {档案 4 2 1 3}] 64"; fmt.Sprint(got.Systems, got.Alerts) != want {
 			t.Errorf("got %+v, want %s", got, want)

@@ -31,9 +31,9 @@ const (
 )
 
 // Waiting returns what waits for somebody within a scope. Every open page asks, so it never goes to the event store.
-func (d *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting, error) {
+func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting, error) {
 	now, out := time.Now(), Waiting{Sites: []Untaken{}}
-	groups, horizon, err := d.recent.all(ctx)
+	groups, horizon, err := svc.recent.all(ctx)
 	if err != nil {
 		return out, err
 	}
@@ -41,31 +41,33 @@ func (d *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting,
 	if horizon.After(from) {
 		out.Partial = horizon
 	}
-	groups = slices.DeleteFunc(groups, func(g *Group) bool { return !scope.covers(d.cfg.Log.Tree, g.Origin) || !g.within(from, time.Time{}) })
-	if err := d.followUp(groups, groups); err != nil {
+	groups = slices.DeleteFunc(groups, func(g *Group) bool {
+		return !scope.covers(svc.cfg.Log.Tree, g.Origin) || !g.hasAlertsIn(from, time.Time{})
+	})
+	if err := svc.upgradeOutcomes(groups, groups); err != nil {
 		return out, err
 	}
-	standings, err := d.standingsOf(groups)
+	statuses, err := svc.statusesOf(groups)
 	if err != nil {
 		return out, err
 	}
-	first := top[row]{limit: waitingShown, compare: func(a, b *row) int {
+	first := topN[row]{limit: waitingShown, compare: func(a, b *row) int {
 		return cmp.Or(cmp.Compare(a.group.Level, b.group.Level), a.group.First.Compare(b.group.First), cmp.Compare(a.group.ID, b.group.ID))
 	}}
 	for i, g := range groups {
-		s := standings[i].at(now, g)
+		s := statuses[i].current(now, g)
 		if s.State == StateOpen {
 			out.countUntaken(g)
 		}
 		if s.State == StateOpen && g.Level <= urgentLevel || s.State == StateHanded && s.Holder.covers(me) {
 			out.Count++
-			first.offer(row{g, standings[i], s.State})
+			first.offer(row{g, statuses[i], s.State})
 		}
 	}
-	first.cut()
+	first.trim()
 	out.First = make([]Group, len(first.items))
 	for i, r := range first.items {
-		out.First[i] = r.shown(now)
+		out.First[i] = r.withStatus(now)
 	}
 	return out, nil
 }

@@ -8,20 +8,20 @@ import (
 	"golang.org/x/text/width"
 )
 
-// word tells whether a group, whose texts are given in lower case, has one word of a filter.
-type word func(g *Group, text []byte) bool
+// termMatcher tells whether a group, whose texts are given in lower case, has one word of a filter.
+type termMatcher func(g *Group, text []byte) bool
 
-// parseWords reads an address, an address with its port and a network as such: an act on all that match 10.0.0.5 must not reach 10.0.0.52.
+// parseTerms reads an address, an address with its port and a network as such: an act on all that match 10.0.0.5 must not reach 10.0.0.52.
 // Any other word matches within a text.
-func parseWords(filter string) (words []word) {
+func parseTerms(filter string) (words []termMatcher) {
 	for _, typed := range strings.Fields(strings.ToLower(filter)) {
 		plain := strings.ReplaceAll(width.Fold.String(typed), "。", ".") // as a Chinese input method writes it
 		if a, err := netip.ParseAddr(plain); err == nil {
-			words = append(words, addressWord(a))
+			words = append(words, addressMatcher(a))
 		} else if end, err := netip.ParseAddrPort(plain); err == nil {
-			words = append(words, endpointWord(end))
+			words = append(words, endpointMatcher(end))
 		} else if network, err := netip.ParsePrefix(plain); err == nil {
-			words = append(words, networkWord(network))
+			words = append(words, networkMatcher(network))
 		} else {
 			part := []byte(typed)
 			words = append(words, func(_ *Group, text []byte) bool { return bytes.Contains(text, part) })
@@ -30,7 +30,7 @@ func parseWords(filter string) (words []word) {
 	return words
 }
 
-func addressWord(a netip.Addr) word {
+func addressMatcher(a netip.Addr) termMatcher {
 	written, continues := []byte(a.Unmap().String()), "0123456789"
 	if a.Unmap().Is6() {
 		continues += "abcdef:"
@@ -38,14 +38,14 @@ func addressWord(a netip.Addr) word {
 	return func(_ *Group, text []byte) bool { return containsWhole(text, written, continues) }
 }
 
-func endpointWord(end netip.AddrPort) word {
+func endpointMatcher(end netip.AddrPort) termMatcher {
 	host, written := end.Addr().Unmap().String(), []byte(end.String())
 	return func(g *Group, text []byte) bool {
 		return g.Target == host && g.Port == end.Port() || g.Source == host && g.SourcePort == end.Port() || containsWhole(text, written, "0123456789")
 	}
 }
 
-func networkWord(network netip.Prefix) word {
+func networkMatcher(network netip.Prefix) termMatcher {
 	written := []byte(network.String())
 	has := func(host string) bool {
 		a, err := netip.ParseAddr(host)

@@ -3,8 +3,8 @@ package triage
 import "testing"
 
 func TestAddressesInAFilterMatchAsAddresses(t *testing.T) {
-	four := &Group{Likeness: Likeness{Source: "198.51.100.7", Target: "192.168.121.52", Indicator: "http://203.0.113.9:81/a"}, Port: 5985, SourcePort: 4000, Msg: "OMIGOD 利用"}
-	six := &Group{Likeness: Likeness{Source: "2001:db8::1a", Target: "2001:db8:1::2"}, Port: 443}
+	four := &Group{GroupKey: GroupKey{Source: "198.51.100.7", Target: "192.168.121.52", Indicator: "http://203.0.113.9:81/a"}, Port: 5985, SourcePort: 4000, Msg: "OMIGOD 利用"}
+	six := &Group{GroupKey: GroupKey{Source: "2001:db8::1a", Target: "2001:db8:1::2"}, Port: 443}
 	for g, filters := range map[*Group]map[string]bool{
 		four: {
 			"192.168.121.52": true, "192.168.121.5": false, "92.168.121.52": false, "192.168.121.": true, "１９２。１６８。１２１。５２": true, "::ffff:192.168.121.52": true,
@@ -15,7 +15,7 @@ func TestAddressesInAFilterMatchAsAddresses(t *testing.T) {
 		six: {"2001:DB8:0::1A": true, "2001:db8::1": false, "[2001:db8:1::2]:443": true, "2001:db8:1::/48": true, "2001:db9::/32": false},
 	} {
 		for text, want := range filters {
-			if got := must(newMatcher(chen, &Filter{Text: text})).says(g); got != want {
+			if got := must(newMatcher(chen, &Filter{Text: text})).matchesText(g); got != want {
 				t.Errorf("%s: %t", text, got)
 			}
 		}

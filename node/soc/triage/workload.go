@@ -23,34 +23,34 @@ type Workloads struct {
 }
 
 // Workloads counts the groups that List gives for the same scope and time.
-func (d *Service) Workloads(ctx context.Context, scope string, from, to time.Time) (Workloads, error) {
+func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.Time) (Workloads, error) {
 	now := time.Now().UTC()
-	groups, listing, err := d.during(ctx, &Filter{Scope: Scope(scope), From: from, To: to}, now)
+	groups, listing, err := svc.groupsInPeriod(ctx, &Filter{Scope: Scope(scope), From: from, To: to}, now)
 	if err != nil {
 		return Workloads{}, err
 	}
-	standings, err := d.standingsOf(groups)
+	statuses, err := svc.statusesOf(groups)
 	if err != nil {
 		return Workloads{}, err
 	}
 	out := Workloads{Sites: map[identity.Site]Workload{}, Partial: !listing.Partial.IsZero()}
-	var touched []*Group
+	var actedOn []*Group
 	var cases []acts.Case
 	for i, g := range groups {
 		w := out.Sites[g.Origin]
-		if w.Groups++; standings[i].at(now, g).State == StateOpen {
+		if w.Groups++; statuses[i].current(now, g).State == StateOpen {
 			w.Unassigned++
 		}
-		if out.Sites[g.Origin] = w; standings[i] != nil {
-			touched, cases = append(touched, g), append(cases, g.ID.asCase())
+		if out.Sites[g.Origin] = w; statuses[i] != nil {
+			actedOn, cases = append(actedOn, g), append(cases, g.ID.asCase())
 		}
 	}
-	read, err := d.cfg.Log.Read(cases...)
+	read, err := svc.cfg.Log.Read(cases...)
 	if err != nil {
 		return Workloads{}, err
 	}
-	for i, g := range touched {
-		if at, ok := derive(read[i]).taken(); ok {
+	for i, g := range actedOn {
+		if at, ok := deriveHistory(read[i]).firstResponseTime(); ok {
 			w := out.Sites[g.Origin]
 			w.Taken, w.WaitSeconds = w.Taken+1, w.WaitSeconds+int64(max(at.Sub(g.First), 0)/time.Second)
 			out.Sites[g.Origin] = w
@@ -59,9 +59,9 @@ func (d *Service) Workloads(ctx context.Context, scope string, from, to time.Tim
 	return out, nil
 }
 
-// taken tells when somebody first answered for a group. A note does not, nor does handing it on.
-func (c course) taken() (time.Time, bool) {
-	for _, a := range c.acts {
+// firstResponseTime tells when somebody first answered for a group. A note does not, nor does handing it on.
+func (h history) firstResponseTime() (time.Time, bool) {
+	for _, a := range h.acts {
 		if !a.Undone && slices.Contains([]Verb{Take, False, Close, Block}, a.Verb) {
 			return a.At, true
 		}

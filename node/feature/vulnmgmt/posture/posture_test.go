@@ -64,8 +64,8 @@ func (s *site) take(survey vuln.Survey) {
 
 func (s *site) alert(rule, source, target string, stage correlate.Stage) {
 	s.alerts = append(s.alerts, triage.Group{
-		Origin: county, Likeness: triage.Likeness{Rule: rule, Source: source, Target: target}, Level: 1, Category: string(stage), Stage: stage, First: time.Now(),
-		Standing: triage.Standing{State: triage.StateOpen},
+		Origin: county, GroupKey: triage.GroupKey{Rule: rule, Source: source, Target: target}, Level: 1, Category: string(stage), Stage: stage, First: time.Now(),
+		Status: triage.Status{State: triage.StateOpen},
 	})
 }
 

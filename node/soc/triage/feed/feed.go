@@ -59,7 +59,7 @@ type Feed struct {
 func Part(a *api.Alert) *triage.Group {
 	g := &triage.Group{
 		Origin:   identity.Site(a.Origin),
-		Likeness: triage.Likeness{Detector: a.Detector, Rule: a.Rule, Indicator: a.Indicator, Entity: a.Entity, Source: a.SrcIP, Target: a.DestIP},
+		GroupKey: triage.GroupKey{Detector: a.Detector, Rule: a.Rule, Indicator: a.Indicator, Entity: a.Entity, Source: a.SrcIP, Target: a.DestIP},
 		Level:    min(max(a.Level, 1), 4), Msg: a.Msg, Category: a.Category, Port: a.DestPort, Zone: a.Zone, Asset: a.Asset, Count: max(a.Count, 1),
 		TitleZH: strings.Join(a.Metadata["title_zh"], " "), Last: a.Detected, Received: a.Received, SourcePort: a.SrcPort, Packet: a.Time,
 		Roles: a.Roles, Stage: stageOf(a), Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
@@ -73,7 +73,7 @@ func Part(a *api.Alert) *triage.Group {
 		g.Last = a.Time
 	}
 	if g.First = g.Last; !a.Received.IsZero() {
-		g.Climb = a.Received.Sub(a.Detected)
+		g.ReplicationDelay = a.Received.Sub(a.Detected)
 	}
 	return g
 }

@@ -51,7 +51,7 @@ func GetAlertGroup(ctx context.Context, c *api.Client, id string) (AlertGroup, e
 
 // Triage acts on groups.
 func Triage(ctx context.Context, c *api.Client, d triage.Decision) (triage.Outcome, error) {
-	if d.Orders() {
+	if d.CreatesOrder() {
 		return api.Post[triage.Outcome](ctx, c, RouteOrders, d)
 	}
 	return api.Post[triage.Outcome](ctx, c, RouteActs, d)

@@ -63,7 +63,7 @@ NET is an address or a network. --system takes a business system of the director
 				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n", command.FormatTime(list.Partial))
 			}
 			return command.PrintAll(f, list.Groups, []string{"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…"}, func(g triage.Group) []any {
-				return []any{string(g.ID), command.FormatTime(g.Last), command.Word(alert.Level(g.Level).String()), g.Count, g.Source, g.Attacker, g.Victim, command.Word(g.Outcome), standing(e, g.Standing), title(e, &g)}
+				return []any{string(g.ID), command.FormatTime(g.Last), command.Word(alert.Level(g.Level).String()), g.Count, g.Source, g.Attacker, g.Victim, command.Word(g.Outcome), standing(e, g.Status), title(e, &g)}
 			})
 		},
 	}
@@ -123,7 +123,7 @@ func title(e command.Env, g *triage.Group) string {
 	return cmp.Or(api.Wording{ZH: g.TitleZH}.In(e.Lang()), g.Msg)
 }
 
-func standing(e command.Env, s triage.Standing) string {
+func standing(e command.Env, s triage.Status) string {
 	if s.Holder == nil {
 		return e.T(string(s.State))
 	}
@@ -151,7 +151,7 @@ func triageShowCommand() command.Command {
 			if err := command.PrintPairs(e.Stdout, "group", string(g.ID), "alert", title(e, &g), "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
 				"attacker", cmp.Or(command.WithAssetName(g.Attacker, g.AttackerAsset), e.T("unknown")), "victim", cmp.Or(command.WithAssetName(g.Victim, g.VictimAsset), e.T("unknown")),
 				"outcome", cmp.Or(groupOutcome(e, g), e.T("unknown")),
-				"matches", e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)), "state", standing(e, g.Standing)); err != nil {
+				"matches", e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)), "state", standing(e, g.Status)); err != nil {
 				return err
 			}
 			if d := found.Builtin; d != nil && e.Lang() == "zh" {

@@ -16,7 +16,7 @@ import (
 // confirmDecision names the addresses that a block or an isolation cuts off, or says what is suppressed, and asks.
 func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *triage.Decision) error {
 	switch {
-	case !f.WillPrompt() || !d.Orders():
+	case !f.WillPrompt() || !d.CreatesOrder():
 		return nil
 	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node refuses it, and names the address
 		return nil

@@ -50,8 +50,8 @@ func New(
 	sensor *sensormod.Module, dispatch *dispatchmod.Module,
 ) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, masking: masking, records: records, enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch}
-	m.policy.Reserved = triage.Reserved
-	m.sensor.GroupOf = func(a *api.Alert) string { return string(feed.Part(a).Identify()) }
+	m.policy.Reserved = triage.IsReservedName
+	m.sensor.GroupOf = func(a *api.Alert) string { return string(feed.Part(a).ComputeID()) }
 	m.dispatch.Alerts = func() *triage.Service { return m.Service.Service }
 	return m
 }

@@ -115,7 +115,7 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		func(context.Context, *api.NoInput) ([]triage.Person, error) { return desk.People() })
 	decide := func(orders bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {
 		return func(ctx context.Context, in *api.Body[triage.Decision]) (triage.Outcome, error) {
-			if in.Body.Orders() != orders {
+			if in.Body.CreatesOrder() != orders {
 				return triage.Outcome{}, api.Problemf(api.CodeBadRequest, "", "blocks, isolations and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
 			}
 			return Triaged(desk.Decide(ctx, desk.Me(ctx), in.Body))

@@ -21,7 +21,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-func (m *Module) clocks() triage.Clocks {
+func (m *Module) clocks() triage.ClockOffsets {
 	view, _ := m.tree.View() // as above
 	return reparent.ClockOffsets(view)
 }
@@ -55,10 +55,10 @@ func (m *Module) openTriage() error {
 	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	p.Service = triage.New(triage.Config{
-		Log: p.acts, Alerts: alerts, Settle: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt,
+		Log: p.acts, Alerts: alerts, WaitApplied: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt,
 		GroupsMax: m.Limits.Value(limits.AlertGroups),
 	})
-	m.Limits.Watch(limits.AlertGroups, p.Service.Held)
+	m.Limits.Watch(limits.AlertGroups, p.Service.CacheStats)
 	m.Service = p
 	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.", m.detection.Suppressions.Held)
 	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.", p.acts.Refused)
@@ -129,7 +129,7 @@ func (p *Adapter) owner(at identity.Site, address string) (asset string, own boo
 
 // runOrders issues blocks and suppressions until ctx ends.
 func (m *Module) runOrders(ctx context.Context) error {
-	orders := triage.Orders{Log: m.Service.acts, Leads: m.Cluster.IsLeader, Publisher: &triage.Policies{
+	orders := triage.Orders{Log: m.Service.acts, IsLeader: m.Cluster.IsLeader, Publisher: &triage.Policies{
 		Site: m.Site, Ledger: m.Table(schema.TableIssue), Sealer: m.Cred.Sealer, Publisher: m.tree.Publisher, Subtree: m.tree.Subtree,
 	}}
 	return orders.Run(ctx)
@@ -143,14 +143,14 @@ func (p *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err erro
 			return out, err
 		}
 		if out.Alert != nil {
-			id = string(feed.Part(&out.Alert.Alert).Identify())
+			id = string(feed.Part(&out.Alert.Alert).ComputeID())
 		}
 	}
 	if out.Group, out.Acts, err = p.Group(ctx, triage.ID(id)); err != nil || out.Alert != nil {
 		return out, err
 	}
 	newest, err := p.m.records.Reader.ByNumber(ctx, out.Group.Newest)
-	if newest != nil && feed.Part(&newest.Alert).Identify() == out.Group.ID { // a store may have numbered by an earlier ledger
+	if newest != nil && feed.Part(&newest.Alert).ComputeID() == out.Group.ID { // a store may have numbered by an earlier ledger
 		out.Alert = newest
 	}
 	return out, err
