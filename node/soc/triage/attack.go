@@ -13,10 +13,11 @@ import (
 
 const (
 	attacksMax = 20
-	stepsMax   = 50 // as many as an incident takes at once
+	stepsMax   = 50 // as many groups as an incident accepts at once
 )
 
-// Attack is groups that belong together by who is in them and by their stages. It has no state of its own: what people do is done to its groups.
+// Attack is a set of groups that are related by their hosts and attack stages. It has no state of its own: actions
+// apply to its groups.
 type Attack struct {
 	ID         ID                `json:"id" doc:"that of its first group"`
 	Level      int               `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
@@ -35,7 +36,7 @@ type Attack struct {
 	Steps      []Group           `json:"steps" doc:"its groups by their first alert: at most 50, with some of every stage"`
 }
 
-// Attacks is the attacks of a time, and what joining has saved.
+// Attacks lists the attacks of a period, with counts that show how far correlation reduced the alerts.
 type Attacks struct {
 	Attacks  []Attack  `json:"attacks" doc:"at most 20: breaches first, then by level, then the newest"`
 	Total    int       `json:"total"`
@@ -46,7 +47,8 @@ type Attacks struct {
 	Partial  time.Time `json:"partial,omitzero"`
 }
 
-// Attacks joins the groups of a filter's scope and time, and returns the attacks of which some group passes the rest of it. An attack is seen whole.
+// Attacks correlates the groups in a filter's scope and period, and returns the attacks in which some group matches the
+// rest of the filter. The rest of the filter does not remove groups from an attack.
 func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, error) {
 	if f.After != "" {
 		return Attacks{}, errNoPages
@@ -106,13 +108,14 @@ func urgency(a *correlate.Attack) alert.Level {
 	return a.Level + alert.Low
 }
 
-// correlation is attacks, and the groups that their findings stand for.
+// correlation holds attacks and the rows that their findings index.
 type correlation struct {
 	attacks []*correlate.Attack
 	rows    []row
 }
 
-// correlate leaves out what somebody has marked false: that is how people take apart what does not belong together.
+// correlate joins groups into attacks. It skips groups marked as false positives, which lets analysts split an attack
+// that was wrongly joined.
 func (svc *Service) correlate(groups []*Group, now time.Time) (j correlation, err error) {
 	standings, err := svc.statusesOf(groups)
 	if err != nil {
@@ -133,7 +136,7 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (j correlation, er
 	return j, nil
 }
 
-// groupsInSameAttack returns the groups of the attack to which one belongs.
+// groupsInSameAttack returns all groups of the attack that contains the given group.
 func (c correlation) groupsInSameAttack(id ID) (groups []*Group) {
 	for _, a := range c.attacks {
 		if slices.ContainsFunc(a.Findings, func(i int) bool { return c.rows[i].group.ID == id }) {

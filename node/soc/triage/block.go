@@ -10,13 +10,13 @@ import (
 	"fengsui/analyze/correlate"
 )
 
-// blocksAddress tells whether a verb has an address dropped.
+// blocksAddress reports whether the verb blocks the traffic of an address.
 func (v Verb) blocksAddress() bool { return v == Block || v == Isolate }
 
-// maxAuditedAddresses is how many addresses a line of the audit names, as many as it names groups.
+// maxAuditedAddresses limits the addresses in one audit entry. The limit for groups is the same.
 const maxAuditedAddresses = 20
 
-// auditText says for the audit what is done, and to which addresses.
+// auditText returns the audit text: the verb and the affected addresses.
 func auditText(verb Verb, done []Receipt) string {
 	var addresses []string
 	for _, r := range done {
@@ -33,7 +33,7 @@ func auditText(verb Verb, done []Receipt) string {
 	return string(verb) + " " + strings.Join(addresses, " ")
 }
 
-// normalizeAddresses writes the addresses of a decision as groups have them.
+// normalizeAddresses validates the addresses of a decision and converts them to the form that groups use.
 func (d *Decision) normalizeAddresses() error {
 	if !d.Verb.blocksAddress() && (d.Address != "" || len(d.Confirm) > 0) {
 		return fmt.Errorf("%w: only %q and %q name addresses", ErrInvalid, Block, Isolate)
@@ -53,8 +53,9 @@ func (d *Decision) normalizeAddresses() error {
 	return nil
 }
 
-// addressOwner says what stands at one end of a group, and whether that is the site's own. The origin has said so when the alert was raised; the directory knows of
-// what was registered since, and of alerts from older nodes. In doubt an address is the site's own, which costs a question.
+// addressOwner returns the asset at one end of a group, and whether the address belongs to the origin site. The origin
+// recorded this when it raised the alert; Config.Owner covers assets registered since, and alerts from older nodes. In
+// doubt, the address counts as the site's own, which only costs a confirmation.
 func (svc *Service) addressOwner(g *Group, address string) (asset string, own bool) {
 	if svc.cfg.Owner != nil {
 		asset, own = svc.cfg.Owner(g.Origin, address)
@@ -65,13 +66,14 @@ func (svc *Service) addressOwner(g *Group, address string) (asset string, own bo
 	case address == g.Victim:
 		asset = cmp.Or(asset, g.VictimAsset)
 	}
-	a, _ := netip.ParseAddr(address) // what is none is not private
+	a, _ := netip.ParseAddr(address) // an invalid address is not private
 	markedInside := address == g.Source && g.SourceInside || address == g.Target && g.TargetInside
-	sideUnknown := g.Asset != "" && !g.SourceInside && !g.TargetInside // an older node has named an asset, and not said at which end
+	sideUnknown := g.Asset != "" && !g.SourceInside && !g.TargetInside // an older node named an asset without saying at which end
 	return asset, own || markedInside || sideUnknown || asset != "" || correlate.Private(a)
 }
 
-// AddressIn is the address that a block or an isolation means in a group; "" if the group does not tell.
+// AddressIn returns the address in g that a block or an isolation applies to, or "" if the group does not determine
+// one.
 func (d *Decision) AddressIn(g *Group) string {
 	address, _ := g.Parties()
 	if d.Verb == Isolate {
@@ -80,7 +82,7 @@ func (d *Decision) AddressIn(g *Group) string {
 	return cmp.Or(d.Address, address)
 }
 
-// addressToBlock returns the address that a block or an isolation of a group drops, or why there is none.
+// addressToBlock returns the address that a block or an isolation of a group drops, or the reason for refusing.
 func (svc *Service) addressToBlock(want *Decision, g *Group) (string, *Refusal) {
 	address := want.AddressIn(g)
 	switch {
@@ -97,7 +99,7 @@ func (svc *Service) addressToBlock(want *Decision, g *Group) (string, *Refusal) 
 	return address, nil
 }
 
-// checkConfirmation refuses to drop one of the site's own addresses unless the decision repeats it.
+// checkConfirmation refuses to drop one of the site's own addresses unless the decision lists it in Confirm.
 func (svc *Service) checkConfirmation(want *Decision, g *Group, address string) (r *Refusal) {
 	asset, own := svc.addressOwner(g, address)
 	named := address

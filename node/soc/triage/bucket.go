@@ -11,7 +11,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Bucket is the groups of one rule, attacker, victim or asset.
+// Bucket aggregates the groups of one rule, attacker, victim or asset.
 type Bucket struct {
 	ID      string        `json:"id" doc:"as the parameter bucket, it lists these groups"`
 	Value   string        `json:"value" doc:"the rule, address or name; empty for the groups that have none"`
@@ -24,7 +24,7 @@ type Bucket struct {
 	Newest  Group         `json:"newest"`
 }
 
-// bucketKey is a value, and where it means one thing: at a site, for a detector, or with "" everywhere.
+// bucketKey is a value and the scope in which it is unique: a site, a detector, or "" for global.
 type bucketKey struct{ scope, value string }
 
 var groupings = map[string]func(*Group) bucketKey{
@@ -34,7 +34,7 @@ var groupings = map[string]func(*Group) bucketKey{
 	"asset":    func(g *Group) bucketKey { return g.keyAtSite(g.Asset) },
 }
 
-// victim is the victim's address, or else the host or user that the group is about.
+// victim returns the victim's address, or else the host or user that the group is about.
 func (g *Group) victim() string { return cmp.Or(g.Victim, g.Entity) }
 
 func (g *Group) keyAtSite(value string) bucketKey {
@@ -54,7 +54,7 @@ func (g *Group) keyOfHost(host string) bucketKey {
 	return g.keyAtSite(host)
 }
 
-// bucketPredicate returns the test for the groups of a bucket, whose id is BY:SCOPE:VALUE.
+// bucketPredicate returns a function that reports whether a group is in a bucket. The id has the form BY:SCOPE:VALUE.
 func bucketPredicate(id string) (func(*Group) bool, error) {
 	by, rest, _ := strings.Cut(id, ":")
 	keyOf := groupings[by]
@@ -68,14 +68,14 @@ func bucketPredicate(id string) (func(*Group) bool, error) {
 	}, nil
 }
 
-// bucket is a Bucket while it is counted: there may be as many as groups, so it is small.
+// bucket accumulates a Bucket. It is kept small, because there may be one for every group.
 type bucket struct {
 	key                 bucketKey
 	groups, open, level int
 	alerts              uint64
 	outcome             alert.Outcome
 	newest              *row
-	at                  int64 // of the newest
+	at                  int64 // time of the newest group
 }
 
 func (b *bucket) add(r *row, at int64) {
@@ -89,10 +89,10 @@ func (b *bucket) add(r *row, at int64) {
 	b.groups, b.alerts, b.level, b.outcome = b.groups+1, b.alerts+g.Count, min(b.level, g.Level), b.outcome.Graver(g.Outcome)
 }
 
-// fillBuckets makes the page of buckets.
+// fillBuckets fills the listing with one page of buckets.
 func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 	keyOf, byKey := groupings[q.By], make(map[bucketKey]*bucket, len(rows)/2)
-	var buckets []*bucket // as they lie in memory
+	var buckets []*bucket // in allocation order, for memory locality
 	for i := range rows {
 		g := rows[i].group
 		key := keyOf(g)

@@ -13,15 +13,17 @@ import (
 // closedBatch is how many groups are read from the ledger at once.
 const closedBatch = 1024
 
-// closedGroups follows the log for the site's own groups that are closed. It holds no more than the log does.
+// closedGroups tracks which of the site's own groups are closed, by following the log of acts. Its size is bounded by
+// the log's.
 type closedGroups struct {
 	mu          sync.Mutex
 	logPosition uint64
 	closedUpTo  map[string]time.Time
 }
 
-// Closed returns the groups raised at this site that were marked false or closed, each with the time up to which its alerts are dealt with. It reads no
-// alerts, so it cannot tell whether a repeat that was still being folded has opened a group again: a closing covers only what is older than foldWindow.
+// Closed returns the groups raised at this site that were closed or marked as false positives, each with the time up to
+// which its alerts are resolved. It reads no alerts, so it cannot know whether a repeat that was still being aggregated
+// has reopened a group. Closing therefore covers only alerts that were older than foldWindow at the time.
 func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, error) {
 	c := &svc.closed
 	c.mu.Lock()
@@ -58,7 +60,7 @@ func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, erro
 	return maps.Clone(c.closedUpTo), nil
 }
 
-// closedUpTo is zero for a group that is not closed.
+// closedUpTo returns the time up to which the group's alerts are resolved, or zero if it is not closed.
 func (h history) closedUpTo(id ID, foldWindow time.Duration) time.Time {
 	if h.status == nil {
 		return time.Time{}
@@ -68,7 +70,7 @@ func (h history) closedUpTo(id ID, foldWindow time.Duration) time.Time {
 		case a.Undone:
 		case a.Verb == Close && h.status.State == StateDone:
 			return a.At.Add(-foldWindow)
-		case a.Verb == False && h.status.State == StateFalse: // new alerts do not open it again
+		case a.Verb == False && h.status.State == StateFalse: // new alerts do not reopen it
 			began, _ := id.dayStart()
 			return later(a.At, began.Add(day))
 		}

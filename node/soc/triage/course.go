@@ -10,43 +10,44 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Verb is what an act does. The words travel between sites and never change.
+// Verb is the type of an act. The values are exchanged between sites and must never change.
 type Verb string
 
 // Verbs.
 const (
 	Take   Verb = "take"
-	Hand   Verb = "hand"  // on to a person or a site
-	False  Verb = "false" // with an order: suppress the like
+	Hand   Verb = "hand"  // hand over to a person or a site
+	False  Verb = "false" // mark as a false positive; with an order, suppress similar alerts
 	Close  Verb = "close"
 	Reopen Verb = "reopen"
-	Block  Verb = "block" // the attacker; also takes a group that nobody has
-	// Isolate cuts the victim off. It is a verb of decisions only: its act is a Block that says so, which older nodes carry out as well.
+	Block  Verb = "block" // block the attacker; also takes an unassigned group
+	// Isolate cuts the victim off the network. It appears only in decisions: it is recorded as a Block act with the
+	// Isolate flag, so that older nodes carry it out too.
 	Isolate Verb = "isolate"
 	Note    Verb = "note"
 	Undo    Verb = "undo"
 )
 
-// State is how far a group has been dealt with.
+// State is the triage state of a group.
 type State string
 
 // States.
 const (
 	StateOpen   State = "open"
 	StateTaken  State = "taken"
-	StateHanded State = "handed" // and not taken yet
+	StateHanded State = "handed" // handed over and not taken yet
 	StateFalse  State = "false"
 	StateDone   State = "done"
 )
 
-// Person is somebody of a site; without a name, whoever is on duty there.
+// Person is a user at a site. An empty Name means anyone on duty there.
 type Person struct {
 	Site identity.Site `json:"site" maxLength:"32"`
 	Name string        `json:"name,omitempty" maxLength:"128" doc:"of the account"`
 	Full string        `json:"full,omitempty" maxLength:"128"`
 }
 
-// String is name@site.
+// String returns name@site, or only the site if Name is empty.
 func (p Person) String() string {
 	if p.Name == "" {
 		return p.Site.String()
@@ -58,13 +59,14 @@ func (p Person) covers(other Person) bool {
 	return p.Site == other.Site && (p.Name == "" || p.Name == other.Name)
 }
 
-// Order is a block or a suppression, to be obeyed at the group's site. Source is the address that a block drops, whichever end of the alerts it was.
+// Order is a block or a suppression, enforced at the group's site. For a block, Source is the address to drop,
+// whichever end of the alerts it was.
 type Order struct {
 	GroupKey
 	Until time.Time `json:"until"`
 }
 
-// Action is what an act says. It travels between sites as JSON: fields are only ever added.
+// Action is the content of an act. It is exchanged between sites as JSON, so fields may only be added.
 type Action struct {
 	Verb    Verb      `json:"verb"`
 	By      Person    `json:"by"`
@@ -78,7 +80,7 @@ type Action struct {
 	Count   uint64    `json:"count,omitempty" doc:"and how many matches were"`
 }
 
-// Act is a deed in the course of its group.
+// Act is an action as recorded in the history of its group.
 type Act struct {
 	ID string    `json:"id"`
 	At time.Time `json:"at"`
@@ -88,7 +90,7 @@ type Act struct {
 	Late     bool `json:"late,omitempty" doc:"somebody at another site had taken the group first, and keeps it"`
 }
 
-// Status is what the acts of a group amount to.
+// Status is the triage status that results from a group's acts.
 type Status struct {
 	State          State     `json:"state" enum:"open,taken,handed,false,done"`
 	Holder         *Person   `json:"holder,omitempty" doc:"who has it, was handed it, or ended it"`
@@ -102,7 +104,8 @@ type Status struct {
 	upToCount uint64
 }
 
-// current is how a group stands with the alerts it has now: orders run out, and what was closed and goes on is open again.
+// current returns the status at now, given the group's latest alerts: orders expire, and a closed group with new alerts
+// is open again.
 func (s *Status) current(now time.Time, g *Group) Status {
 	if s == nil {
 		return Status{State: StateOpen}
@@ -123,13 +126,14 @@ func (s *Status) current(now time.Time, g *Group) Status {
 	return out
 }
 
-// history is the acts of a group, in order, and what they amount to.
+// history holds the acts of a group, in order, and the resulting status.
 type history struct {
 	acts   []Act
-	status *Status // nil: there are none
+	status *Status // nil if there are no acts
 }
 
-// deriveHistory reads the acts of a group. It is pure. What cannot be read, or is of a newer version, changes nothing.
+// deriveHistory decodes the acts of a group and computes its status. It is a pure function. Acts that are unreadable or
+// come from a newer version have no effect.
 func deriveHistory(list []acts.Act) (c history) {
 	if len(list) == 0 {
 		return c
@@ -139,10 +143,10 @@ func deriveHistory(list []acts.Act) (c history) {
 		if json.Unmarshal(raw.Body, &a.Action) != nil {
 			continue
 		}
-		if _, err := json.Marshal(a); err != nil { // some times can be read and not written: one would spoil every list it is in
+		if _, err := json.Marshal(a); err != nil { // some times decode but do not encode, which would break every list with this act
 			continue
 		}
-		a.By.Site = raw.Origin // whatever the body claims
+		a.By.Site = raw.Origin // do not trust the site in the body
 		if undone := c.find(a.Undoes); a.Verb == Undo && canUndo(a.By.Site, undone) {
 			undone.Undone = true
 		}
@@ -164,8 +168,8 @@ func (h history) find(id string) *Act {
 	return nil
 }
 
-// canUndo lets a site undo what was done there or below: a county does not lift the province's block. By tiers, so that the new city of a county
-// that was moved can undo what the old one did.
+// canUndo reports whether a site may undo an act: only one made at its own tier or below, so a county cannot lift the
+// province's block. It compares tiers, so that after a county is moved its new city can undo the acts of the old one.
 func canUndo(site identity.Site, a *Act) bool {
 	return a != nil && a.Verb != Undo && !topology.Outranks(a.By.Site, site)
 }

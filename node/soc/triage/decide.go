@@ -15,10 +15,10 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// ErrInvalid is wrapped by errors that say what is wrong with a request as a whole.
+// ErrInvalid is wrapped by errors that reject a request as a whole.
 var ErrInvalid = errors.New("that cannot be done")
 
-// Decision is what somebody wants done with groups.
+// Decision is a user's request to apply an action to groups.
 type Decision struct {
 	Verb     Verb     `json:"verb" enum:"take,hand,false,close,reopen,block,isolate,note"`
 	Groups   []ID     `json:"groups" minItems:"1" maxItems:"500"`
@@ -31,29 +31,29 @@ type Decision struct {
 	Confirm  []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the site's own addresses that may be dropped; any other is refused with the code confirm"`
 }
 
-// CreatesOrder tells whether a decision becomes a policy.
+// CreatesOrder reports whether the decision results in a block or a suppression, which is issued as a policy.
 func (d Decision) CreatesOrder() bool { return d.Verb.blocksAddress() || d.Suppress != "" }
 
-// How long orders last unless somebody says.
+// Default durations of orders.
 const (
 	BlockHours    = 24
 	SuppressHours = 30 * 24
 )
 
-// Outcome says what became of each group. Those that were as wanted already are in neither list.
+// Outcome is the result for each group. Groups that were already in the requested state are in neither list.
 type Outcome struct {
 	Done    []Receipt `json:"done"`
 	Refused []Refusal `json:"refused"`
 }
 
-// Receipt names an act, so that it can be undone.
+// Receipt identifies an act, so that it can be undone.
 type Receipt struct {
 	Group   ID     `json:"group" maxLength:"64"`
 	Act     string `json:"act" maxLength:"32"`
 	Address string `json:"address,omitempty" maxLength:"64" doc:"that is blocked or isolated, or whose block is undone"`
 }
 
-// Refusal is why one group was left as it is.
+// Refusal explains why a group was left unchanged.
 type Refusal struct {
 	Group   ID      `json:"group"`
 	Code    string  `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old,confirm,victim,no_attacker,no_victim"`
@@ -67,7 +67,7 @@ func refuse(code, format string, args ...any) *Refusal {
 	return &Refusal{Code: code, Text: fmt.Sprintf(format, args...)}
 }
 
-// Decide does the same to each group that allows it, in one commit.
+// Decide applies a decision to every group that allows it, in one commit.
 func (svc *Service) Decide(ctx context.Context, by Person, want Decision) (Outcome, error) {
 	if err := svc.normalizeDecision(&want); err != nil {
 		return Outcome{}, err
@@ -88,7 +88,8 @@ func (svc *Service) Decide(ctx context.Context, by Person, want Decision) (Outco
 	})
 }
 
-// normalizeDecision checks what does not depend on the group, and fills in the receiver's name.
+// normalizeDecision validates the parts of a decision that do not depend on the group, and resolves the person to hand
+// over to.
 func (svc *Service) normalizeDecision(want *Decision) error {
 	want.Text = strings.TrimSpace(want.Text)
 	if err := want.normalizeAddresses(); err != nil {
@@ -123,7 +124,8 @@ func (svc *Service) normalizeDecision(want *Decision) error {
 	return nil
 }
 
-// evaluateDecision returns the deed that a decision is for one group, or why there is none; neither when the group is as wanted.
+// evaluateDecision returns the action that a decision results in for one group, or a refusal. Both are nil if the group
+// is already in the requested state.
 func (svc *Service) evaluateDecision(by Person, want *Decision, g *Group, s Status) (*Action, *Refusal) {
 	action := &Action{Verb: want.Verb, By: by, Text: want.Text, To: want.To}
 	if s.Holder != nil && !s.Holder.covers(by) && want.Verb != Note && !want.Verb.blocksAddress() {
@@ -165,7 +167,8 @@ func (svc *Service) evaluateDecision(by Person, want *Decision, g *Group, s Stat
 	return action, nil
 }
 
-// widen leaves out the end that a suppression is not to look at; false when what remains does not tell the like from others.
+// widen clears the end that a suppression should ignore. It returns false if the remaining fields would also match
+// unrelated alerts, or are truncated.
 func (k GroupKey) widen(keep string) (GroupKey, bool) {
 	switch keep {
 	case "source":
@@ -177,7 +180,7 @@ func (k GroupKey) widen(keep string) (GroupKey, bool) {
 	return k, k.Rule+k.Indicator != "" && k.Source+k.Target+k.Entity != "" && !cut
 }
 
-// Undo takes acts back: groups stand as if those had not been, and their orders end.
+// Undo reverts acts: their groups get the status they would have without them, and their orders end.
 func (svc *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Outcome, error) {
 	ids := make([]ID, len(receipts))
 	for i, r := range receipts {
@@ -199,10 +202,11 @@ func (svc *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Ou
 	})
 }
 
-// attemptsMax bounds how often others may come between reading groups and acting on them.
+// attemptsMax limits the attempts when concurrent writers change the groups between the read and the commit.
 const attemptsMax = 8
 
-// commitActions has each group judged and commits the deeds. When somebody was faster, all is judged again by what they did.
+// commitActions calls evaluate for each group and commits the resulting actions. It uses optimistic locking: after a
+// conflict, all groups are evaluated again.
 func (svc *Service) commitActions(ctx context.Context, verb Verb, ids []ID, evaluate func(i int, c history) (*Action, *Refusal)) (Outcome, error) {
 	for range attemptsMax {
 		out, drafts, err := svc.draftActs(ids, evaluate)

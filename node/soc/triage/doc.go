@@ -1,16 +1,18 @@
-// Package triage gathers like alerts into groups, and keeps what people decide about them.
+// Package triage aggregates similar alerts into groups and records analysts' decisions about them.
 //
-// A group is the alerts of one rule between one source and one target, raised at one site on one day. Its ID follows from just that, so every tier gives it the
-// same name without being told, and nothing is written or looked up when an alert is raised. Groups are gathered when somebody looks: those of the last days from
-// the ledger into memory, older ones by the event store.
+// A group holds the alerts of one rule between one source and one target, raised at one site on one day. Its ID is
+// derived from those values alone, so every tier computes the same ID without coordination, and raising an alert needs
+// no write or lookup. Groups are built on demand: recent ones in memory from the ledger, older ones by the event store.
 //
-// Groups that belong together are shown as an [Attack], which is derived as they are (analyze/correlate). So is what resembles a group at other
-// sources: [Service.Similar].
+// Related groups are correlated into an [Attack], which is also derived on demand (analyze/correlate). So are the
+// similar groups of other sources; see [Service.Similar].
 //
-// What people do is acts (cascade/acts carries them through the tree). How a group stands is derived from its acts alone, so sites that hold the same acts agree.
-// An act is judged once, where it is entered, by what that site knew; none is ever removed, and undoing one is another.
+// Each analyst action is recorded as an act, which cascade/acts replicates through the tree of sites. A group's status
+// is derived from its acts alone, so sites that hold the same acts agree. An act is validated once, at the site where
+// it is entered, against that site's knowledge. Acts are append-only: undoing one adds another.
 //
-// Blocks and suppressions are orders within acts. [Orders] keeps the site's policy documents equal to the orders that stand.
+// Blocks and suppressions are orders carried by acts. [Orders] keeps the site's policy documents in sync with the
+// orders in force.
 //
-// It asks nobody's rights, and does not know where alerts lie: see [Alerts].
+// The package does not check permissions and does not know where alerts are stored; see [Alerts].
 package triage

@@ -14,15 +14,17 @@ import (
 )
 
 const (
-	// requestSpan is how far apart the packets of one request may be. Alerts carry no number of their request, so connection and time stand for it.
+	// requestSpan is the maximum time between the packets of one request. Alerts carry no request ID, so a request is
+	// identified by connection and time.
 	requestSpan = 100 * time.Millisecond
-	// signatureLag is how long after a web attack the signatures of its request may match: an exploited server can keep the request waiting.
+	// signatureLag is how long after a web attack the signatures of its request may match, because an exploited server
+	// can delay its response.
 	signatureLag = time.Minute
-	// rowMax is how many groups a row holds, as many as an incident takes at once.
+	// rowMax is the maximum number of groups in a folded row, which is as many as an incident accepts at once.
 	rowMax = 50
 )
 
-// connectionSeed is random, so nobody can choose two connections with one hash.
+// connectionSeed is random, so that an attacker cannot craft hash collisions between connections.
 var connectionSeed = maphash.MakeSeed()
 
 func (g *Group) connectionHash() uint64 {
@@ -34,12 +36,14 @@ func (g *Group) connectionHash() uint64 {
 	return maphash.Comparable(connectionSeed, connection{g.Origin, g.Source, g.Target, g.SourcePort, g.Port})
 }
 
-// isPerRequest tells whether a group's alerts each rest on one request, and not on what was counted over many.
+// isPerRequest reports whether each of the group's alerts comes from a single request, rather than from a count over
+// many.
 func (g *Group) isPerRequest() bool {
 	return g.Source != "" && g.Target != "" && (g.Detector == alert.Signature || g.Detector == webattack.Name)
 }
 
-// foldRequests yields all groups in rows: those whose newest alerts come from one request together, the most telling first.
+// foldRequests yields all rows, combining those whose newest alerts come from the same request. Within a combination,
+// the most informative comes first.
 func foldRequests(rows []row) iter.Seq[[]row] {
 	return func(yield func([]row) bool) {
 		folded := make([]bool, len(rows))
@@ -56,7 +60,7 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 			}
 			sorted = sorted[n:]
 		}
-		for i := range rows { // last, and as they lie in memory
+		for i := range rows { // the unfolded rows come last, in memory order
 			if !folded[i] && !yield(rows[i:i+1]) {
 				return
 			}
@@ -64,14 +68,15 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 	}
 }
 
-// connectionRow is a row among those of its connection. It is small, for there may be a hundred thousand to sort.
+// connectionRow is the key for sorting a row by connection and time. It is kept small, because there may be a hundred
+// thousand to sort.
 type connectionRow struct {
-	connection uint64 // and state, so that a row never shows one state for another
+	connection uint64 // hash plus state, so that groups in different states are never folded
 	at         int64
 	index      int
 }
 
-// byConnection returns the rows that may be folded, by connection and then by time.
+// byConnection returns the rows that may be folded, sorted by connection and then by time.
 func byConnection(rows []row) []connectionRow {
 	sorted := make([]connectionRow, 0, len(rows))
 	for i, r := range rows {
@@ -88,7 +93,7 @@ func byConnection(rows []row) []connectionRow {
 	return sorted
 }
 
-// countSameRequest returns how many turns, from the first on, belong to one request.
+// countSameRequest returns how many leading elements of sorted belong to one request.
 func countSameRequest(sorted []connectionRow, rows []row) (n int) {
 	began := sorted[0].at
 	for n = 1; n < min(len(sorted), rowMax) && sorted[n].connection == sorted[0].connection; n++ {
@@ -112,7 +117,7 @@ func mostInformativeFirst(x, y row) int {
 	return cmp.Or(cmp.Compare(len(a.Rule), len(b.Rule)), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.ID, b.ID)) // the lowest sid
 }
 
-// specificity prefers, of two titles that say as much, the one that has a Chinese twin.
+// specificity scores how informative the group's title is. A rule with a Chinese title wins a tie.
 func (g *Group) specificity() int {
 	n := 2 * guidance.Specificity(g.Msg)
 	if g.TitleZH != "" {

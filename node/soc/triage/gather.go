@@ -15,20 +15,20 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Bounds of what is held in memory.
+// Limits on the data held in memory.
 const (
 	recentSpan       = 7 * day
 	groupsMax        = 120_000 // under a kilobyte each
-	storedMax        = 100_000 // of one answer of the store
+	storedMax        = 100_000 // per query of the event store
 	storeCacheTTL    = time.Minute
 	maxCachedResults = 16
-	textMax          = 256 // bytes of any text of a group; its alert has the rest
+	textMax          = 256 // bytes per text field of a group; the alert has the full text
 )
 
-// ErrNoStore is what Alerts.Stored returns on a node without an event store.
+// ErrNoStore is returned by Alerts.Stored on a node without an event store.
 var ErrNoStore = errors.New("this node keeps no event store")
 
-// addPart joins a part to its group, and returns the group as it was and as it is.
+// addPart merges a partial group into its group, and returns the group before and after.
 func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 	part.ID = part.ComputeID()
 	part.activeMinutes.set(part.First)
@@ -40,7 +40,7 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 		if len(*text) > textMax {
 			*text = strings.ToValidUTF8((*text)[:textMax], "") + truncationMark
 		}
-		*text = unique.Make(*text).Value() // most groups say the same
+		*text = unique.Make(*text).Value() // interned: most groups have the same texts
 	}
 	part.keys = keysOf(part)
 	before = groups[part.ID]
@@ -49,28 +49,29 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 	return before, after
 }
 
-// truncationMark ends a text that was cut.
+// truncationMark ends a truncated text.
 const truncationMark = "…"
 
-// recentGroups is the groups of the last days. It reads on in the ledger when it is asked, and only then.
+// recentGroups holds the groups of the last days in memory. It reads new alerts from the ledger lazily, when it is
+// queried.
 type recentGroups struct {
 	alerts    Alerts
 	maxGroups int
 
-	size    atomic.Int64 // len(groups), for those who must not wait for mu
+	size    atomic.Int64 // len(groups), readable without mu
 	evicted atomic.Uint64
 
 	mu     sync.Mutex
 	groups map[ID]*Group
-	list   []*Group  // the same as they came, which is how they lie in memory: walking them in a map's order is several times slower
-	free   []int     // places in it that are empty, the lowest last
-	since  time.Time // the first day that is held
-	missed time.Time // alerts up to then were too many
+	list   []*Group  // the same groups in allocation order; iterating in map order is several times slower
+	free   []int     // empty places in list, the lowest last
+	since  time.Time // start of the first day held
+	missed time.Time // alerts up to this time may have been dropped for lack of capacity
 }
 
-// catchUp returns the horizon: groups may lack alerts that are older.
+// catchUp reads new alerts and returns the horizon: groups may lack alerts older than that.
 func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
-	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) { // an hour more, for "7 days" by a browser's clock
+	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) { // an extra hour, for "7 days" by a browser's clock
 		r.since = since
 		maps.DeleteFunc(r.groups, func(_ ID, g *Group) bool { return g.Last.Before(since) && g.Received.Before(since) })
 		r.rebuildFreeList()
@@ -98,7 +99,7 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 	return later(r.since, r.missed), err
 }
 
-// rebuildFreeList empties the places of groups that are gone. The others keep theirs, for readers share them.
+// rebuildFreeList frees the places of deleted groups. The other groups keep their places, because readers share them.
 func (r *recentGroups) rebuildFreeList() {
 	r.free = r.free[:0]
 	for i, g := range slices.Backward(r.list) {
@@ -115,10 +116,12 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// County is who pays for a site when room is short: sites that a county invents below itself buy none.
+// County returns the county-level code against which a site's quota is counted, so that a county gains no capacity by
+// inventing sites below itself.
 func County(s identity.Site) identity.Site { return s[:min(len(s), 6)] }
 
-// evict lets a tenth go. Each site keeps its gravest and newest, and those with the most give way: one county's flood hides no other's alert.
+// evict removes a tenth of the groups. Each site keeps its most severe and newest groups, and the sites with the most
+// groups lose first, so that one county's flood cannot hide another's alerts.
 func (r *recentGroups) evict() {
 	all := slices.SortedFunc(maps.Values(r.groups), func(a, b *Group) int { return cmp.Or(cmp.Compare(a.Level, b.Level), b.Last.Compare(a.Last)) })
 	var ranks [][]*Group // the first of each site, the second of each, …
@@ -137,7 +140,7 @@ func (r *recentGroups) evict() {
 	}
 }
 
-// CacheStats tells how many groups are in memory, and how many had to leave it.
+// CacheStats returns the number of groups in memory and the number evicted.
 func (svc *Service) CacheStats() (groups int64, evicted uint64) {
 	return svc.recent.size.Load(), svc.recent.evicted.Load()
 }
@@ -156,7 +159,7 @@ func (r *recentGroups) find(ctx context.Context, id ID) (g *Group, horizon time.
 	return r.groups[id], horizon, err
 }
 
-// storeCache asks the event store, and remembers its answers for a while: facets and pages ask the same again.
+// storeCache queries the event store and caches the results briefly, because facets and paging repeat the same query.
 type storeCache struct {
 	alerts Alerts
 
@@ -172,7 +175,7 @@ type cachedResult struct {
 	parts    int
 }
 
-// gather returns the groups of the days from one moment to another, and whether those are all.
+// gather returns the groups of the days that the period covers, and whether the result is complete.
 func (c *storeCache) gather(ctx context.Context, scope Scope, from, to time.Time) (groups map[ID]*Group, complete bool, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -200,7 +203,8 @@ func (c *storeCache) gather(ctx context.Context, scope Scope, from, to time.Time
 	return s.groups, s.parts < storedMax, nil
 }
 
-// mergeWithStored makes one of what memory and the store know of a group; either may be nil. Memory has the newest alerts, the store the oldest.
+// mergeWithStored merges the in-memory and stored versions of a group; either may be nil. Memory has the newest alerts,
+// and the store the oldest.
 func mergeWithStored(fresh, stored *Group) *Group {
 	if fresh == nil || stored == nil {
 		return cmp.Or(fresh, stored)
@@ -210,7 +214,8 @@ func mergeWithStored(fresh, stored *Group) *Group {
 	return g
 }
 
-// gather returns groups among which are those of a scope and time. Before partial, unless it is zero, some are missing.
+// gather returns a superset of the groups in a scope and period. If partial is not zero, some groups before that time
+// are missing.
 func (svc *Service) gather(ctx context.Context, scope Scope, from, to time.Time) (groups []*Group, partial time.Time, err error) {
 	groups, horizon, err := svc.recent.all(ctx)
 	if err != nil || !from.Before(horizon) {
@@ -220,7 +225,7 @@ func (svc *Service) gather(ctx context.Context, scope Scope, from, to time.Time)
 		to = horizon
 	}
 	stored, complete, err := svc.older.gather(ctx, scope, from, to)
-	if err != nil && !errors.Is(err, ErrNoStore) && ctx.Err() == nil { // the newest alerts are shown all the same
+	if err != nil && !errors.Is(err, ErrNoStore) && ctx.Err() == nil { // the newest alerts are still shown
 		svc.cfg.Log.Logger.Warn("older alerts could not be read from the event store", "error", err)
 	}
 	if !complete {

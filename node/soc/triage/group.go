@@ -18,16 +18,18 @@ import (
 const (
 	topic = "triage"
 	day   = 24 * time.Hour
-	// DayOffset is how far the days of groups are ahead of UTC. It is Beijing's and no setting, for all sites must cut days alike.
+	// DayOffset is the UTC offset at which the days of groups begin. It is Beijing time and not configurable, because
+	// all sites must use the same day boundaries.
 	DayOffset = chinatime.Offset
 	dayLayout = "20060102"
-	// actRetention is how long after its day the acts of a group are held: a year's inspection finds them.
+	// actRetention is how long after its day the acts of a group are kept, long enough for an annual inspection.
 	actRetention = 400 * day
-	// hashBytes is enough that no attacker finds an address whose alerts fall into a group that was marked false.
+	// hashBytes is large enough that an attacker cannot find an address whose alerts collide with a group marked as a
+	// false positive.
 	hashBytes = 10
 )
 
-// GroupKey is what the alerts of a group have in common, besides site and day.
+// GroupKey holds the fields that the alerts of a group have in common, besides site and day.
 type GroupKey struct {
 	Detector  string `json:"detector"`
 	Rule      string `json:"rule,omitempty" doc:"a signature's sid, a Sigma rule's id"`
@@ -37,7 +39,7 @@ type GroupKey struct {
 	Target    string `json:"target,omitempty"`
 }
 
-// Group is like alerts, described by the newest of them.
+// Group aggregates alerts with the same key. Its descriptive fields come from the newest alert.
 type Group struct {
 	ID     ID            `json:"id" doc:"the same at every tier"`
 	Origin identity.Site `json:"origin"`
@@ -55,7 +57,7 @@ type Group struct {
 	Count            uint64        `json:"count" doc:"matches, folded repeats included"`
 	First            time.Time     `json:"first"`
 	Last             time.Time     `json:"last"`
-	Received         time.Time     `json:"-"` // when this site committed the newest; zero for groups from the event store
+	Received         time.Time     `json:"-"` // when this site committed the newest alert; zero for groups from the event store
 	ReplicationDelay time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
 	Status
 
@@ -64,16 +66,16 @@ type Group struct {
 	category.Buckets
 
 	Payload string `json:"-"` // of the newest alert that quotes one; "" for groups from the event store
-	Family  string `json:"-"` // of malware, where the rule names one
+	Family  string `json:"-"` // malware family, if the rule names one
 
-	Newest        uint64    `json:"-"` // the number by which this site's ledger finds that alert
-	Packet        time.Time `json:"-"` // that alert's own time, also where Last is that of its detection
-	place         int       // in recent.list, from 1; 0 for groups from the event store
+	Newest        uint64    `json:"-"` // number of the newest alert in this site's ledger
+	Packet        time.Time `json:"-"` // the newest alert's own time, even if Last is its detection time
+	place         int       // 1-based index in recentGroups.list; 0 for groups from the event store
 	activeMinutes minuteBitmap
 	keys          derivedKeys
 }
 
-// ID names a group: site, day and a digest of its likeness, as in 440106-20261225-9f2c41d07be3a6558c10.
+// ID identifies a group by site, day and a digest of its key, as in 440106-20261225-9f2c41d07be3a6558c10.
 type ID string
 
 // ComputeID returns the ID of the group that g is, or is a part of.
@@ -82,7 +84,7 @@ func (g *Group) ComputeID() ID {
 	return ID(fmt.Sprintf("%s-%s-%x", g.Origin, g.Last.UTC().Add(DayOffset).Format(dayLayout), sum[:hashBytes]))
 }
 
-// mergeGroups returns the group of both parts; the first may be nil. Groups are shared among readers, so neither is changed.
+// mergeGroups merges two parts of a group; a may be nil. Groups are shared among readers, so neither part is modified.
 func mergeGroups(a, b *Group) *Group {
 	if a == nil {
 		return b
@@ -115,7 +117,7 @@ func (id ID) asCase() acts.Case {
 
 func idOf(c acts.Case) ID { return ID(c.Home.String() + "-" + c.Key) }
 
-// dayStart is when the group's day begins; false when id is no ID.
+// dayStart returns the start of the group's day, or false if id is malformed.
 func (id ID) dayStart() (time.Time, bool) {
 	c := id.asCase()
 	date, hash, _ := strings.Cut(c.Key, "-")
@@ -128,7 +130,8 @@ func (id ID) dayStart() (time.Time, bool) {
 
 func dayOf(t time.Time) time.Time { return t.Add(DayOffset).Truncate(day).Add(-DayOffset).UTC() }
 
-// minuteBitmap has a bit for each minute of its day in which a group is known to have had an alert. The event store tells only of the first and the last.
+// minuteBitmap has a bit for each minute of the day in which a group is known to have had an alert. The event store
+// reports only the first and the last.
 type minuteBitmap [(24*60 + 63) / 64]uint64
 
 func (m *minuteBitmap) set(t time.Time) {
@@ -136,7 +139,7 @@ func (m *minuteBitmap) set(t time.Time) {
 	m[n/64] |= 1 << (n % 64)
 }
 
-// alertTimes yields when a group had alerts, in Unix nanoseconds to the minute, the oldest first.
+// alertTimes yields the times of a group's alerts, oldest first, in Unix nanoseconds with a resolution of one minute.
 func (g *Group) alertTimes(yield func(int64) bool) {
 	first, last := g.First.UnixNano(), g.Last.UnixNano()
 	began := last - (last+int64(DayOffset))%int64(day)

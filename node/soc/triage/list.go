@@ -12,10 +12,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Scope is a site with all below it, or with "!" behind its code that site alone; "" is everything.
+// Scope selects sites: a site code means that site and its subtree, a code followed by "!" means that site alone, and
+// "" means all sites.
 type Scope string
 
-// Site takes a scope apart.
+// Site returns the scope's site, and whether its subtree is excluded.
 func (s Scope) Site() (site identity.Site, alone bool) {
 	code, alone := strings.CutSuffix(string(s), "!")
 	return identity.Site(code), alone
@@ -26,7 +27,7 @@ func (s Scope) covers(tree *topology.Lineage, origin identity.Site) bool {
 	return s == "" || site == origin || !alone && tree.Contains(site, origin)
 }
 
-// Filter chooses groups. Within a list any value will do; what is empty does not filter.
+// Filter selects groups. A list matches if any of its values does. Empty fields do not filter.
 type Filter struct {
 	Scope  Scope     `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	From   time.Time `query:"from" doc:"by event time; without it, 24 hours before the end"`
@@ -57,7 +58,7 @@ type Filter struct {
 	System   string `query:"system" maxLength:"256" doc:"the business system concerned, as the directory has it now; - for none"`
 }
 
-// Query is a filter, and how to arrange what it chooses.
+// Query is a filter with options for sorting and grouping the result.
 type Query struct {
 	Filter
 	Sort  string `query:"sort" enum:"time,level,count,outcome,title,title_zh,rule,attacker,victim,asset,site,state,name,name_zh,groups,open" doc:"without it, by time, and buckets by level. Buckets sort by the first four and the last four, groups by all but the last four"`
@@ -66,7 +67,7 @@ type Query struct {
 	By    string `query:"by" enum:"rule,attacker,victim,asset" doc:"answer with buckets in place of groups"`
 }
 
-// Listing is a page of groups, and figures about all that the filter chooses.
+// Listing is a page of groups, with statistics about all groups that match the filter.
 type Listing struct {
 	Groups  []Group            `json:"groups" doc:"in the order asked for; with fold, the first of each row"`
 	Next    string             `json:"next,omitempty"`
@@ -82,13 +83,13 @@ type Listing struct {
 	Rows    int            `json:"rows,omitempty" doc:"with fold or by: how many rows or buckets all pages have"`
 }
 
-// Tally is how many groups have a value.
+// Tally is the number of groups that have a value.
 type Tally struct {
 	Value string `json:"value"`
 	Count int    `json:"count"`
 }
 
-// Bar is the groups of a step of time, which lasts until the next begins.
+// Bar is one histogram interval, which lasts until the next one begins.
 type Bar struct {
 	At     time.Time `json:"at"`
 	Levels [4]int    `json:"levels" doc:"critical first"`
@@ -100,12 +101,13 @@ const (
 	spanMax       = 10 * 366 * day
 )
 
-// List returns a page of what a filter chooses for somebody, the newest first.
+// List returns a page of the groups that match a filter for the user me, newest first.
 func (svc *Service) List(ctx context.Context, me Person, f Filter) (Listing, error) {
 	return svc.Search(ctx, me, Query{Filter: f})
 }
 
-// Search returns a page of what a filter chooses for somebody, sorted, folded or put into buckets as the query says.
+// Search returns a page of the groups that match a query for the user me, sorted, folded or put into buckets as the
+// query specifies.
 func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, error) {
 	now := time.Now().UTC()
 	order, err := newOrder(&q, svc.clockOffsets())
@@ -124,21 +126,21 @@ func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, er
 	return out, nil
 }
 
-// row is a group and how it stands.
+// row is a group with its status.
 type row struct {
 	group  *Group
 	status *Status
 	state  State
 }
 
-// withStatus returns a copy of the group with its standing.
+// withStatus returns a copy of the group with its current status.
 func (r row) withStatus(now time.Time) Group {
 	g := *r.group
 	g.Status = r.status.current(now, r.group)
 	return g
 }
 
-// selectRows returns the groups that pass a filter, and a listing with the figures about them.
+// selectRows returns the groups that match a filter, and a listing with their statistics.
 func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now time.Time) ([]row, Listing, error) {
 	m, err := newMatcher(me, f)
 	if err != nil {
@@ -165,7 +167,7 @@ func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now ti
 	return rows, out, err
 }
 
-// fillRows makes the page of groups.
+// fillRows fills the listing with one page of groups.
 func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
 	page, count := newPage[[]row](o, q.Limit), 0
 	lines := slices.Chunk(rows, 1)
@@ -193,10 +195,11 @@ func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
 	}
 }
 
-// MatchesMax bounds an act on all that match a filter. A site keeps about 200 000 acts and then drops its oldest, so one such act and its undoing take a twentieth.
+// MatchesMax limits a bulk action on all groups that match a filter. A site keeps about 200 000 acts and then drops the
+// oldest, so one bulk action and its undo use a twentieth of that.
 const MatchesMax = 5000
 
-// Matches names all groups that pass a filter, so that an act reaches exactly those that were counted.
+// Matches lists all groups that match a filter, so that a bulk action applies to exactly the groups that were counted.
 type Matches struct {
 	Groups  []ID      `json:"groups" doc:"none when there are more than the limit"`
 	Total   int       `json:"total"`
@@ -204,7 +207,7 @@ type Matches struct {
 	Partial time.Time `json:"partial,omitzero" doc:"before this moment groups are missing"`
 }
 
-// Matches returns the IDs of all groups that pass a filter, whatever its limit.
+// Matches returns the IDs of all groups that match a filter, ignoring the filter's Limit.
 func (svc *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, error) {
 	if f.After != "" {
 		return Matches{}, errNoPages
@@ -222,7 +225,7 @@ func (svc *Service) Matches(ctx context.Context, me Person, f Filter) (Matches, 
 
 var errNoPages = fmt.Errorf("%w: this answer has no pages: leave out after", ErrInvalid)
 
-// groupsInPeriod returns the groups of a filter's scope and time, and a listing that says which time that is.
+// groupsInPeriod returns the groups in a filter's scope and period, and a listing with that period filled in.
 func (svc *Service) groupsInPeriod(ctx context.Context, f *Filter, now time.Time) (groups []*Group, out Listing, err error) {
 	out.To = cmp.Or(f.To, now)
 	out.From = cmp.Or(f.From, out.To.Add(-day))
@@ -249,7 +252,8 @@ func (l *Listing) addToHistogram(g *Group, step time.Duration) {
 	}
 }
 
-// hasAlertsIn tells whether a group has alerts in a time. One without an end also takes what has arrived in it, from a site that was cut off or whose clock is wrong.
+// hasAlertsIn reports whether a group has alerts in a period. An open-ended period also includes alerts that were
+// received during it, from a site that was offline or whose clock is wrong.
 func (g *Group) hasAlertsIn(from, to time.Time) bool {
 	if to.IsZero() {
 		return !later(g.Last, g.Received).Before(from)

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// matcher tells which groups pass the parts of a filter other than scope, time and attack, and counts facets on the way.
+// matcher applies the parts of a filter other than scope, time and attack, and counts facets as it goes.
 type matcher struct {
 	me     Person
 	filter *Filter
@@ -20,7 +20,7 @@ type matcher struct {
 	source netip.Prefix      // zero: any
 	target netip.Prefix
 	facets *facets
-	text   []byte // is used again for each group
+	text   []byte // buffer reused for each group
 }
 
 func newMatcher(me Person, f *Filter) (m *matcher, err error) {
@@ -37,7 +37,7 @@ func newMatcher(me Person, f *Filter) (m *matcher, err error) {
 	return m, err
 }
 
-// parseNetwork reads an address or a network; "" is the zero prefix.
+// parseNetwork parses an address or a network. It returns the zero prefix for "".
 func parseNetwork(name, text string) (netip.Prefix, error) {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen()), nil
@@ -57,7 +57,8 @@ func inNetwork(network netip.Prefix, address string) bool {
 	return err == nil && network.Contains(a)
 }
 
-// filterGroups returns the groups that pass, and shows each to passed while it is in the processor's cache. It overwrites what it is given.
+// filterGroups returns the matching groups, and calls onMatch for each while it is still in the CPU cache. It
+// overwrites groups.
 func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onMatch func(*Group)) ([]row, error) {
 	f := m.filter
 	systemOf := svc.systemFinder()
@@ -91,7 +92,7 @@ func (m *matcher) matchesText(g *Group) bool {
 	return !slices.ContainsFunc(m.words, func(has termMatcher) bool { return !has(g, m.text) })
 }
 
-// appendLower allocates nothing for ASCII, which most texts are.
+// appendLower appends s in lower case. It needs no temporary string for ASCII, which most texts are.
 func appendLower(b []byte, s string) []byte {
 	start := len(b)
 	b = append(b, s...)
@@ -111,7 +112,7 @@ type facets [10]facet
 type facet struct {
 	name     string
 	selected []string
-	common   []Tally // the first few values: most facets have no more, and comparing is quicker than hashing
+	common   []Tally // the first few values: most facets have no more, and comparing is faster than hashing
 	counts   map[string]int
 }
 
@@ -150,7 +151,8 @@ func newFacets(f *Filter) *facets {
 	return all
 }
 
-// count tells whether a group passes all facets, and counts it in each for which it passes the others.
+// count reports whether a group matches all facets. It counts the group in each facet for which it matches all the
+// others.
 func (f *facets) count(g *Group, state State) bool {
 	values := [...]string{strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone, g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome)}
 	failed := -1

@@ -14,10 +14,10 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// DocumentPrefix and the code of a site name the documents that hold orders for that site.
+// DocumentPrefix, followed by a site code, is the name of the policy documents that hold the orders for that site.
 const DocumentPrefix = policy.TriagePrefix
 
-// Document names the orders of one kind for one site.
+// Document identifies the policy document with the orders of one kind for one site.
 type Document struct {
 	Kind string // policy.KindBlocklist or policy.KindSuppress
 	Site identity.Site
@@ -25,31 +25,33 @@ type Document struct {
 
 // Publisher issues the documents of this site.
 type Publisher interface {
-	// Issued returns their bodies. That of a version which only sites below hold, since this one was restored, is "".
+	// Issued returns the bodies of the issued documents. A body is "" if only sites below hold its version, because
+	// this site was restored from a backup.
 	Issued(ctx context.Context) (map[Document]string, error)
 	Issue(ctx context.Context, d Document, body string) error
 }
 
-// Orders issues the blocks and suppressions that were ordered at this site, and withdraws those that were undone or have run out. Documents follow from acts,
-// so a click is one commit, and a node that dies after it leaves nothing half done.
+// Orders issues the blocks and suppressions that were ordered at this site, and withdraws those that were undone or
+// have expired. The documents are derived from acts, so a user's action is a single commit, and a node that crashes
+// after it leaves nothing half done.
 type Orders struct {
 	Log       *acts.Log
 	Publisher Publisher
-	IsLeader  func() bool // only the node that leads issues
+	IsLeader  func() bool // only the leader issues documents
 
 	logPosition     uint64
 	stale           map[ID]bool
 	active          map[ID][]Act
 	issued          map[Document]string
-	issuedReadAt    time.Time          // when issued was read; zero: it is not to be believed
-	lastExpiryCheck int64              // what the clock said when orders were last let run out
-	tree            *topology.Document // by which they were chosen
+	issuedReadAt    time.Time          // when issued was last read; zero means that it is stale
+	lastExpiryCheck int64              // Unix time at which orders were last checked for expiry
+	tree            *topology.Document // the topology with which the active orders were selected
 }
 
-// ordersPollInterval is how soon it is noticed that an order has run out, that this node leads, or that issuing can be tried again.
+// ordersPollInterval is how often Run checks for expired orders and for leadership, and retries a failed issue.
 const ordersPollInterval = 5 * time.Second
 
-// compareInterval is how soon it is noticed that a site below holds other orders than this one has issued.
+// compareInterval is how often Run checks whether a site below holds different orders than this site has issued.
 const compareInterval = time.Minute
 
 const documentHead = "# Written from what people have decided about alerts. Change it there, not here.\n"
@@ -81,7 +83,7 @@ func (o *Orders) publish(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		maps.Copy(o.issued, issued) // those for a site that has left the tree are known from here alone
+		maps.Copy(o.issued, issued) // merge: documents for a site that has left the tree are known only from o.issued
 		o.issuedReadAt = time.Now()
 	}
 	if err := o.refreshActive(); err != nil {
@@ -114,10 +116,10 @@ func (o *Orders) publish(ctx context.Context) error {
 	return nil
 }
 
-// refreshActive brings the orders that stand up to date.
+// refreshActive updates the set of orders in force.
 func (o *Orders) refreshActive() (err error) {
 	now := time.Now()
-	if now.Unix() < o.lastExpiryCheck { // the clock was ahead: what seemed to have run out may stand
+	if now.Unix() < o.lastExpiryCheck { // the clock was ahead, so orders that seemed expired may still be in force
 		o.logPosition = 0
 	}
 	if tree := o.Log.Tree.Document(); tree != o.tree {
@@ -131,7 +133,7 @@ func (o *Orders) refreshActive() (err error) {
 	}); err != nil {
 		return err
 	}
-	isInactive := func(a Act) bool { // a city carries on the orders of the one from which it has taken a county over
+	isInactive := func(a Act) bool { // a city keeps the orders of the city from which it took over a county
 		return a.Order == nil || a.Undone || len(a.By.Site.Prefix()) != len(o.Log.Site.Prefix()) || !a.Order.Until.After(now)
 	}
 	for id, list := range o.active {

@@ -9,12 +9,12 @@ import (
 	"strings"
 )
 
-// topN keeps the first items of those it is offered, without sorting them all.
+// topN keeps the first limit items in sort order (a top-N selection), without sorting all the items that it is offered.
 type topN[T any] struct {
 	compare func(a, b *T) int
 	limit   int
 	items   []T
-	more    bool // some were left out, and the first limit items are in order
+	more    bool // some items were dropped, and the first limit items are sorted
 }
 
 func (t *topN[T]) offer(item T) {
@@ -27,7 +27,7 @@ func (t *topN[T]) offer(item T) {
 }
 
 func (t *topN[T]) trim() {
-	var x, y T // one pair for all calls: what compare is given escapes
+	var x, y T // one pair for all calls, because the arguments of compare escape to the heap
 	slices.SortFunc(t.items, func(a, b T) int {
 		x, y = a, b
 		return t.compare(&x, &y)
@@ -37,10 +37,11 @@ func (t *topN[T]) trim() {
 	}
 }
 
-// pageGroupsMax bounds the groups of a page whose rows hold several.
+// pageGroupsMax limits the groups on a page whose rows hold several groups each.
 const pageGroupsMax = 10_000
 
-// page is the rows or buckets that follow a position. It goes by values and not by offsets, so what arrives between two pages shifts nothing.
+// page collects the rows or buckets that follow a position. It uses keyset pagination, so items that arrive between two
+// pages do not shift the results.
 type page[T any] struct {
 	order *order
 	top   topN[positioned[T]]
@@ -61,7 +62,8 @@ func (p *page[T]) offer(at position, item T) {
 	}
 }
 
-// finish returns the page, and the cursor of the next one unless it is the last. size tells how many groups an item carries.
+// finish returns the page's items and the cursor of the next page, which is "" on the last page. size returns the
+// number of groups in an item.
 func (p *page[T]) finish(size func(T) int) (items []T, next string) {
 	p.top.trim()
 	groups := 0
@@ -77,18 +79,18 @@ func (p *page[T]) finish(size func(T) int) (items []T, next string) {
 	return items, next
 }
 
-// defaultOrder is the name of the order of a list without parameters, whose cursors are TIME.ID.
+// defaultOrder is the name of the order of a list without parameters. Its cursors have the form TIME.ID.
 const defaultOrder = "-time-desc"
 
 func (o *order) cursor(p *position) string {
 	if o.name == defaultOrder {
 		return fmt.Sprintf("%d.%s", p.at, p.id)
 	}
-	b, _ := binary.Append(nil, binary.BigEndian, cursorHead{p.missing, p.high, p.low, p.at, uint16(len(p.text))}) // it has a fixed size
+	b, _ := binary.Append(nil, binary.BigEndian, cursorHead{p.missing, p.high, p.low, p.at, uint16(len(p.text))}) // a fixed-size value cannot fail
 	return o.name + "." + base64.RawURLEncoding.EncodeToString(append(b, p.text+p.id...))
 }
 
-// cursorHead is followed by the text and the id.
+// cursorHead is the fixed-size start of a cursor. The text and the id follow it.
 type cursorHead struct {
 	Missing   bool
 	High, Low uint64

@@ -11,13 +11,14 @@ import (
 	"fengsui/node/api/parties"
 )
 
-// Roles is who attacks whom in a group, and how it ended.
+// Roles holds the attacker, the victim and the outcome of a group.
 type Roles = parties.Roles
 
-// Parties returns attacker and victim; where neither is known, source and target.
+// Parties returns the attacker and the victim, or the source and the target if neither is known.
 func (g *Group) Parties() (from, to string) { return g.Ends(g.Source, g.Target) }
 
-// OwnHost is the site's host that the group concerns: the victim, or the attacker when a host of the site attacks an outside address. It is "" without roles.
+// OwnHost returns the site's host that the group concerns: the victim, or the attacker when a host of the site attacks
+// an outside address. It returns "" if the roles are unknown.
 func (g *Group) OwnHost() string {
 	if g.Victim != "" && g.AttackerInside && !g.VictimInside {
 		return g.Attacker
@@ -25,7 +26,7 @@ func (g *Group) OwnHost() string {
 	return g.Victim
 }
 
-// correlateRoles says the roles as correlate does.
+// correlateRoles converts the roles to the form that package correlate uses.
 func (g *Group) correlateRoles() correlate.Roles {
 	side := func(address string) alert.Side {
 		switch address {
@@ -39,7 +40,7 @@ func (g *Group) correlateRoles() correlate.Roles {
 	return correlate.Roles{Attacker: side(g.Attacker), Victim: side(g.Victim), Outcome: g.Outcome}
 }
 
-// followUpWindow is how long after an attempt a success between the same two is taken for its result.
+// followUpWindow is how long after an attempt a success between the same two hosts counts as its result.
 const followUpWindow = 10 * time.Minute
 
 // pair is an attacker and a victim at one site.
@@ -50,18 +51,21 @@ type pair struct {
 
 func (g *Group) pair() pair { return pair{g.Origin, g.Attacker, g.Victim} }
 
-// canStillSucceed tells that what follows may still show that a group has succeeded. A scan succeeds in nothing, and a honeypot is never compromised.
+// canStillSucceed reports whether later alerts may show that the group's attempt succeeded. That excludes scans, and
+// honeypots, which are never compromised.
 func (g *Group) canStillSucceed() bool {
 	return g.Outcome == alert.OutcomeAttempt && g.Attacker != "" && g.Victim != "" && g.Stage != correlate.Reconnaissance && g.Detector != "decoy"
 }
 
-// provesCompromise tells that a group shows its attacker to have got in: it says so, or the victim calls back. A listed address is contacted for many reasons.
+// provesCompromise reports whether a group shows that its attacker got in: its outcome says so, or the victim calls
+// back. A threat intelligence match is not a callback, because a listed address is contacted for many reasons.
 func (g *Group) provesCompromise() bool {
 	callsBack := g.Stage == correlate.Control && g.Victim == g.Source && g.Detector != alert.Intel
 	return g.Attacker != "" && g.Victim != "" && (g.Outcome == alert.OutcomeSucceeded || callsBack)
 }
 
-// withOutcomeFrom returns the group as the earliest of the proofs that follow it leaves it. Groups are shared among readers, so it changes none.
+// withOutcomeFrom returns the group marked as succeeded by the earliest proof that follows it, or g itself if there is
+// none. Groups are shared among readers, so it modifies a copy.
 func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 	var found *Group
 	for _, p := range proofs {
@@ -77,10 +81,11 @@ func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 	return &raised
 }
 
-// proofsMax bounds the proofs of one pair that are looked at.
+// proofsMax limits the proofs that are examined for one pair.
 const proofsMax = 64
 
-// upgradeOutcomes raises, in place, the outcome of the attempts that a success follows. What somebody has marked false proves nothing.
+// upgradeOutcomes replaces, in groups, each attempt that is followed by a success in among with a copy marked as
+// succeeded. Groups marked as false positives do not count as proof.
 func (svc *Service) upgradeOutcomes(groups, among []*Group) error {
 	var candidates []*Group
 	for _, g := range among {
@@ -109,7 +114,7 @@ func (svc *Service) upgradeOutcomes(groups, among []*Group) error {
 	return nil
 }
 
-// possibleProofs returns groups among which are those that may follow one.
+// possibleProofs returns a superset of the groups that may prove that g succeeded.
 func (svc *Service) possibleProofs(ctx context.Context, g *Group) ([]*Group, error) {
 	groups, _, err := svc.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followUpWindow))
 	return slices.DeleteFunc(groups, func(other *Group) bool { return other.pair() != g.pair() }), err

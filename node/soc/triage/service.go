@@ -12,34 +12,36 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ErrUnknown says that this site has no alert of a group.
+// ErrUnknown means that this site has no alert of the group.
 var ErrUnknown = errors.New("there is no such group of alerts at this site")
 
-// Alerts is where the alerts of a site and its subtree lie. Both methods show parts of groups without ID and standing, which the callee keeps.
+// Alerts provides the alerts of a site and its subtree. Both methods pass partial groups, without ID and status, to a
+// callback, which takes ownership of them.
 type Alerts interface {
-	// Fresh shows each alert that was committed since the last call, and not before since. Where those are too many it leaves out the oldest, and returns up to
-	// when. When since goes back, it begins anew. One call runs at a time.
+	// Fresh reports each alert that was committed after the last call and not before since. If there are too many, it
+	// skips the oldest and returns the time up to which it skipped. If since moves back, it starts over. Calls are
+	// never concurrent.
 	Fresh(ctx context.Context, since time.Time, visit func(*Group)) (missed time.Time, err error)
-	// Stored shows the newest groups of whole days, at most so many, that were raised within a scope.
+	// Stored reports up to limit of the newest groups that were raised within a scope. The period covers whole days.
 	Stored(ctx context.Context, scope Scope, from, to time.Time, limit int, visit func(*Group)) error
 }
 
-// Config is what a Service needs; all of it is required, unless it says what nil means.
+// Config holds the dependencies of a Service. A field is required unless its comment explains the zero value.
 type Config struct {
 	Log         *acts.Log
 	Alerts      Alerts
-	WaitApplied func(ctx context.Context)                                       // waits until this node holds what was committed
-	Blockable   func(at identity.Site, address string) error                    // says why an address must not be blocked
-	Owner       func(at identity.Site, address string) (asset string, own bool) // what this site knows of an address of a site; nil: nothing
-	People      func() ([]Person, error)                                        // who at this site may be handed a group
-	Clocks      func() ClockOffsets                                             // nil: all are right
+	WaitApplied func(ctx context.Context)                                       // waits until this node has applied all commits
+	Blockable   func(at identity.Site, address string) error                    // returns an error if the address must not be blocked
+	Owner       func(at identity.Site, address string) (asset string, own bool) // looks up the asset at an address and whether the site owns it; nil: unknown
+	People      func() ([]Person, error)                                        // users at this site to whom a group may be handed
+	Clocks      func() ClockOffsets                                             // nil: all clocks are correct
 
 	Systems func(at identity.Site) func(netip.Addr) string // the business systems of a site's addresses; nil: none is known
 
-	GroupsMax int // of the last days, in memory; 0: 120 000
+	GroupsMax int // limit on recent groups in memory; 0: 120 000
 }
 
-// Service shows groups and takes decisions. Any goroutine may use it.
+// Service lists groups and applies decisions. It is safe for concurrent use.
 type Service struct {
 	cfg    Config
 	recent recentGroups
@@ -47,9 +49,9 @@ type Service struct {
 	closed closedGroups
 
 	mu          sync.Mutex
-	statuses    map[ID]*Status // of groups that were looked at; nil for those without acts
-	byPlace     []cachedStatus // the same by Group.place: a list of all then walks memory in order
-	logPosition uint64         // the place in the log up to which that holds
+	statuses    map[ID]*Status // cache for groups that were read; nil for those without acts
+	byPlace     []cachedStatus // the same cache indexed by Group.place, so that a full list reads memory in order
+	logPosition uint64         // the caches are valid up to this position in the log
 }
 
 type cachedStatus struct {
@@ -57,12 +59,12 @@ type cachedStatus struct {
 	status *Status
 }
 
-// New returns a Service. It reads nothing before it is asked.
+// New returns a Service. It reads nothing until it is queried.
 func New(cfg Config) *Service {
 	return &Service{cfg: cfg, recent: recentGroups{alerts: cfg.Alerts, maxGroups: cmp.Or(cfg.GroupsMax, groupsMax), groups: map[ID]*Group{}}, older: storeCache{alerts: cfg.Alerts}}
 }
 
-// People lists who at this site may be handed a group.
+// People lists the users at this site to whom a group may be handed.
 func (svc *Service) People() ([]Person, error) { return svc.cfg.People() }
 
 // Group returns a group and its acts, the oldest first.
@@ -110,7 +112,8 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 	return nil, ErrUnknown
 }
 
-// statusesOf returns how each group stands. Only those that are new, or have got an act, are read from the ledger.
+// statusesOf returns the status of each group. It reads the ledger only for groups that are not cached or have a new
+// act.
 func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -148,7 +151,7 @@ func (svc *Service) cacheStatus(g *Group, s *Status) *Status {
 	return s
 }
 
-// invalidateChanged drops the standings of groups that have got an act since it was last called.
+// invalidateChanged drops the cached status of each group that has a new act since the last call.
 func (svc *Service) invalidateChanged() (err error) {
 	if len(svc.statuses) == 0 || len(svc.statuses) > 3*cmp.Or(svc.cfg.GroupsMax, groupsMax) {
 		svc.statuses, svc.byPlace = map[ID]*Status{}, nil

@@ -16,7 +16,8 @@ import (
 
 const (
 	similarMax = 20
-	// commonRulesMin keeps two sources apart that have only set off what everybody does.
+	// commonRulesMin prevents two sources from being similar only because they triggered a few rules that every source
+	// triggers.
 	commonRulesMin = 3
 )
 
@@ -27,7 +28,7 @@ const (
 	ByRules   = "rules"
 )
 
-// SimilarGroup is a group of another source that resembles the one that was asked about.
+// SimilarGroup is a group of another source that resembles the queried group.
 type SimilarGroup struct {
 	Group      Group  `json:"group"`
 	Source     string `json:"source" doc:"its attacker; where none is known, its source or entity"`
@@ -36,13 +37,14 @@ type SimilarGroup struct {
 	Tool       string `json:"tool,omitempty"`
 }
 
-// Similar is what resembles a group at other sources.
+// Similar lists the groups of other sources that resemble a group.
 type Similar struct {
 	Groups  []SimilarGroup `json:"groups" doc:"the best of each source, at most 20"`
 	Sources int            `json:"sources" doc:"how many there are in all"`
 }
 
-// actor is who is behind a group. A private address or a host's name means something at one site only.
+// actor identifies the host behind a group. It includes the site for a private address or a host name, which is unique
+// only within a site.
 type actor struct {
 	site identity.Site
 	name string
@@ -56,10 +58,11 @@ func (g *Group) actor() actor {
 	return actor{g.Origin, name}
 }
 
-// toolIndicators are the kinds of indicator that stand for a file or a client program, and not for an address.
+// toolIndicators are the indicator kinds that identify a file or a client program rather than an address.
 var toolIndicators = []string{"yara", "md5", "sha1", "sha256", "sha512", "sm3", "ja3", "ja4", "hassh"}
 
-// tool names what the attacker used: such an indicator, or else what the title or the metadata of the rule says.
+// tool returns the attacker's tool: a tool indicator, or else the name in the rule's metadata or title. byTitle caches
+// the lookups by title.
 func (g *Group) tool(byTitle map[string]string) string {
 	if kind, _, _ := strings.Cut(g.Indicator, ":"); slices.Contains(toolIndicators, kind) {
 		return g.Indicator
@@ -75,7 +78,8 @@ func (g *Group) tool(byTitle map[string]string) string {
 	return name
 }
 
-// Similar finds the groups of other sources that resemble one, among those in memory: each is looked at twice, and none is compared with any but that one.
+// Similar finds the in-memory groups of other sources that resemble the given group. It makes two passes and compares
+// each group only with the given one.
 func (svc *Service) Similar(ctx context.Context, id ID) (Similar, error) {
 	g, err := svc.find(ctx, id)
 	if err != nil {
@@ -118,7 +122,7 @@ func (r resemblance) compare(b resemblance) int {
 	)
 }
 
-// bestMatches returns the best of each other actor, the best first.
+// bestMatches returns the most similar group of each other actor, best first.
 func bestMatches(g *Group, rows []row) []resemblance {
 	me, byTitle, best := g.actor(), map[string]string{}, map[actor]resemblance{}
 	tool, byRules := g.tool(byTitle), ruleOverlaps(me, rows)
@@ -150,8 +154,8 @@ func bestMatches(g *Group, rows []row) []resemblance {
 	return slices.SortedFunc(maps.Values(best), resemblance.compare)
 }
 
-// ruleOverlaps returns the actors that have set off much the same signatures and Sigma rules as one, as two runs of a tool do. Other detectors have
-// too few rules to tell tools apart.
+// ruleOverlaps returns the actors that triggered nearly the same signatures and Sigma rules as me, as two runs of one
+// tool do. Other detectors have too few rules to distinguish tools.
 func ruleOverlaps(me actor, rows []row) map[actor]int {
 	type hit struct {
 		actor

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/soc/triage/guidance"
 )
 
-// ClockOffsets says of the sites whose clock is off how far it is ahead of this site's.
+// ClockOffsets maps each site whose clock is off to how far it is ahead of this site's clock.
 type ClockOffsets map[identity.Site]time.Duration
 
 func (svc *Service) clockOffsets() ClockOffsets {
@@ -26,7 +26,8 @@ func (svc *Service) clockOffsets() ClockOffsets {
 	return svc.cfg.Clocks()
 }
 
-// lastAlertTime is when a group had its newest alert by this site's clock, which cannot have been after that arrived.
+// lastAlertTime returns the time of a group's newest alert by this site's clock, capped at the time when the alert was
+// received.
 func (c ClockOffsets) lastAlertTime(g *Group) int64 {
 	at := g.Last.UnixNano() - int64(c[g.Origin])
 	if !g.Received.IsZero() {
@@ -46,7 +47,7 @@ func numberKey(n int64) sortKey { return sortKey{high: uint64(n) ^ 1<<63} }
 
 func textKey(s string) sortKey { return sortKey{missing: s == "", text: s} }
 
-// addressKey sorts addresses by their numbers, and names after them.
+// addressKey sorts IP addresses numerically, and names after them.
 func addressKey(s string) sortKey {
 	if s == "" {
 		return sortKey{missing: true}
@@ -66,14 +67,14 @@ func outcomeKey(o alert.Outcome) sortKey {
 	return sortKey{missing: rank < 0, high: uint64(rank + 1)}
 }
 
-// position is the place of a row or a bucket in an order: by its key, then the newest first, then by id.
+// position is the place of a row or a bucket in an order: by its key, then newest first, then by id.
 type position struct {
 	sortKey
 	at int64
 	id string
 }
 
-// order is how one query sorts, and where its page begins.
+// order holds the sort order of a query and the position at which its page begins.
 type order struct {
 	name         string
 	by, sort     string
@@ -132,9 +133,10 @@ func (o *order) compare(a, b *position) int {
 	return strings.Compare(a.id, b.id)
 }
 
-// derivedKeys is what sorting and folding need of a group's newest alert. It is worked out once, and not for each list.
+// derivedKeys holds the values from a group's newest alert that sorting and folding need. They are computed once rather
+// than for each list.
 type derivedKeys struct {
-	title, titleZH string // as the list shows them: without the vendor's prefix, whatever their case
+	title, titleZH string // without the vendor's prefix, as the list shows them, and in lower case
 	specificity    int
 	connection     uint64 // a hash
 }
@@ -158,7 +160,8 @@ func (g *Group) title(chinese bool) sortKey {
 	return textKey(g.keys.title)
 }
 
-// rowPosition places a row by its first group, and by the gravest outcome of all.
+// rowPosition returns the position of a folded row. It uses the row's first group, but the most severe outcome of all
+// its groups.
 func (o *order) rowPosition(line []row) position {
 	g := line[0].group
 	p := position{at: o.clockOffsets.lastAlertTime(g), id: string(g.ID)}
@@ -197,7 +200,7 @@ func (o *order) rowPosition(line []row) position {
 	return p
 }
 
-// ruleKey sorts sids by their numbers, and named rules after them.
+// ruleKey sorts sids numerically, and named rules after them.
 func ruleKey(g *Group) sortKey {
 	if sid, err := strconv.ParseUint(g.Rule, 10, 32); err == nil {
 		return sortKey{high: sid}
@@ -210,7 +213,7 @@ func (o *order) bucketPosition(b *bucket) position {
 	switch chinese := o.sort == "name_zh"; o.sort {
 	case "time":
 		p.sortKey = numberKey(b.at)
-	case "level": // of one level, the largest first
+	case "level": // within a level, the largest first
 		p.sortKey = levelKey(b.level)
 		p.low = uint64(b.groups)
 	case "count":

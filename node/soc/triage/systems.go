@@ -11,10 +11,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// NoSystem stands for the alerts that concern no registered business system.
+// NoSystem is the system name for alerts that concern no registered business system.
 const NoSystem = "-"
 
-// Distribution is alerts by business system.
+// Distribution holds alert counts by business system.
 type Distribution struct {
 	Systems []SystemAlerts `json:"systems" doc:"the 200 with most alerts, in that order"`
 	Rest    uint64         `json:"rest" doc:"alerts of further systems"`
@@ -31,7 +31,8 @@ type SystemAlerts struct {
 	Level  int    `json:"level" doc:"of its gravest group"`
 }
 
-// systemFinder returns a function, for one goroutine, that names a group's business system: that of the site's own host, else of the target or the source.
+// systemFinder returns a function that looks up a group's business system: that of the site's own host, or else of the
+// target or the source. The function is not safe for concurrent use.
 func (svc *Service) systemFinder() func(*Group) string {
 	sites := map[identity.Site]func(netip.Addr) string{}
 	return func(g *Group) string {
@@ -52,7 +53,8 @@ func (svc *Service) systemFinder() func(*Group) string {
 	}
 }
 
-// BySystem counts all alerts that pass a filter, each under one business system. Systems of the same name at several sites are one.
+// BySystem counts all alerts that match a filter, each under one business system. Systems with the same name at several
+// sites are merged.
 func (svc *Service) BySystem(ctx context.Context, me Person, f Filter) (Distribution, error) {
 	if f.After != "" {
 		return Distribution{}, errNoPages

@@ -7,18 +7,18 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Verdict is what people think of a group now.
+// Verdict is the analysts' current assessment of a group.
 type Verdict struct {
 	Group   ID
-	At      time.Time // of its last act
+	At      time.Time // time of its last act
 	False   bool
-	Blocked string // the address that somebody of this site has blocked for it, unless that was undone
+	Blocked string // the address that this site blocked for the group, unless that was undone
 }
 
 // Changed returns a channel that is closed at the next act.
 func (svc *Service) Changed() <-chan struct{} { return svc.cfg.Log.Ledger.Watch() }
 
-// Verdicts lists the groups that have got an act after a place in the log, and returns where to go on.
+// Verdicts lists the groups that have a new act after a position in the log, and returns the position to resume from.
 func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err error) {
 	changed := map[acts.Case]bool{}
 	if next, err = svc.cfg.Log.Changes(after, func(c acts.Case, _ identity.Site) {

@@ -14,7 +14,7 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// Policies is the Publisher of a site's ledger.
+// Policies implements Publisher on a site's ledger.
 type Policies struct {
 	Site      identity.Site
 	Ledger    *ledger.Handle // the table of cascade/issue
@@ -63,5 +63,5 @@ func (p *Policies) read(b *bbolt.Bucket, d Document, into map[Document]string) e
 	return err
 }
 
-// IsReservedName tells whether a name is that of a document which Orders writes.
+// IsReservedName reports whether name is reserved for the documents that Orders writes.
 func IsReservedName(name string) bool { return strings.HasPrefix(name, DocumentPrefix) }

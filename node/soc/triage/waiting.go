@@ -9,7 +9,7 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Waiting is what of the last seven days waits for a person.
+// Waiting summarizes the groups of the last seven days that need a person's attention.
 type Waiting struct {
 	Count   int       `json:"count" doc:"critical and high groups that nobody has taken, and any that were handed to the caller or to this site"`
 	First   []Group   `json:"first" doc:"ten of them at most: the gravest, then those that have waited longest"`
@@ -17,7 +17,7 @@ type Waiting struct {
 	Partial time.Time `json:"partial,omitzero" doc:"before this moment alerts were too many, and not all are counted"`
 }
 
-// Untaken is the groups of one site and level that nobody has taken.
+// Untaken counts the unassigned groups of one site and level.
 type Untaken struct {
 	Site   identity.Site `json:"site"`
 	Level  int           `json:"level"`
@@ -30,7 +30,8 @@ const (
 	waitingShown = 10
 )
 
-// Waiting returns what waits for somebody within a scope. Every open page asks, so it never goes to the event store.
+// Waiting returns the groups in a scope that need attention. Every open console page calls it, so it never queries the
+// event store.
 func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waiting, error) {
 	now, out := time.Now(), Waiting{Sites: []Untaken{}}
 	groups, horizon, err := svc.recent.all(ctx)

@@ -8,14 +8,14 @@ import (
 	"golang.org/x/text/width"
 )
 
-// termMatcher tells whether a group, whose texts are given in lower case, has one word of a filter.
+// termMatcher reports whether a group matches one search term. text holds the group's text fields in lower case.
 type termMatcher func(g *Group, text []byte) bool
 
-// parseTerms reads an address, an address with its port and a network as such: an act on all that match 10.0.0.5 must not reach 10.0.0.52.
-// Any other word matches within a text.
+// parseTerms parses the search terms of a filter. An address, an address with a port, or a network matches as a whole,
+// because a bulk action on 10.0.0.5 must not affect 10.0.0.52. Any other term matches as a substring.
 func parseTerms(filter string) (words []termMatcher) {
 	for _, typed := range strings.Fields(strings.ToLower(filter)) {
-		plain := strings.ReplaceAll(width.Fold.String(typed), "。", ".") // as a Chinese input method writes it
+		plain := strings.ReplaceAll(width.Fold.String(typed), "。", ".") // undo the full-width forms of a Chinese input method
 		if a, err := netip.ParseAddr(plain); err == nil {
 			words = append(words, addressMatcher(a))
 		} else if end, err := netip.ParseAddrPort(plain); err == nil {
@@ -56,7 +56,7 @@ func networkMatcher(network netip.Prefix) termMatcher {
 	}
 }
 
-// containsWhole tells whether part stands in text with none of the continuing characters on either side.
+// containsWhole reports whether part occurs in text with none of the continuing characters on either side.
 func containsWhole(text, part []byte, continuing string) bool {
 	continues := func(at int) bool { return at >= 0 && at < len(text) && strings.IndexByte(continuing, text[at]) >= 0 }
 	for from := 0; ; from++ {

@@ -9,14 +9,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Workload is how the groups of one site have been dealt with.
+// Workload holds triage statistics for the groups of one site.
 type Workload struct {
 	Groups, Unassigned int
-	Taken              int   // groups on which somebody has acted
+	Taken              int   // groups that have been acted on
 	WaitSeconds        int64 // the sum of their waits, from the first alert to the first act
 }
 
-// Workloads are those of the sites that have groups.
+// Workloads holds the workload of each site that has groups.
 type Workloads struct {
 	Sites   map[identity.Site]Workload
 	Partial bool // some groups are missing
@@ -59,7 +59,7 @@ func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.T
 	return out, nil
 }
 
-// firstResponseTime tells when somebody first answered for a group. A note does not, nor does handing it on.
+// firstResponseTime returns when a user first took responsibility for a group. A note or a handover does not count.
 func (h history) firstResponseTime() (time.Time, bool) {
 	for _, a := range h.acts {
 		if !a.Undone && slices.Contains([]Verb{Take, False, Close, Block}, a.Verb) {
