@@ -1,3 +1,4 @@
-// Package feed reads alerts for package triage: the newest from the ledger, one by one, and older ones from the event store, which adds them up itself.
-// Both ways give a group the same ID. It keeps nothing but its place in the ledger.
+// Package feed reads alerts for package triage: recent ones individually from the ledger, and older ones from the event
+// store, which aggregates them itself. Both paths give a group the same ID. The only state is the read position in the
+// ledger.
 package feed

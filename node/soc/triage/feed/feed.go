@@ -30,11 +30,13 @@ import (
 )
 
 const (
-	// backlogMax is how many alerts are read at once by default: whoever looks first after a flood waits seconds, not minutes.
+	// backlogMax is the default limit on alerts read at once, so that the first query after a flood takes seconds
+	// rather than minutes.
 	backlogMax = 300_000
-	// countedMax is among how many of each journal those are chosen.
+	// countedMax is how many of the newest alerts in each journal are considered for the backlog.
 	countedMax = 3_000_000
-	// maxDetectionDelay is how long before its detection an alert's own time is believed. Beyond it, a device's clock is wrong or an old capture is replayed.
+	// maxDetectionDelay is how far an alert's own time may precede its detection and still be trusted. Beyond that, a
+	// device's clock is wrong or an old capture is being replayed.
 	maxDetectionDelay = 7 * 24 * time.Hour
 )
 
@@ -42,9 +44,9 @@ const (
 type Feed struct {
 	Tree    *topology.Lineage
 	Records *records.Reader
-	Store   *victorialogs.Store // nil: there is none
-	Node    string              // site/node, as the store names this one
-	Unseal  func(string) string // opens what the store keeps sealed
+	Store   *victorialogs.Store // nil without an event store
+	Node    string              // this node's name in the store, as site/node
+	Unseal  func(string) string // decrypts a value that the store keeps encrypted
 
 	BacklogMax int // alerts that Fresh reads at once; 0: the default
 
@@ -55,7 +57,7 @@ type Feed struct {
 	skipped atomic.Uint64
 }
 
-// PartialGroup makes a group of one alert.
+// PartialGroup converts one alert to a group.
 func PartialGroup(a *api.Alert) *triage.Group {
 	g := &triage.Group{
 		Origin:   identity.Site(a.Origin),
@@ -78,10 +80,11 @@ func PartialGroup(a *api.Alert) *triage.Group {
 	return g
 }
 
-// stageOf knows besides what rules say that a machine which turns to a listed address or name is calling home.
+// stageOf returns the attack stage of an alert. Besides the stages that rules declare, it treats a host that contacts a
+// listed address or name as command and control.
 func stageOf(a *api.Alert) correlate.Stage {
 	if a.SrcIP != "" && a.Detector == alert.Intel {
-		if a.Victim == a.SrcIP && a.SrcPort > a.DestPort { // as a client: a server answers listed scanners all day
+		if a.Victim == a.SrcIP && a.SrcPort > a.DestPort { // only as a client: a server answers listed scanners all day
 			return correlate.Control
 		}
 		return ""
@@ -89,7 +92,7 @@ func stageOf(a *api.Alert) correlate.Stage {
 	return correlate.StageOf(a.Category, a.Metadata)
 }
 
-// sender is a county in one of the journals.
+// sender identifies one county's alerts in one journal.
 type sender struct {
 	county identity.Site
 	class  wire.Class
@@ -97,7 +100,8 @@ type sender struct {
 
 func senderOf(e *journal.Entry) sender { return sender{triage.County(e.Origin), e.Class} }
 
-// fairShare is how many each sender may have so that all fit into room. What one leaves free goes to the others.
+// fairShare returns the max-min fair limit per sender at which the total fits into capacity. Capacity that one sender
+// leaves unused goes to the others.
 func fairShare(waiting map[sender]int, capacity int) int {
 	for i, n := range slices.Sorted(maps.Values(waiting)) {
 		if share := capacity / (len(waiting) - i); n > share {
@@ -108,7 +112,8 @@ func fairShare(waiting map[sender]int, capacity int) int {
 	return math.MaxInt
 }
 
-// skipExcess moves on to where batches can be counted in a moment, and returns up to when it has passed over any.
+// skipExcess advances the read position until the remaining batches can be counted quickly. It returns the time up to
+// which it skipped alerts, if any.
 func (f *Feed) skipExcess(ctx context.Context, end records.Place) (missed time.Time, err error) {
 	for i := range end {
 		if f.next[i] = max(f.next[i], 1); end[i] <= f.next[i]+countedMax {
@@ -125,7 +130,8 @@ func (f *Feed) skipExcess(ctx context.Context, end records.Place) (missed time.T
 	return missed, nil
 }
 
-// Fresh implements triage.Alerts. It counts what waits before it opens any of it, so that a flood costs only its sender's oldest alerts.
+// Fresh implements triage.Alerts. It counts the backlog before decoding any of it, so that a flood drops only its own
+// sender's oldest alerts.
 func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error) {
 	if since.Before(f.since) {
 		f.next = records.Place{}
@@ -180,10 +186,11 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Gr
 	return missed, err
 }
 
-// Backlog tells how many alerts Fresh is reading now, and how many it has left to the event store. Any goroutine may call it.
+// Backlog returns how many alerts Fresh is reading, and how many it has skipped and left to the event store. It is safe
+// for concurrent use.
 func (f *Feed) Backlog() (reading int64, skipped uint64) { return f.reading.Load(), f.skipped.Load() }
 
-// groupingQuery adds up by likeness, outcome and day, and keeps of each group what its newest alert says.
+// groupingQuery aggregates alerts by group key, outcome and day, and keeps the fields of each group's newest alert.
 const groupingQuery = `| math floor((_time + %s) / 1d) as day
 | stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, rule.metadata.fengsui_outcome, day)
 	sum(event.count) matches, min(_time) oldest, max(_time) latest,
@@ -224,7 +231,7 @@ func (f *Feed) Stored(ctx context.Context, scope triage.Scope, from, to time.Tim
 	})
 }
 
-// storedRow is a row of the store. What it lacks reads as zero.
+// storedRow is a result row of the event store. Missing fields read as zero values.
 type storedRow map[string]string
 
 func (s storedRow) number(name string) uint64 {
@@ -259,7 +266,7 @@ func (s storedRow) partialGroup() *triage.Group {
 	}
 	a.Proto, a.AppProto = strings.ToUpper(s["network.transport"]), s["network.protocol"]
 	alertcodec.SetRoles(&a)
-	if a.Detected.IsZero() { // the store leaves it out where both are the same
+	if a.Detected.IsZero() { // the store omits it when both times are equal
 		a.Detected = a.Time
 	}
 	g := PartialGroup(&a)
