@@ -41,10 +41,10 @@ func SplitTitle(msg string) (prefix, name string) {
 	first, rest, _ := strings.Cut(msg, " ")
 	switch family, _, dashed := strings.Cut(first, "-"); {
 	case first == "ET" || first == "ETPRO" || first == "GPL":
-		if category, name, _ := strings.Cut(rest, " "); capitals(category) && name != "" {
+		if category, name, _ := strings.Cut(rest, " "); isUpperCaseWord(category) && name != "" {
 			return msg[:len(first)+1+len(category)], name
 		}
-	case dashed && snortFamilies[family] && capitals(first) && rest != "":
+	case dashed && snortFamilies[family] && isUpperCaseWord(first) && rest != "":
 		return first, rest
 	}
 	return "", msg
@@ -54,7 +54,7 @@ var snortFamilies = map[string]bool{
 	"APP": true, "BROWSER": true, "EXPLOIT": true, "FILE": true, "INDICATOR": true, "MALWARE": true, "OS": true, "POLICY": true, "PROTOCOL": true, "PUA": true, "SERVER": true,
 }
 
-func capitals(s string) bool {
+func isUpperCaseWord(s string) bool {
 	return s != "" && !strings.ContainsFunc(s, func(c rune) bool { return (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' && c != '-' })
 }
 

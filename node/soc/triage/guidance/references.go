@@ -17,8 +17,8 @@ type Reference struct {
 }
 
 const (
-	referencesMax = 32
-	referenceMax  = 2048 // bytes
+	referencesMax     = 32
+	maxReferenceBytes = 2048 // bytes
 )
 
 var (
@@ -43,7 +43,7 @@ var catalogues = map[string]struct {
 	"sha256":    {digest, "https://www.virustotal.com/gui/file/"},
 }
 
-func reference(kind, value string) Reference {
+func newReference(kind, value string) Reference {
 	r := Reference{Kind: strings.ToLower(strings.TrimSpace(kind)), Name: strings.TrimSpace(value)}
 	if r.Kind == "url" {
 		r.URL = webAddress(r.Name)
@@ -70,14 +70,14 @@ func webAddress(s string) string {
 
 type references []Reference
 
-func (list *references) add(kind, value string) {
-	if r := reference(kind, value); r.Name != "" && len(kind)+len(value) <= referenceMax && len(*list) < referencesMax && !slices.Contains(*list, r) {
-		*list = append(*list, r)
+func (re *references) add(kind, value string) {
+	if r := newReference(kind, value); r.Name != "" && len(kind)+len(value) <= maxReferenceBytes && len(*re) < referencesMax && !slices.Contains(*re, r) {
+		*re = append(*re, r)
 	}
 }
 
-// ofTitle begins a list with the vulnerabilities that a title names: a site above may have the alert and not the rule.
-func ofTitle(title string) references {
+// referencesFromTitle begins a list with the vulnerabilities that a title names: a site above may have the alert and not the rule.
+func referencesFromTitle(title string) references {
 	list := references{}
 	for _, id := range cveInText.FindAllString(title, referencesMax) {
 		list.add("cve", id)
@@ -86,7 +86,7 @@ func ofTitle(title string) references {
 }
 
 func signatureReferences(msg, text string) []Reference {
-	list := ofTitle(msg)
+	list := referencesFromTitle(msg)
 	rule.Read("", text, func(r *rule.Rule) {
 		for _, o := range r.Options {
 			if kind, value, _ := strings.Cut(rule.Text(o.Value), ","); o.Name == "reference" {
@@ -99,7 +99,7 @@ func signatureReferences(msg, text string) []Reference {
 
 // sigmaReferences reads the items under "references:", one a line as Sigma rules have them.
 func sigmaReferences(title, text string) []Reference {
-	list := ofTitle(title)
+	list := referencesFromTitle(title)
 	_, items, _ := strings.Cut("\n"+text, "\nreferences:")
 	for line := range strings.Lines(items) {
 		line, _, _ = strings.Cut(line, " #")
