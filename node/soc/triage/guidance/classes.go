@@ -1,6 +1,7 @@
 package guidance
 
-// byClass has the classtypes that say more than a category, by their descriptions, which is what alerts carry.
+// byClass holds the classtypes that are more specific than a category. It is keyed by their descriptions, because
+// alerts carry those.
 var byClass = map[string]*topic{
 	"Successful User Privilege Gain":                              &success,
 	"Successful Administrator Privilege Gain":                     &success,
@@ -27,7 +28,8 @@ var byClass = map[string]*topic{
 	"Crypto Currency Mining Activity Detected":                    &mining,
 }
 
-// byCategory has the second word of the prefixes of Emerging Threats. Those that only name a protocol are left to the classtype.
+// byCategory is keyed by the second word of an Emerging Threats prefix. Categories that only name a protocol are
+// omitted, so the classtype decides.
 var byCategory = map[string]*topic{
 	"EXPLOIT":           &exploit,
 	"WEB_SPECIFIC_APPS": &webApp,
@@ -67,7 +69,7 @@ var byCategory = map[string]*topic{
 	"FILE_SHARING":      &information,
 }
 
-// byBroadClass has the classtypes that a category overrules.
+// byBroadClass holds the classtypes over which a category takes precedence.
 var byBroadClass = map[string]*topic{
 	"Attempted User Privilege Gain":                      &exploit,
 	"Attempted Administrator Privilege Gain":             &exploit,

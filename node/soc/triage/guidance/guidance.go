@@ -1,4 +1,5 @@
-// Package guidance explains rules from elsewhere, such as ET Open: what their class means, what to do about it, and where their references lead.
+// Package guidance explains third-party rules, such as ET Open: the meaning of their class, the recommended response,
+// and links to their references.
 package guidance
 
 import (
@@ -12,7 +13,7 @@ type Text struct {
 	EN string `json:"en"`
 }
 
-// Guidance is what can be said of a rule without knowing the rule itself.
+// Guidance is a generic explanation of a rule, which needs no knowledge of the specific rule.
 type Guidance struct {
 	Class      Text        `json:"class,omitzero" doc:"the kind of rule that meaning and advice are about"`
 	Meaning    Text        `json:"meaning,omitzero"`
@@ -20,7 +21,8 @@ type Guidance struct {
 	References []Reference `json:"references"`
 }
 
-// OfSignature explains a signature by its message and the description of its classtype. Its text, which may be "", gives the references.
+// OfSignature explains a signature from its message and the description of its classtype. The references come from the
+// rule text, which may be "".
 func OfSignature(msg, class, text string) Guidance {
 	t := topicOf(msg, class)
 	return Guidance{Class: t.name, Meaning: t.meaning, Advice: t.advice, References: signatureReferences(msg, text)}
@@ -29,14 +31,15 @@ func OfSignature(msg, class, text string) Guidance {
 // OfSigma returns the references of a Sigma rule, which has no class.
 func OfSigma(title, text string) Guidance { return Guidance{References: sigmaReferences(title, text)} }
 
-// topicOf asks the classtype first, unless that is one of those which vendors give to rules of every kind.
+// topicOf prefers the classtype, unless it is a broad one that vendors give to rules of every kind.
 func topicOf(msg, class string) *topic {
 	prefix, _ := SplitTitle(msg)
 	_, category, _ := strings.Cut(prefix, " ")
 	return cmp.Or(byClass[class], byCategory[category], byBroadClass[class], &other)
 }
 
-// SplitTitle takes a vendor's prefix, such as "ET EXPLOIT" or Snort's "SERVER-WEBAPP", off a message. The console's list does the same.
+// SplitTitle splits a vendor's prefix, such as "ET EXPLOIT" or Snort's "SERVER-WEBAPP", from a message. The console's
+// list does the same.
 func SplitTitle(msg string) (prefix, name string) {
 	first, rest, _ := strings.Cut(msg, " ")
 	switch family, _, dashed := strings.Cut(first, "-"); {
@@ -58,7 +61,8 @@ func isUpperCaseWord(s string) bool {
 	return s != "" && !strings.ContainsFunc(s, func(c rune) bool { return (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' && c != '-' })
 }
 
-// Specificity says how much a message tells: more where it names a vulnerability, less where it only informs or guesses.
+// Specificity scores how informative a message is: higher if it names a vulnerability, lower if it is informational or
+// tentative.
 func Specificity(msg string) (n int) {
 	prefix, name := SplitTitle(msg)
 	if strings.Contains(name, "CVE-") {

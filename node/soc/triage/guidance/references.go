@@ -9,7 +9,7 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// Reference is where a rule's author points for more.
+// Reference is a rule author's pointer to more information.
 type Reference struct {
 	Kind string `json:"kind" doc:"cve, url, md5, bugtraq and so on"`
 	Name string `json:"name"`
@@ -18,7 +18,7 @@ type Reference struct {
 
 const (
 	referencesMax     = 32
-	maxReferenceBytes = 2048 // bytes
+	maxReferenceBytes = 2048
 )
 
 var (
@@ -29,7 +29,7 @@ var (
 	scheme    = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9+.-]*:(\D|$)`) // a colon before digits begins a port
 )
 
-// catalogues are the kinds whose value is the number of a page.
+// catalogues holds the reference kinds whose value is an ID that is appended to a base URL.
 var catalogues = map[string]struct {
 	value *regexp.Regexp
 	base  string
@@ -56,7 +56,8 @@ func newReference(kind, value string) Reference {
 	return r
 }
 
-// webAddress returns an http or https URL, or "". Rules leave out "http://". A user name is refused, since it makes a link look like another host's.
+// webAddress returns an http or https URL, or "". Rules omit "http://". A URL with a user name is rejected, because it
+// can disguise the link's host.
 func webAddress(s string) string {
 	if !scheme.MatchString(s) {
 		s = "http://" + s
@@ -76,7 +77,8 @@ func (re *references) add(kind, value string) {
 	}
 }
 
-// referencesFromTitle begins a list with the vulnerabilities that a title names: a site above may have the alert and not the rule.
+// referencesFromTitle starts a list with the CVEs that a title names, because a site above may have the alert but not
+// the rule.
 func referencesFromTitle(title string) references {
 	list := references{}
 	for _, id := range cveInText.FindAllString(title, referencesMax) {
@@ -93,11 +95,11 @@ func signatureReferences(msg, text string) []Reference {
 				list.add(kind, value)
 			}
 		}
-	}, func(*rule.Problem) {}) // what cannot be read has raised no alert
+	}, func(*rule.Problem) {}) // a rule that does not parse cannot have raised an alert
 	return list
 }
 
-// sigmaReferences reads the items under "references:", one a line as Sigma rules have them.
+// sigmaReferences reads the items under "references:", which Sigma rules list one per line.
 func sigmaReferences(title, text string) []Reference {
 	list := referencesFromTitle(title)
 	_, items, _ := strings.Cut("\n"+text, "\nreferences:")

@@ -1,6 +1,6 @@
 package guidance
 
-// topic is a kind of rule, as far as classes and categories tell kinds apart.
+// topic is a kind of rule, at the granularity of classtypes and categories.
 type topic struct{ name, meaning, advice Text }
 
 var (
