@@ -127,7 +127,7 @@ func TestAnIncidentKeepsItsPackets(t *testing.T) {
 		}
 		return nil
 	})
-	if e, err := triagemod.Exhibit(ctx, n.Client, string(least.ID), "incident 7"); err != nil || len(e.Capture) == 0 {
+	if e, err := triagemod.FetchEvidence(ctx, n.Client, string(least.ID), "incident 7"); err != nil || len(e.Capture) == 0 {
 		t.Errorf("the incident's packets: %v", err)
 	}
 	explained := func(want string) bool {

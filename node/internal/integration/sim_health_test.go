@@ -249,11 +249,11 @@ func TestTimedBlocksEndAtACountyThatIsCutOff(t *testing.T) {
 		}
 		desk := city.node.triage().Service
 		s.until("the block", func() error {
-			list := sure(desk.List(ctx, desk.Me(ctx), triage.Filter{Limit: 1}))
+			list := sure(desk.List(ctx, desk.Caller(ctx), triage.Filter{Limit: 1}))
 			if len(list.Groups) == 0 {
 				return errors.New("no group yet")
 			}
-			out, err := desk.Decide(ctx, desk.Me(ctx), triage.Decision{Verb: triage.Block, Groups: []triage.ID{list.Groups[0].ID}, Hours: 1, Address: "203.0.113.9"})
+			out, err := desk.Decide(ctx, desk.Caller(ctx), triage.Decision{Verb: triage.Block, Groups: []triage.ID{list.Groups[0].ID}, Hours: 1, Address: "203.0.113.9"})
 			return sameText(out.Refused, "[]", err)
 		})
 		end := time.Now().Add(time.Hour)

@@ -219,7 +219,7 @@ func TestIntelOfFindingsAndImportsGoesUp(t *testing.T) {
 		raise("sigma", "203.0.113.7", 1, "")
 		desk := county.node.triage().Service
 		decide := func(verb triage.Verb, id triage.ID) []triage.Receipt {
-			return sure(desk.Decide(ctx, desk.Me(ctx), triage.Decision{Verb: verb, Groups: []triage.ID{id}, Text: "because"})).Done
+			return sure(desk.Decide(ctx, desk.Caller(ctx), triage.Decision{Verb: verb, Groups: []triage.ID{id}, Text: "because"})).Done
 		}
 		block := decide(triage.Block, county.intelGroup("sigma", "203.0.113.7").ID)
 		city.intelAwait("440106 bad.example", "440106 203.0.113.5", "440106 203.0.113.7", "440106 "+digest)
@@ -229,7 +229,7 @@ func TestIntelOfFindingsAndImportsGoesUp(t *testing.T) {
 		}
 
 		s.pass(time.Second)
-		sure(desk.Undo(ctx, desk.Me(ctx), block))
+		sure(desk.Undo(ctx, desk.Caller(ctx), block))
 		decide(triage.False, triage.ID(evidence.Alert))
 		sure(0, library.RemoveSource(ctx, "notice"))
 		city.intelAwait("440106 " + digest)

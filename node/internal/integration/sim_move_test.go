@@ -106,7 +106,7 @@ func (d *delta) answers(n *simNode, scope string) {
 
 func (d *delta) notes(n *simNode, id triage.ID, verb triage.Verb) {
 	d.pass(time.Second)
-	sure(n.node.triage().Service.Decide(d.t.Context(), n.node.triage().Service.Me(d.t.Context()), triage.Decision{Verb: verb, Groups: []triage.ID{id}, Text: "because"}))
+	sure(n.node.triage().Service.Decide(d.t.Context(), n.node.triage().Service.Caller(d.t.Context()), triage.Decision{Verb: verb, Groups: []triage.ID{id}, Text: "because"}))
 }
 
 // agreeOn waits until the nodes know by which sites a group was acted on.

@@ -129,7 +129,7 @@ func TestEveryClassOfDataIsCountedByStoreAndNodeAndFound(t *testing.T) {
 		t.Fatalf("no alert of rule %s", threat.Rule)
 	}
 	w.until("the packets of the threat", func() error {
-		x, err := triagemod.Exhibit(ctx, n1.Client, found[0].ID, "a test")
+		x, err := triagemod.FetchEvidence(ctx, n1.Client, found[0].ID, "a test")
 		return sameText(bytes.HasPrefix(x.Capture, []byte{0x0a, 0x0d, 0x0d, 0x0a}), "true", err)
 	})
 }

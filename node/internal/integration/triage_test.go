@@ -60,7 +60,7 @@ func (n *simNode) officer(name string) officer {
 
 func (o officer) does(verb triage.Verb, id triage.ID) []triage.Receipt {
 	<-time.After(time.Second)
-	return sure(o.desk.Decide(o.ctx, o.desk.Me(o.ctx), triage.Decision{Verb: verb, Groups: []triage.ID{id}, Text: "because"})).Done
+	return sure(o.desk.Decide(o.ctx, o.desk.Caller(o.ctx), triage.Decision{Verb: verb, Groups: []triage.ID{id}, Text: "because"})).Done
 }
 
 // courses says of the groups that a node has, by rule, how they stand and who did what.
@@ -99,11 +99,11 @@ func TestACountyWorksWhileCutOffAndAllAgreeAfterwards(t *testing.T) {
 		mistake := below.does(triage.False, ids["3"])
 		above.does(triage.Note, ids["3"])
 		below.does(triage.Take, ids["4"])
-		sure(below.desk.Undo(below.ctx, below.desk.Me(below.ctx), mistake))
+		sure(below.desk.Undo(below.ctx, below.desk.Caller(below.ctx), mistake))
 		if _, told := province.courses(); strings.Contains(told, "chen") {
 			t.Fatalf("the line is not cut:\n%s", told)
 		}
-		if _, err := above.desk.Exhibit(above.ctx, string(ids["1"]), "to see"); api.CodeOf(err) != api.CodeUnavailable || !strings.Contains(err.Error(), "440106 is cut off") {
+		if _, err := above.desk.FetchEvidence(above.ctx, string(ids["1"]), "to see"); api.CodeOf(err) != api.CodeUnavailable || !strings.Contains(err.Error(), "440106 is cut off") {
 			t.Errorf("evidence from behind the cut: %v", err)
 		}
 
@@ -168,7 +168,7 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 	attack := province.group("9000001")
 	var e forensics.Evidence
 	w.until("the packets", func() (err error) {
-		e, err = triagemod.Exhibit(ctx, province.Client, string(attack.ID), "incident 7")
+		e, err = triagemod.FetchEvidence(ctx, province.Client, string(attack.ID), "incident 7")
 		return err
 	})
 	if !bytes.HasPrefix(e.Capture, []byte("\n\r\r\n")) || e.Packets[0] == 0 || !strings.Contains(e.Rule, "sid:9000001") || len(e.Hits) != 1 ||
@@ -185,11 +185,11 @@ func TestEvidenceComesUpAndSuppressionsGoDown(t *testing.T) {
 			t.Errorf("the audit of %s: %+v", n.cfg.Site, lines)
 		}
 	}
-	if _, err := triagemod.Exhibit(ctx, province.Client, string(attack.ID), " "); err == nil {
+	if _, err := triagemod.FetchEvidence(ctx, province.Client, string(attack.ID), " "); err == nil {
 		t.Error("evidence was given without a reason")
 	}
 	w.until("the lines of a Sigma alert", func() error {
-		e, err := triagemod.Exhibit(ctx, province.Client, string(province.group("many failed").ID), "incident 7")
+		e, err := triagemod.FetchEvidence(ctx, province.Client, string(province.group("many failed").ID), "incident 7")
 		if err == nil && (len(e.Events) != 3 || e.Events[0]["source.ip"] != "192.0.2.8" || !strings.HasPrefix(e.Rule, "title: many failed")) {
 			err = fmt.Errorf("%+v", e)
 		}

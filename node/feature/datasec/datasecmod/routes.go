@@ -55,7 +55,7 @@ func dataRoutes(s *api.Router, catalog *datasec.Catalog, groups *triagemod.Adapt
 	)
 	handleDataRoute(s, api.Operation{Method: "GET", Path: RouteDataPosture, ID: "data-posture", Need: user.RightAlerts, Summary: "Data assets, weaknesses of APIs and alerts about data, here and below"},
 		func(ctx context.Context, in *period) (datasec.Posture, error) {
-			threats, err := triagemod.Triaged(triageService.List(ctx, triageService.Me(ctx), datasec.ThreatFilter(in.Scope, in.Days)))
+			threats, err := triagemod.MapError(triageService.List(ctx, triageService.Caller(ctx), datasec.ThreatFilter(in.Scope, in.Days)))
 			if err != nil {
 				return datasec.Posture{}, err
 			}

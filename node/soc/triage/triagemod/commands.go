@@ -35,7 +35,7 @@ NET is an address or a network. --system takes a business system of the director
 			from, to, limit := f.String("since", "", "not older than this"), f.String("until", "", "older than this"), f.Int("limit", 100, "how many at most")
 			attack, threats := f.String("attack", "", "only the groups of this attack"), f.String("threat", "", "only these")
 			f.Alias("site", "scope")
-			outcomes, least := f.String("outcome", "", "only these"), f.Uint64("min-count", 0, "only groups of at least so many matches")
+			outcomes, minCount := f.String("outcome", "", "only these"), f.Uint64("min-count", 0, "only groups of at least so many matches")
 			source, target, system := f.String("source", "", "address or network"), f.String("target", "", "address or network"), f.String("system", "", "business system")
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
@@ -43,7 +43,7 @@ NET is an address or a network. --system takes a business system of the director
 			split := func(s string) []string { return strings.Fields(strings.ReplaceAll(s, ",", " ")) }
 			filter := triage.Filter{Scope: triage.Scope(*scope), Text: strings.Join(f.Args, " "), States: split(*states), Levels: split(*levels), Limit: *limit}
 			filter.Attack, filter.Threats, filter.Outcomes = triage.ID(*attack), split(*threats), split(*outcomes)
-			filter.MinCount, filter.Source, filter.Target, filter.System = *least, *source, *target, *system
+			filter.MinCount, filter.Source, filter.Target, filter.System = *minCount, *source, *target, *system
 			if filter.From, err = command.ParseTime(*from); err != nil {
 				return command.Usagef("--since: %v", err)
 			}
@@ -63,7 +63,7 @@ NET is an address or a network. --system takes a business system of the director
 				e.Notef("groups before %s are missing: they are too many, or the event store does not answer\n", command.FormatTime(list.Partial))
 			}
 			return command.PrintAll(f, list.Groups, []string{"group", "last", "level", "count", "source", "attacker", "victim", "outcome", "state", "alert…"}, func(g triage.Group) []any {
-				return []any{string(g.ID), command.FormatTime(g.Last), command.Word(alert.Level(g.Level).String()), g.Count, g.Source, g.Attacker, g.Victim, command.Word(g.Outcome), standing(e, g.Status), title(e, &g)}
+				return []any{string(g.ID), command.FormatTime(g.Last), command.Word(alert.Level(g.Level).String()), g.Count, g.Source, g.Attacker, g.Victim, command.Word(g.Outcome), formatStanding(e, g.Status), groupTitle(e, &g)}
 			})
 		},
 	}
@@ -115,15 +115,15 @@ func printAttack(f *command.Flags, a *triage.Attack) error {
 			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "), "outcome", command.Word(a.Outcome),
 			"techniques", strings.Join(a.Techniques, " ")),
 		command.PrintAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "outcome", "alert…"}, func(g triage.Group) []any {
-			return []any{command.FormatTime(g.First), command.Word(g.Stage), g.Source, cmp.Or(g.Target, g.Entity), g.Count, command.Word(g.Outcome), title(f.Env, &g)}
+			return []any{command.FormatTime(g.First), command.Word(g.Stage), g.Source, cmp.Or(g.Target, g.Entity), g.Count, command.Word(g.Outcome), groupTitle(f.Env, &g)}
 		}))
 }
 
-func title(e command.Env, g *triage.Group) string {
+func groupTitle(e command.Env, g *triage.Group) string {
 	return cmp.Or(api.Wording{ZH: g.TitleZH}.In(e.Lang()), g.Msg)
 }
 
-func standing(e command.Env, s triage.Status) string {
+func formatStanding(e command.Env, s triage.Status) string {
 	if s.Holder == nil {
 		return e.T(string(s.State))
 	}
@@ -148,10 +148,10 @@ func triageShowCommand() command.Command {
 				return command.PrintJSON(e.Stdout, found)
 			}
 			g := found.Group
-			if err := command.PrintPairs(e.Stdout, "group", string(g.ID), "alert", title(e, &g), "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
+			if err := command.PrintPairs(e.Stdout, "group", string(g.ID), "alert", groupTitle(e, &g), "source", g.Source, "target", cmp.Or(g.Target, g.Entity),
 				"attacker", cmp.Or(command.WithAssetName(g.Attacker, g.AttackerAsset), e.T("unknown")), "victim", cmp.Or(command.WithAssetName(g.Victim, g.VictimAsset), e.T("unknown")),
 				"outcome", cmp.Or(groupOutcome(e, g), e.T("unknown")),
-				"matches", e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)), "state", standing(e, g.Status)); err != nil {
+				"matches", e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)), "state", formatStanding(e, g.Status)); err != nil {
 				return err
 			}
 			if d := found.Builtin; d != nil && e.Lang() == "zh" {
@@ -161,13 +161,13 @@ func triageShowCommand() command.Command {
 			}
 			fmt.Fprintln(e.Stdout)
 			return command.PrintAll(f, found.Acts, []string{"act", "at", "by", "what…"}, func(a triage.Act) []any {
-				return []any{a.ID, command.FormatTime(a.At), a.By.String(), deed(e, &a) + refusal(ctx, e, c, &g, &a)}
+				return []any{a.ID, command.FormatTime(a.At), a.By.String(), describeAction(e, &a) + blockRefusalNote(ctx, e, c, &g, &a)}
 			})
 		},
 	}
 }
 
-func deed(e command.Env, a *triage.Act) string {
+func describeAction(e command.Env, a *triage.Act) string {
 	s := strings.TrimSpace(e.T(string(a.Verb)) + " " + a.Undoes)
 	switch {
 	case a.To != nil:
@@ -191,8 +191,8 @@ func deed(e command.Env, a *triage.Act) string {
 	return s
 }
 
-// refusal says that a node does not carry out the block of an act, as far as this site knows.
-func refusal(ctx context.Context, e command.Env, c *api.Client, g *triage.Group, a *triage.Act) string {
+// blockRefusalNote says that a node does not carry out the block of an act, as far as this site knows.
+func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *triage.Group, a *triage.Act) string {
 	if a.Verb != triage.Block || a.Undone {
 		return ""
 	}
@@ -221,7 +221,7 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			f.StringVar(&d.Text, "text", "", "the reason, or the note")
 			f.StringVar(&d.Suppress, "suppress", "", "silence the rule for the pair, the source or the target")
 			f.IntVar(&d.Hours, "hours", 0, "how long a block or suppression lasts")
-			f.Func("duration", "how long a block or suppression lasts", intoHours(&d.Hours))
+			f.Func("duration", "how long a block or suppression lasts", parseHoursFlag(&d.Hours))
 			f.Hide("hours")
 			f.StringVar(&d.Text, "reason", "", "why it is done")
 			f.BoolVar(&d.Over, "over", false, "also what somebody else has")
@@ -305,19 +305,19 @@ The audit logs of both sites record who asked, and why.
     fengsui triage evidence ` + exampleGroup + ` --reason "incident 2026-17" --out attack.pcapng` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			why, to := f.String("why", "", "the reason, for the audit"), f.String("out", "", "file for the packets")
+			reason, to := f.String("why", "", "the reason, for the audit"), f.String("out", "", "file for the packets")
 			f.Alias("reason", "why")
 			if err := f.ParseArgs(args, 1, 1, "the id of an alert or a group"); err != nil {
 				return err
 			}
-			if *why == "" {
+			if *reason == "" {
 				return command.Usagef("say why with --reason: it is written into the audit")
 			}
 			c, err := f.Client()
 			if err != nil {
 				return err
 			}
-			x, err := Exhibit(ctx, c, f.Args[0], *why)
+			x, err := FetchEvidence(ctx, c, f.Args[0], *reason)
 			if err == nil && *to != "" && x.Capture != nil {
 				out := &command.LazyFile{Path: *to}
 				_, err = out.Write(x.Capture)

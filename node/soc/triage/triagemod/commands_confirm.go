@@ -29,14 +29,14 @@ func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *tr
 		if err != nil {
 			return err
 		}
-		if line := consequence(f, d, &found.Group); !slices.Contains(lines, line) {
+		if line := describeEffect(f, d, &found.Group); !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}
 	}
 	return f.Confirm("%s", strings.Join(lines, "\n"))
 }
 
-func consequence(f *command.Flags, d *triage.Decision, g *triage.Group) string {
+func describeEffect(f *command.Flags, d *triage.Decision, g *triage.Group) string {
 	address, hours := d.AddressIn(g), cmp.Or(d.Hours, triage.BlockHours)
 	switch address {
 	case "":
@@ -52,8 +52,8 @@ func consequence(f *command.Flags, d *triage.Decision, g *triage.Group) string {
 	return f.Sprintf("Site %s will block all traffic of %s for %d hours.", g.Origin, address, hours)
 }
 
-// intoHours reads --duration.
-func intoHours(hours *int) func(string) error {
+// parseHoursFlag reads --duration.
+func parseHoursFlag(hours *int) func(string) error {
 	return func(text string) error {
 		d, err := time.ParseDuration(text)
 		if err != nil || d < time.Hour || d%time.Hour != 0 {

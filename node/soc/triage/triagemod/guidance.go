@@ -10,15 +10,15 @@ import (
 )
 
 // guidance explains the rule of a group or an alert, unless it is built in: those bring their own texts.
-func (p *Adapter) guidance(ctx context.Context, id string, builtin func(*triage.Group) bool) (guidance.Guidance, error) {
+func (ad *Adapter) guidance(ctx context.Context, id string, isBuiltin func(*triage.Group) bool) (guidance.Guidance, error) {
 	none := guidance.Guidance{References: []guidance.Reference{}}
-	found, err := p.Open(ctx, id)
-	if err != nil || builtin(&found.Group) {
+	found, err := ad.Open(ctx, id)
+	if err != nil || isBuiltin(&found.Group) {
 		return none, err
 	}
 	g, text := &found.Group, ""
 	if found.Alert != nil && (g.Detector == alert.Signature || g.Detector == alert.Sigma) {
-		if text, err = p.rules.Text(ctx, forensics.RuleOf(&found.Alert.Alert)); err != nil {
+		if text, err = ad.rules.Text(ctx, forensics.RuleOf(&found.Alert.Alert)); err != nil {
 			return none, err
 		}
 	}

@@ -72,7 +72,7 @@ func (m *Module) open(h *module.Host) error {
 	}
 	m.sensor.ClosedGroups = func() (map[string]time.Time, error) { return m.Service.Closed(m.Config.FoldWindow) }
 	m.sensor.AlertByID = m.records.Reader.ByID
-	m.tree.Searcher = m.keeper()
+	m.tree.Searcher = m.evidenceSearcher()
 	m.tree.Replicate(link.KindActs, m.Service.acts.Serve, m.Service.acts.Uplink)
 	m.Lifecycle.Add(lifecycle.Service{Name: "orders", Order: 220, Budget: 3 * time.Second, Run: m.runOrders, Restart: true, Why: "it issues policies"})
 	return nil

@@ -63,74 +63,74 @@ type UndoRequest struct {
 
 func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 	const tag = "triage"
-	desk := groups
+	svc := groups
 	type (
-		scoped struct {
+		scopeParam struct {
 			Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 		}
-		which struct {
+		idParam struct {
 			ID string `path:"id" maxLength:"64" doc:"of a group, or of one of its alerts"`
 		}
 	)
 	list := func(ctx context.Context, q *triage.Query) (triage.Listing, error) {
-		return Triaged(desk.Search(ctx, desk.Me(ctx), *q))
+		return MapError(svc.Search(ctx, svc.Caller(ctx), *q))
 	}
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertGroups, ID: "alert-groups", Need: user.RightAlerts, Summary: "Groups of like alerts, with facets and a histogram"}, list)
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertExport, ID: "export-alert-groups", Audited: true, Need: user.RightAlerts, Summary: "The same groups, to be written into a file"}, list)
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAttacks, ID: "attacks", Need: user.RightAlerts, Summary: "Groups joined by entity and stage"},
 		func(ctx context.Context, f *triage.Filter) (triage.Attacks, error) {
-			return Triaged(desk.Attacks(ctx, desk.Me(ctx), *f))
+			return MapError(svc.Attacks(ctx, svc.Caller(ctx), *f))
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertSystems, ID: "alerts-by-system", Need: user.RightAlerts, Summary: "The alerts that pass a filter, by business system"},
 		func(ctx context.Context, f *triage.Filter) (triage.Distribution, error) {
-			return Triaged(desk.BySystem(ctx, desk.Me(ctx), *f))
+			return MapError(svc.BySystem(ctx, svc.Caller(ctx), *f))
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertMatches, ID: "matching-alert-groups", Need: user.RightAlerts, Summary: "The ids of all groups that pass a filter, to act on them"},
 		func(ctx context.Context, f *triage.Filter) (triage.Matches, error) {
-			return Triaged(desk.Matches(ctx, desk.Me(ctx), *f))
+			return MapError(svc.Matches(ctx, svc.Caller(ctx), *f))
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertGuidance, ID: "alert-guidance", Need: user.RightAlerts, Summary: "What a rule from elsewhere means by its class, what to do, and its references"},
-		func(ctx context.Context, in *which) (guidance.Guidance, error) {
-			return Triaged(desk.guidance(ctx, in.ID, func(g *triage.Group) bool { return builtinOf(s, builtins, g) != nil }))
+		func(ctx context.Context, in *idParam) (guidance.Guidance, error) {
+			return MapError(svc.guidance(ctx, in.ID, func(g *triage.Group) bool { return builtinOf(s, builtins, g) != nil }))
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteWaiting, ID: "waiting-alerts", Need: user.RightLook, Summary: "What waits for a person; who may not read alerts gets the numbers"},
-		func(ctx context.Context, in *scoped) (triage.Waiting, error) {
-			w, err := desk.Waiting(ctx, desk.Me(ctx), in.Scope)
+		func(ctx context.Context, in *scopeParam) (triage.Waiting, error) {
+			w, err := svc.Waiting(ctx, svc.Caller(ctx), in.Scope)
 			if !api.CallerOf(ctx).May(user.RightAlerts) {
 				w.First = []triage.Group{}
 			}
 			return w, err
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertGroup, ID: "alert-group", Need: user.RightAlerts, Summary: "One group, and who did what about it"},
-		func(ctx context.Context, in *which) (AlertGroup, error) {
-			found, err := Triaged(desk.Open(ctx, in.ID))
+		func(ctx context.Context, in *idParam) (AlertGroup, error) {
+			found, err := MapError(svc.Open(ctx, in.ID))
 			if err == nil {
 				found.Builtin = builtinOf(s, builtins, &found.Group)
 			}
 			return found, err
 		})
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteAlertRule, ID: "alert-rule", Need: user.RightPolicies, Summary: "The rule that raised it"},
-		func(ctx context.Context, in *which) (AlertRule, error) { return Triaged(desk.Rule(ctx, in.ID)) })
+		func(ctx context.Context, in *idParam) (AlertRule, error) { return MapError(svc.Rule(ctx, in.ID)) })
 	api.Handle(s, tag, api.Operation{Method: "GET", Path: RouteColleagues, ID: "triage-people", Need: user.RightTriage, Summary: "Who at this site may be handed a group"},
-		func(context.Context, *api.NoInput) ([]triage.Person, error) { return desk.People() })
+		func(context.Context, *api.NoInput) ([]triage.Person, error) { return svc.People() })
 	decide := func(orders bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {
 		return func(ctx context.Context, in *api.Body[triage.Decision]) (triage.Outcome, error) {
 			if in.Body.CreatesOrder() != orders {
 				return triage.Outcome{}, api.Problemf(api.CodeBadRequest, "", "blocks, isolations and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
 			}
-			return Triaged(desk.Decide(ctx, desk.Me(ctx), in.Body))
+			return MapError(svc.Decide(ctx, svc.Caller(ctx), in.Body))
 		}
 	}
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteActs, ID: "triage", Need: user.RightTriage, Summary: "Take groups, mark them false, hand them on, write a note"}, decide(false))
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteOrders, ID: "triage-order", Approval: user.ApprovePolicies, Need: user.RightTriage, Summary: "Block the attacker, isolate the victim, or suppress"}, decide(true))
 	api.Handle(s, tag, api.Operation{Method: "POST", Path: RouteUndo, ID: "undo-triage", Need: user.RightTriage, Summary: "Take acts back"},
 		func(ctx context.Context, in *api.Body[UndoRequest]) (triage.Outcome, error) {
-			return Triaged(desk.Undo(ctx, desk.Me(ctx), in.Body.Acts))
+			return MapError(svc.Undo(ctx, svc.Caller(ctx), in.Body.Acts))
 		})
 }
 
-// Triaged makes problems of the errors of triage.
-func Triaged[T any](v T, err error) (T, error) {
+// MapError makes problems of the errors of triage.
+func MapError[T any](v T, err error) (T, error) {
 	switch {
 	case errors.Is(err, triage.ErrInvalid):
 		err = api.Problemf(api.CodeBadRequest, "", "%v", err)

@@ -24,19 +24,19 @@ func evidenceRoutes(s *api.Router, groups *Adapter) {
 		Summary: "Packets with their transcript, matched bytes and log lines, from the site that raised it",
 	}
 	api.Handle(s, "triage", o, func(ctx context.Context, in *reasoned) (forensics.Evidence, error) {
-		return Triaged(groups.Exhibit(ctx, in.ID, in.Body.Why))
+		return MapError(groups.FetchEvidence(ctx, in.ID, in.Body.Why))
 	})
 }
 
-// Exhibit fetches an alert's evidence. It is shown only when both audits say so.
-func (p *Adapter) Exhibit(ctx context.Context, id, why string) (forensics.Evidence, error) {
-	a, err := p.alert(ctx, id)
+// FetchEvidence fetches an alert's evidence. It is shown only when both audits say so.
+func (ad *Adapter) FetchEvidence(ctx context.Context, id, reason string) (forensics.Evidence, error) {
+	a, err := ad.alert(ctx, id)
 	if err != nil {
 		return forensics.Evidence{}, err
 	}
-	e, err := forensics.Fetch(ctx, p.m.tree.Hub, forensics.Requester{Site: p.m.Site.String(), User: p.m.ActorName(ctx), Why: strings.TrimSpace(why)}, a)
+	e, err := forensics.Fetch(ctx, ad.m.tree.Hub, forensics.Requester{Site: ad.m.Site.String(), User: ad.m.ActorName(ctx), Why: strings.TrimSpace(reason)}, a)
 	if err == nil {
-		err = p.m.Disclose(ctx, a.ID, "evidence from "+a.Origin, why)
+		err = ad.m.Disclose(ctx, a.ID, "evidence from "+a.Origin, reason)
 	}
 	if err != nil {
 		return forensics.Evidence{}, api.LedgerProblem(err)
@@ -44,7 +44,7 @@ func (p *Adapter) Exhibit(ctx context.Context, id, why string) (forensics.Eviden
 	return forensics.Read(ctx, a, e)
 }
 
-// Exhibit fetches an alert's evidence from the site that raised it.
-func Exhibit(ctx context.Context, c *api.Client, id, why string) (forensics.Evidence, error) {
-	return api.Post[forensics.Evidence](ctx, c, api.Fill(RouteAlertEvidence, id), EvidenceRequest{why})
+// FetchEvidence fetches an alert's evidence from the site that raised it.
+func FetchEvidence(ctx context.Context, c *api.Client, id, reason string) (forensics.Evidence, error) {
+	return api.Post[forensics.Evidence](ctx, c, api.Fill(RouteAlertEvidence, id), EvidenceRequest{reason})
 }

@@ -17,6 +17,6 @@ func similarRoutes(s *api.Router, groups *Adapter) {
 	}
 	api.Handle(s, "triage", api.Operation{Method: "GET", Path: RouteSimilarGroups, ID: "similar-alert-groups", Need: user.RightAlerts, Summary: "Groups of other sources with a similar payload or the same tool"},
 		func(ctx context.Context, in *which) (triage.Similar, error) {
-			return Triaged(groups.Similar(ctx, in.ID))
+			return MapError(groups.Similar(ctx, in.ID))
 		})
 }

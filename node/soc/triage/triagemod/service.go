@@ -55,7 +55,7 @@ func (m *Module) openTriage() error {
 	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	p.Service = triage.New(triage.Config{
-		Log: p.acts, Alerts: alerts, WaitApplied: m.Settle, Blockable: p.blockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt,
+		Log: p.acts, Alerts: alerts, WaitApplied: m.Settle, Blockable: p.checkBlockable, Owner: p.owner, People: p.people, Clocks: m.clocks, Systems: m.systemsAt,
 		GroupsMax: m.Limits.Value(limits.AlertGroups),
 	})
 	m.Limits.Watch(limits.AlertGroups, p.Service.CacheStats)
@@ -70,59 +70,59 @@ func (m *Module) AlertFeed() *feed.Feed {
 	return &feed.Feed{Tree: &m.Lineage, Records: m.records.Reader, Store: m.events.Store, Node: m.Site.String() + "/" + m.Config.Node, Unseal: m.masking.Seals.OpenValue}
 }
 
-// keeper answers the tree's questions, those for evidence among them.
-func (m *Module) keeper() *forensics.Searcher {
+// evidenceSearcher answers the tree's questions, those for evidence among them.
+func (m *Module) evidenceSearcher() *forensics.Searcher {
 	return &forensics.Searcher{
 		Site: m.Site.String(), Next: m.tree.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
-		Disclose: func(ctx context.Context, alert, user, why string) error {
-			return m.Disclose(ledger.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite}, m.records.Reader.SealActor(user)), alert, "evidence given out", why)
+		Disclose: func(ctx context.Context, alert, user, reason string) error {
+			return m.Disclose(ledger.WithActor(ctx, ledger.Actor{Type: ledger.ActorSite}, m.records.Reader.SealActor(user)), alert, "evidence given out", reason)
 		},
 	}
 }
 
-// Me is who calls.
-func (p *Adapter) Me(ctx context.Context) triage.Person {
+// Caller is who calls.
+func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {
-		return triage.Person{Site: p.m.Site, Name: c.Session.Account.Name, Full: c.Session.Account.Full}
+		return triage.Person{Site: ad.m.Site, Name: c.Session.Account.Name, Full: c.Session.Account.Full}
 	}
-	return triage.Person{Site: p.m.Site, Name: "(operator)"}
+	return triage.Person{Site: ad.m.Site, Name: "(operator)"}
 }
 
-func (p *Adapter) people() ([]triage.Person, error) {
-	accounts, err := p.m.People.Accounts()
+func (ad *Adapter) people() ([]triage.Person, error) {
+	accounts, err := ad.m.People.Accounts()
 	list := []triage.Person{}
 	for _, a := range accounts {
 		if a.May(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
-			list = append(list, triage.Person{Site: p.m.Site, Name: a.Name, Full: a.Full})
+			list = append(list, triage.Person{Site: ad.m.Site, Name: a.Name, Full: a.Full})
 		}
 	}
 	return list, err
 }
 
-// blockable refuses what a site would refuse, and its other blocks with it: among that the addresses of the nodes on the way down to it.
-func (p *Adapter) blockable(at identity.Site, address string) error {
-	sum, err := p.m.tree.Subtree()
+// checkBlockable refuses what a site would refuse, and its other blocks with it: among that the addresses of the nodes on the way down to it.
+func (ad *Adapter) checkBlockable(at identity.Site, address string) error {
+	sum, err := ad.m.tree.Subtree()
 	if err != nil {
 		return err
 	}
 	var nodes []string
 	for _, s := range sum.GetSites() {
 		for _, node := range s.GetNodes() {
-			if p.m.Lineage.Carries(identity.Site(s.GetSite()), at) {
+			if ad.m.Lineage.Carries(identity.Site(s.GetSite()), at) {
 				nodes = append(nodes, node.GetAddress())
 			}
 		}
 	}
-	return policy.Blockable(address, append(p.m.tree.Protected(), p.m.mesh.Protected(nodes)...))
+	return policy.Blockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
 }
 
 // owner asks the directory of a site, and of this one also its home network and its file of assets.
-func (p *Adapter) owner(at identity.Site, address string) (asset string, own bool) {
-	registered := p.m.dispatch.Service.Asset(at, address)
+func (ad *Adapter) owner(at identity.Site, address string) (asset string, own bool) {
+	registered := ad.m.dispatch.Service.Asset(at, address)
 	asset, own = registered.Name, registered.Unit != ""
-	if a, err := netip.ParseAddr(address); err == nil && at == p.m.Site {
-		listed, _ := p.m.enrich.Assets.Find(a)
-		asset, own = cmp.Or(asset, listed.Name), own || p.m.enrich.Inside(a)
+	if a, err := netip.ParseAddr(address); err == nil && at == ad.m.Site {
+		listed, _ := ad.m.enrich.Assets.Find(a)
+		asset, own = cmp.Or(asset, listed.Name), own || ad.m.enrich.Inside(a)
 	}
 	return asset, own
 }
@@ -136,28 +136,28 @@ func (m *Module) runOrders(ctx context.Context) error {
 }
 
 // Open returns a group with one of its alerts: the one that id names, or the newest.
-func (p *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err error) {
-	out.Parent = p.m.Parent().GetSite()
-	if record, wrong := journal.ParseID(id); wrong == nil {
-		if out.Alert, err = p.m.records.Reader.ByID(ctx, record); err != nil {
+func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err error) {
+	out.Parent = ad.m.Parent().GetSite()
+	if record, parseErr := journal.ParseID(id); parseErr == nil {
+		if out.Alert, err = ad.m.records.Reader.ByID(ctx, record); err != nil {
 			return out, err
 		}
 		if out.Alert != nil {
 			id = string(feed.PartialGroup(&out.Alert.Alert).ComputeID())
 		}
 	}
-	if out.Group, out.Acts, err = p.Group(ctx, triage.ID(id)); err != nil || out.Alert != nil {
+	if out.Group, out.Acts, err = ad.Group(ctx, triage.ID(id)); err != nil || out.Alert != nil {
 		return out, err
 	}
-	newest, err := p.m.records.Reader.ByNumber(ctx, out.Group.Newest)
+	newest, err := ad.m.records.Reader.ByNumber(ctx, out.Group.Newest)
 	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID { // a store may have numbered by an earlier ledger
 		out.Alert = newest
 	}
 	return out, err
 }
 
-func (p *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
-	g, err := p.Open(ctx, id)
+func (ad *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
+	g, err := ad.Open(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -168,10 +168,10 @@ func (p *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
 }
 
 // Rule returns the rule of an alert as this site's policies have it.
-func (p *Adapter) Rule(ctx context.Context, id string) (out AlertRule, err error) {
-	a, err := p.alert(ctx, id)
+func (ad *Adapter) Rule(ctx context.Context, id string) (out AlertRule, err error) {
+	a, err := ad.alert(ctx, id)
 	if err == nil {
-		out.Text, err = p.rules.Text(ctx, forensics.RuleOf(a))
+		out.Text, err = ad.rules.Text(ctx, forensics.RuleOf(a))
 	}
 	return out, err
 }
