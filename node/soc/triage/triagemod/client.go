@@ -30,16 +30,16 @@ func filterValues(f triage.Filter) url.Values {
 // AlertGroups returns a page of groups.
 func AlertGroups(ctx context.Context, c *api.Client, f triage.Filter) (triage.Listing, error) {
 	v := filterValues(f)
-	v.Set("limit", strconv.Itoa(f.Limit)) // so that 0 is refused
+	v.Set("limit", strconv.Itoa(f.Limit)) // always sent, so that the server rejects 0
 	return api.Get[triage.Listing](ctx, c, RouteAlertGroups, v)
 }
 
-// Attacks returns the attacks of which some group passes a filter.
+// Attacks returns the attacks in which at least one group matches the filter.
 func Attacks(ctx context.Context, c *api.Client, f triage.Filter) (triage.Attacks, error) {
 	return api.Get[triage.Attacks](ctx, c, RouteAttacks, filterValues(f))
 }
 
-// Guidance returns what the rule of a group means, if it is not a built-in one.
+// Guidance returns the explanation of a group's rule, unless the rule is built in.
 func Guidance(ctx context.Context, c *api.Client, id string) (guidance.Guidance, error) {
 	return api.Get[guidance.Guidance](ctx, c, api.Fill(RouteAlertGuidance, id), nil)
 }
@@ -49,7 +49,7 @@ func GetAlertGroup(ctx context.Context, c *api.Client, id string) (AlertGroup, e
 	return api.Get[AlertGroup](ctx, c, api.Fill(RouteAlertGroup, id), nil)
 }
 
-// Triage acts on groups.
+// Triage applies a decision to alert groups.
 func Triage(ctx context.Context, c *api.Client, d triage.Decision) (triage.Outcome, error) {
 	if d.CreatesOrder() {
 		return api.Post[triage.Outcome](ctx, c, RouteOrders, d)
@@ -57,7 +57,7 @@ func Triage(ctx context.Context, c *api.Client, d triage.Decision) (triage.Outco
 	return api.Post[triage.Outcome](ctx, c, RouteActs, d)
 }
 
-// UndoTriage takes acts back.
+// UndoTriage undoes triage actions.
 func UndoTriage(ctx context.Context, c *api.Client, done ...triage.Receipt) (triage.Outcome, error) {
 	return api.Post[triage.Outcome](ctx, c, RouteUndo, UndoRequest{done})
 }

@@ -191,12 +191,13 @@ func describeAction(e command.Env, a *triage.Act) string {
 	return s
 }
 
-// blockRefusalNote says that a node does not carry out the block of an act, as far as this site knows.
+// blockRefusalNote returns a note if a node has refused to enforce the block of an action, as far as this site knows.
+// Otherwise it returns "".
 func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *triage.Group, a *triage.Act) string {
 	if a.Verb != triage.Block || a.Undone {
 		return ""
 	}
-	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin)) // a site above the one that decided has no such document
+	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin)) // a site above the deciding one has no such policy
 	for _, n := range st.Nodes {
 		if n.State == "refused" && n.Site == string(g.Origin) {
 			return e.Sprintf(" (NOT IN FORCE: %s)", e.Message(n.Reason))
@@ -352,7 +353,7 @@ func groupOutcome(e command.Env, g triage.Group) string {
 	return command.OutcomeText(g.Roles)
 }
 
-// addressesOf lists what acts have blocked or isolated.
+// addressesOf lists the addresses that the actions blocked or isolated.
 func addressesOf(done []triage.Receipt) string {
 	var list []string
 	for _, r := range done {

@@ -13,12 +13,13 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// confirmDecision names the addresses that a block or an isolation cuts off, or says what is suppressed, and asks.
+// confirmDecision asks the user to confirm a block, an isolation or a suppression, and shows the addresses or the scope
+// affected.
 func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *triage.Decision) error {
 	switch {
 	case !f.WillPrompt() || !d.CreatesOrder():
 		return nil
-	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node refuses it, and names the address
+	case d.Verb == triage.Isolate && len(d.Confirm) == 0: // the node rejects it with an error that names the address
 		return nil
 	case d.Verb != triage.Block && d.Verb != triage.Isolate:
 		return f.Confirm("The rules of %d groups will raise no more alerts for the same %s for %d hours.", len(d.Groups), command.Word(d.Suppress), cmp.Or(d.Hours, triage.SuppressHours))
@@ -52,7 +53,7 @@ func describeEffect(f *command.Flags, d *triage.Decision, g *triage.Group) strin
 	return f.Sprintf("Site %s will block all traffic of %s for %d hours.", g.Origin, address, hours)
 }
 
-// parseHoursFlag reads --duration.
+// parseHoursFlag returns the parser for --duration, which stores whole hours in hours.
 func parseHoursFlag(hours *int) func(string) error {
 	return func(text string) error {
 		d, err := time.ParseDuration(text)

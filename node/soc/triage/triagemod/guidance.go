@@ -9,7 +9,7 @@ import (
 	"fengsui/node/soc/triage/guidance"
 )
 
-// guidance explains the rule of a group or an alert, unless it is built in: those bring their own texts.
+// guidance explains the rule of a group or an alert. It is empty for built-in rules, which have their own texts.
 func (ad *Adapter) guidance(ctx context.Context, id string, isBuiltin func(*triage.Group) bool) (guidance.Guidance, error) {
 	none := guidance.Guidance{References: []guidance.Reference{}}
 	found, err := ad.Open(ctx, id)

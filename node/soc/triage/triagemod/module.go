@@ -1,4 +1,5 @@
-// Package triagemod groups alerts, records what people decide about them, and fetches their evidence.
+// Package triagemod is the triage module. It groups alerts, records analysts' decisions about them, and fetches their
+// evidence.
 package triagemod
 
 import (
@@ -78,7 +79,7 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// ProtectEvidence names who lists the groups of incidents, whose packets are deleted last.
+// ProtectEvidence sets the function that lists the alert groups of incidents. Their packets are deleted last.
 func (m *Module) ProtectEvidence(groups func(context.Context) ([]string, error)) {
 	m.sensor.IncidentGroups = groups
 }

@@ -41,7 +41,7 @@ const (
 	RouteUndo          = api.Prefix + "/triage/undo"
 )
 
-// AlertGroup is one group of like alerts with all that was done about it.
+// AlertGroup is a group of similar alerts, with the actions taken on it.
 type AlertGroup struct {
 	Group  triage.Group     `json:"group"`
 	Acts   []triage.Act     `json:"acts" doc:"of all tiers, the oldest first"`
@@ -51,12 +51,12 @@ type AlertGroup struct {
 	Builtin *api.BuiltinDetection `json:"builtin,omitempty" doc:"what it means and what to do, if a built-in detection has raised it"`
 }
 
-// AlertRule is the rule that raised an alert, as it is written now.
+// AlertRule is the current text of the rule that raised an alert.
 type AlertRule struct {
 	Text string `json:"text" doc:"empty when no policy of this site has it"`
 }
 
-// UndoRequest names acts to be taken back.
+// UndoRequest names the actions to undo.
 type UndoRequest struct {
 	Acts []triage.Receipt `json:"acts" minItems:"1" maxItems:"500"`
 }
@@ -129,7 +129,7 @@ func triageRoutes(s *api.Router, builtins *builtin.Service, groups *Adapter) {
 		})
 }
 
-// MapError makes problems of the errors of triage.
+// MapError converts a triage error into an API problem, and passes v through.
 func MapError[T any](v T, err error) (T, error) {
 	switch {
 	case errors.Is(err, triage.ErrInvalid):

@@ -28,7 +28,8 @@ func evidenceRoutes(s *api.Router, groups *Adapter) {
 	})
 }
 
-// FetchEvidence fetches an alert's evidence. It is shown only when both audits say so.
+// FetchEvidence fetches an alert's evidence. It returns it only after both this site and the alert's origin have
+// audited the access.
 func (ad *Adapter) FetchEvidence(ctx context.Context, id, reason string) (forensics.Evidence, error) {
 	a, err := ad.alert(ctx, id)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// RouteSimilarGroups lists what resembles a group at other sources.
+// RouteSimilarGroups lists the groups from other sources that resemble a group.
 const RouteSimilarGroups = api.Prefix + "/triage/groups/{id}/similar"
 
 func similarRoutes(s *api.Router, groups *Adapter) {

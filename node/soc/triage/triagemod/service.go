@@ -22,11 +22,12 @@ import (
 )
 
 func (m *Module) clocks() triage.ClockOffsets {
-	view, _ := m.tree.View() // as above
+	view, _ := m.tree.View() // without a view, no site's clock is known to be ahead
 	return reparent.ClockOffsets(view)
 }
 
-// systemsAt looks business systems up in a site's directory. While that cannot be read, which its own service reports, none is known.
+// systemsAt returns a function that looks up the business system of an address in a site's directory. If the directory
+// cannot be read, no system is found; the directory's own service reports that error.
 func (m *Module) systemsAt(site identity.Site) func(netip.Addr) string {
 	view, err := m.dispatch.Service.Directory.Below(site)
 	return func(a netip.Addr) string {
@@ -39,7 +40,7 @@ func (m *Module) systemsAt(site identity.Site) func(netip.Addr) string {
 	}
 }
 
-// Adapter is what people do about alerts at this node.
+// Adapter connects the triage service to this node's accounts, records and evidence.
 type Adapter struct {
 	*triage.Service
 	m     *Module
@@ -70,7 +71,8 @@ func (m *Module) AlertFeed() *feed.Feed {
 	return &feed.Feed{Tree: &m.Lineage, Records: m.records.Reader, Store: m.events.Store, Node: m.Site.String() + "/" + m.Config.Node, Unseal: m.masking.Seals.OpenValue}
 }
 
-// evidenceSearcher answers the tree's questions, those for evidence among them.
+// evidenceSearcher returns the handler for queries from other sites. It answers those for evidence, and passes on the
+// rest.
 func (m *Module) evidenceSearcher() *forensics.Searcher {
 	return &forensics.Searcher{
 		Site: m.Site.String(), Next: m.tree.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
@@ -80,7 +82,7 @@ func (m *Module) evidenceSearcher() *forensics.Searcher {
 	}
 }
 
-// Caller is who calls.
+// Caller returns the person who made the request.
 func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 	if c := api.CallerOf(ctx); c != nil && c.Session != nil {
 		return triage.Person{Site: ad.m.Site, Name: c.Session.Account.Name, Full: c.Session.Account.Full}
@@ -99,7 +101,8 @@ func (ad *Adapter) people() ([]triage.Person, error) {
 	return list, err
 }
 
-// checkBlockable refuses what a site would refuse, and its other blocks with it: among that the addresses of the nodes on the way down to it.
+// checkBlockable rejects an address that the site at would refuse to block, since that site would then refuse its other
+// blocks too. This includes the addresses of the nodes on the path down to it.
 func (ad *Adapter) checkBlockable(at identity.Site, address string) error {
 	sum, err := ad.m.tree.Subtree()
 	if err != nil {
@@ -116,7 +119,8 @@ func (ad *Adapter) checkBlockable(at identity.Site, address string) error {
 	return policy.Blockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
 }
 
-// owner asks the directory of a site, and of this one also its home network and its file of assets.
+// owner returns the asset name of an address, and whether the address belongs to the site at. It consults that site's
+// directory and, for this site, also the home network and the asset file.
 func (ad *Adapter) owner(at identity.Site, address string) (asset string, own bool) {
 	registered := ad.m.dispatch.Service.Asset(at, address)
 	asset, own = registered.Name, registered.Unit != ""
@@ -150,7 +154,7 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 		return out, err
 	}
 	newest, err := ad.m.records.Reader.ByNumber(ctx, out.Group.Newest)
-	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID { // a store may have numbered by an earlier ledger
+	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID { // the event store may hold numbers from an earlier ledger
 		out.Alert = newest
 	}
 	return out, err
@@ -167,7 +171,7 @@ func (ad *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
 	return &g.Alert.Alert, nil
 }
 
-// Rule returns the rule of an alert as this site's policies have it.
+// Rule returns the text of an alert's rule from this site's policies.
 func (ad *Adapter) Rule(ctx context.Context, id string) (out AlertRule, err error) {
 	a, err := ad.alert(ctx, id)
 	if err == nil {
