@@ -22,8 +22,8 @@ const (
 	windowMargin = time.Hour
 
 	alertsPerRead = 4096
-	// gatherDelay lets alerts gather between two updates that no query waits for.
-	gatherDelay = 100 * time.Millisecond
+	// batchDelay lets alerts gather between two updates that no query waits for.
+	batchDelay = 100 * time.Millisecond
 	// pollInterval is how soon a change of the directory is noticed without a query or an alert.
 	pollInterval = 2 * time.Second
 	// maxUpdateWait is how long a query waits for the index to catch up before it answers with what there is.
@@ -34,7 +34,7 @@ const (
 // Source reads each of this site's alerts once: first those that are new, then the past from the newest back.
 type Source interface {
 	// Next hands over about most alerts that were received after since. whole reports that there are no more now.
-	Next(ctx context.Context, since time.Time, most int, take func(*api.Alert)) (whole bool, err error)
+	Next(ctx context.Context, since time.Time, limit int, yield func(*api.Alert)) (complete bool, err error)
 	// Unread is the number of records that were skipped because their files are damaged.
 	Unread() uint64
 }
@@ -70,54 +70,54 @@ func New(cfg Config) *Index {
 }
 
 // Bytes is about how much memory the index takes.
-func (x *Index) Bytes() uint64 {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	return uint64(x.store.bytes)
+func (in *Index) Bytes() uint64 {
+	in.mu.RLock()
+	defer in.mu.RUnlock()
+	return uint64(in.store.bytes)
 }
 
 // Run keeps the index up to date until ctx ends.
-func (x *Index) Run(ctx context.Context) error {
-	x.source = nil // after a panic, nothing that was read is trusted
+func (in *Index) Run(ctx context.Context) error {
+	in.source = nil // after a panic, nothing that was read is trusted
 	failing := false
 	for ctx.Err() == nil {
-		changed := x.cfg.Watch()
-		done := x.beginUpdate()
-		err := x.update(ctx)
+		changed := in.cfg.Watch()
+		done := in.beginUpdate()
+		err := in.update(ctx)
 		if err != nil && !failing && ctx.Err() == nil {
-			x.cfg.Logger.Warn("the alerts of units cannot be read, and their pages are incomplete", "error", err)
+			in.cfg.Logger.Warn("the alerts of units cannot be read, and their pages are incomplete", "error", err)
 		}
 		failing = err != nil
 
-		x.mu.Lock()
-		x.missing = failing || x.source.Unread() > 0
-		x.mu.Unlock()
+		in.mu.Lock()
+		in.missing = failing || in.source.Unread() > 0
+		in.mu.Unlock()
 		close(done)
-		x.awaitWork(ctx, changed)
+		in.awaitWork(ctx, changed)
 	}
 	return nil
 }
 
 // beginUpdate returns the channel on which the queries so far wait.
-func (x *Index) beginUpdate() chan struct{} {
-	x.updateMu.Lock()
-	defer x.updateMu.Unlock()
-	done := x.nextUpdate
-	x.nextUpdate = make(chan struct{})
+func (in *Index) beginUpdate() chan struct{} {
+	in.updateMu.Lock()
+	defer in.updateMu.Unlock()
+	done := in.nextUpdate
+	in.nextUpdate = make(chan struct{})
 	return done
 }
 
-func (x *Index) awaitWork(ctx context.Context, ledgerChanged <-chan struct{}) {
+func (in *Index) awaitWork(ctx context.Context, ledgerChanged <-chan struct{}) {
 	timer := time.NewTimer(pollInterval)
 	defer timer.Stop()
 	for {
 		select {
 		case <-ledgerChanged:
 			ledgerChanged = nil
-			timer.Reset(gatherDelay)
+			timer.Reset(batchDelay)
 		case <-timer.C:
 			return
-		case <-x.wake:
+		case <-in.wake:
 			return
 		case <-ctx.Done():
 			return
@@ -126,12 +126,12 @@ func (x *Index) awaitWork(ctx context.Context, ledgerChanged <-chan struct{}) {
 }
 
 // awaitUpdate reports whether the index has caught up with everything that was committed before the call.
-func (x *Index) awaitUpdate(ctx context.Context) bool {
-	x.updateMu.Lock()
-	done := x.nextUpdate
-	x.updateMu.Unlock()
+func (in *Index) awaitUpdate(ctx context.Context) bool {
+	in.updateMu.Lock()
+	done := in.nextUpdate
+	in.updateMu.Unlock()
 	select {
-	case x.wake <- struct{}{}:
+	case in.wake <- struct{}{}:
 	default:
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxUpdateWait)
@@ -145,57 +145,57 @@ func (x *Index) awaitUpdate(ctx context.Context) bool {
 }
 
 // update reads the ledger up to its end.
-func (x *Index) update(ctx context.Context) error {
+func (in *Index) update(ctx context.Context) error {
 	for {
-		ownership, err := x.cfg.Ownership()
+		ownership, err := in.cfg.Ownership()
 		if err != nil {
 			return err
 		}
-		x.adjustStore(ownership, time.Now())
+		in.adjustStore(ownership, time.Now())
 		// A site without units spends neither time nor memory on their alerts.
 		if ownership.IsEmpty() {
 			return nil
 		}
 		var entries []entry
-		whole, err := x.source.Next(ctx, time.Unix(0, x.store.since), alertsPerRead, func(a *api.Alert) {
+		complete, err := in.source.Next(ctx, time.Unix(0, in.store.since), alertsPerRead, func(a *api.Alert) {
 			entries = append(entries, summarize(a))
 		})
-		x.addEntries(entries)
-		if whole || err != nil {
+		in.addEntries(entries)
+		if complete || err != nil {
 			return err
 		}
 	}
 }
 
-func (x *Index) addEntries(entries []entry) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+func (in *Index) addEntries(entries []entry) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
 	for _, e := range entries {
-		x.store.add(e)
+		in.store.add(e)
 	}
 }
 
 // adjustStore brings the store into line with the directory and the clock. If the store lacks alerts that are needed now, the ledger is read again.
-func (x *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
+func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 	windowStart := now.Add(-window).UnixNano()
 	keepSince := windowStart - int64(windowMargin)
-	ownersChanged := !ownership.Equal(x.store.ownership)
-	clockWentBack := windowStart < x.store.since
+	ownersChanged := !ownership.Equal(in.store.ownership)
+	clockWentBack := windowStart < in.store.since
 
-	next := x.store
+	next := in.store
 	switch {
-	case x.source == nil, clockWentBack, ownersChanged && (x.store.lossy || ownership.IsEmpty()):
-		x.source = x.cfg.NewSource()
-		next = newStore(x.cfg.MaxBytes, ownership, keepSince)
+	case in.source == nil, clockWentBack, ownersChanged && (in.store.lossy || ownership.IsEmpty()):
+		in.source = in.cfg.NewSource()
+		next = newStore(in.cfg.MaxBytes, ownership, keepSince)
 	case ownersChanged:
-		next = x.store.redistribute(ownership)
+		next = in.store.redistribute(ownership)
 	}
 
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	x.store = next
-	x.store.ownership = ownership
-	if keepSince-x.store.since > int64(windowMargin) {
-		x.store.expire(keepSince)
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.store = next
+	in.store.ownership = ownership
+	if keepSince-in.store.since > int64(windowMargin) {
+		in.store.expire(keepSince)
 	}
 }

@@ -26,13 +26,13 @@ type Query struct {
 }
 
 // Page returns the alerts of the last Days days whose source or target belongs to one of the owners.
-func (x *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
+func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 	after, err := parsePosition(q.After)
 	if err != nil {
 		return api.OwnAlerts{}, err
 	}
-	upToDate := x.awaitUpdate(ctx)
-	ownership, err := x.cfg.Ownership()
+	upToDate := in.awaitUpdate(ctx)
+	ownership, err := in.cfg.Ownership()
 	if err != nil {
 		return api.OwnAlerts{}, err
 	}
@@ -42,16 +42,16 @@ func (x *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 		return page, nil
 	}
 
-	x.mu.RLock()
-	defer x.mu.RUnlock()
+	in.mu.RLock()
+	defer in.mu.RUnlock()
 	// If the store has yet to follow a change of the directory, its lists may hold alerts that now belong to others.
-	outdated := !ownership.Equal(x.store.ownership)
-	page.Partial = !upToDate || outdated || x.missing
+	outdated := !ownership.Equal(in.store.ownership)
+	page.Partial = !upToDate || outdated || in.missing
 
 	search := parseSearch(q.Search)
 	newest := selection{limit: q.Limit + 1} // one more shows whether a page follows
 	for i, owner := range q.Owners {
-		l := x.store.lists[owner]
+		l := in.store.lists[owner]
 		if l == nil {
 			continue
 		}

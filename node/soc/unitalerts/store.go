@@ -56,8 +56,8 @@ type list struct {
 	dropped *position // the newest entry that was dropped for lack of room; nil if there is none
 }
 
-// nobody is the owner of alerts whose addresses have none. They are kept in case the directory changes.
-var nobody = directory.Owner{}
+// noOwner is the owner of alerts whose addresses have none. They are kept in case the directory changes.
+var noOwner = directory.Owner{}
 
 // store holds the entries. It is not safe for concurrent use.
 type store struct {
@@ -93,7 +93,7 @@ func (s *store) add(e entry) {
 	sourceOwners := s.ownership.OwnersOf(e.source)
 	targetOwners := s.ownership.OwnersOf(e.target)
 	if len(sourceOwners)+len(targetOwners) == 0 && !s.lossy {
-		s.addToList(nobody, e)
+		s.addToList(noOwner, e)
 	}
 	for _, owner := range targetOwners {
 		s.addToList(owner, e)
@@ -159,7 +159,7 @@ func (s *store) removeThrough(l *list, last position) {
 // evict drops all alerts of nobody or, if there are none, the oldest eighth of the longest list.
 func (s *store) evict() {
 	s.lossy = true
-	victim := s.lists[nobody]
+	victim := s.lists[noOwner]
 	count := 0
 	if victim != nil && len(victim.entries) > 0 {
 		count = len(victim.entries)
