@@ -22,24 +22,25 @@ const (
 	windowMargin = time.Hour
 
 	alertsPerRead = 4096
-	// batchDelay lets alerts gather between two updates that no query waits for.
+	// batchDelay lets alerts accumulate between two updates that no query waits for.
 	batchDelay = 100 * time.Millisecond
 	// pollInterval is how soon a change of the directory is noticed without a query or an alert.
 	pollInterval = 2 * time.Second
-	// maxUpdateWait is how long a query waits for the index to catch up before it answers with what there is.
-	// It is short, because the backlog may be a flood against other units.
+	// maxUpdateWait is how long a query waits for the index to catch up before it returns a partial result. It is
+	// short, because the backlog may be a flood against other units.
 	maxUpdateWait = 150 * time.Millisecond
 )
 
-// Source reads each of this site's alerts once: first those that are new, then the past from the newest back.
+// Source reads each of this site's alerts once: first the new ones, then the older ones, newest first.
 type Source interface {
-	// Next hands over about most alerts that were received after since. whole reports that there are no more now.
+	// Next calls yield with about limit alerts that were received after since. complete reports that there are no more
+	// for now.
 	Next(ctx context.Context, since time.Time, limit int, yield func(*api.Alert)) (complete bool, err error)
 	// Unread is the number of records that were skipped because their files are damaged.
 	Unread() uint64
 }
 
-// Config is what an Index needs. All but MaxBytes is required.
+// Config configures an Index. All fields except MaxBytes are required.
 type Config struct {
 	NewSource func() Source
 	Watch     func() <-chan struct{} // the channel is closed when the ledger has changed
@@ -98,7 +99,7 @@ func (in *Index) Run(ctx context.Context) error {
 	return nil
 }
 
-// beginUpdate returns the channel on which the queries so far wait.
+// beginUpdate returns the channel that the pending queries wait on, and installs a new one for later queries.
 func (in *Index) beginUpdate() chan struct{} {
 	in.updateMu.Lock()
 	defer in.updateMu.Unlock()

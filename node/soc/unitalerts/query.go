@@ -14,7 +14,7 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// entriesPerDeadlineCheck is how many entries a query reads between two looks at its context.
+// entriesPerDeadlineCheck is how many entries a query reads between checks of its context.
 const entriesPerDeadlineCheck = 4096
 
 // Query asks for one page of alerts, the newest first.
@@ -127,7 +127,7 @@ func formatAddress(addr netip.Addr) string {
 
 func formatPosition(p position) string { return fmt.Sprintf("%d.%s", p.nanos, p.id) }
 
-// parsePosition reads what formatPosition wrote. It returns nil for an empty text.
+// parsePosition is the inverse of formatPosition. It returns nil for an empty text.
 func parsePosition(text string) (*position, error) {
 	if text == "" {
 		return nil, nil

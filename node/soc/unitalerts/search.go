@@ -15,7 +15,8 @@ type search struct {
 	scratch []byte
 }
 
-// term is one word of a search. It matches a part of either message, and what its form suggests.
+// term is one word of a search. It matches a substring of either message and, depending on its form, an address or an
+// alert ID.
 type term struct {
 	text        string       // in lower case
 	network     netip.Prefix // valid if the word is an address or a network

@@ -12,7 +12,7 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// Approximate sizes in memory, with the spare room of slices and maps.
+// Approximate sizes in memory, including the spare capacity of slices and maps.
 const (
 	entryBytes = 100
 	titleBytes = 160 // without its texts
@@ -53,10 +53,10 @@ func (t *title) size() int { return titleBytes + len(t.msg) + len(t.msgZH) + len
 // list holds the entries of one owner, in no order.
 type list struct {
 	entries []entry
-	dropped *position // the newest entry that was dropped for lack of room; nil if there is none
+	dropped *position // the newest evicted entry; nil if there is none
 }
 
-// noOwner is the owner of alerts whose addresses have none. They are kept in case the directory changes.
+// noOwner is the key for alerts whose addresses have no owner. They are kept in case the directory changes.
 var noOwner = directory.Owner{}
 
 // store holds the entries. It is not safe for concurrent use.
@@ -68,7 +68,7 @@ type store struct {
 	lists  map[directory.Owner]*list
 	titles map[titleKey]*title
 	bytes  int
-	lossy  bool // entries were dropped for lack of room
+	lossy  bool // entries were evicted to stay within maxBytes
 }
 
 func newStore(maxBytes int, ownership *directory.Ownership, since int64) *store {
@@ -152,11 +152,11 @@ func (s *store) removeThrough(l *list, last position) {
 		return true
 	})
 	if len(l.entries) < before {
-		l.entries = append([]entry(nil), l.entries...) // frees the spare room
+		l.entries = append([]entry(nil), l.entries...) // frees the spare capacity
 	}
 }
 
-// evict drops all alerts of nobody or, if there are none, the oldest eighth of the longest list.
+// evict drops all alerts without an owner or, if there are none, the oldest eighth of the longest list.
 func (s *store) evict() {
 	s.lossy = true
 	victim := s.lists[noOwner]
@@ -191,7 +191,7 @@ func (s *store) expire(since int64) {
 	}
 }
 
-// redistribute returns a store with the same alerts under another ownership. That takes a store which is not lossy.
+// redistribute returns a store with the same alerts under another ownership. s must not be lossy.
 func (s *store) redistribute(ownership *directory.Ownership) *store {
 	next := newStore(s.maxBytes, ownership, s.since)
 	for _, l := range s.lists {
