@@ -15,13 +15,13 @@ import (
 
 func (m *Module) HistoryStatus() api.HistoryStatus {
 	s := m.History.Stats()
-	parts := make([]api.HistoryShare, 0, len(s.Room.Parts))
-	for _, p := range s.Room.Parts {
-		parts = append(parts, api.HistoryShare{Site: p.Site.String(), Bytes: p.Bytes, Share: p.Share, Waits: p.Waits})
+	parts := make([]api.HistoryShare, 0, len(s.Usage.Shares))
+	for _, p := range s.Usage.Shares {
+		parts = append(parts, api.HistoryShare{Site: p.Site.String(), Bytes: p.Bytes, Share: p.FairShare, Waits: p.Throttled})
 	}
 	return api.HistoryStatus{
-		Segments: s.Room.Segments, Bytes: s.Room.Bytes, Quota: s.Room.Quota, Days: s.Room.Days, Waiting: s.Waiting, Missing: s.Missing,
-		Damaged: len(m.Archive.Stats().Damaged), Shed: s.Room.Shed, Alarm: s.Room.Alarm, Error: s.Fault, Parts: parts,
+		Segments: s.Usage.Segments, Bytes: s.Usage.Bytes, Quota: s.Usage.Quota, Days: s.Usage.Days, Waiting: s.Waiting, Missing: s.Missing,
+		Damaged: len(m.Archive.Stats().Damaged), Shed: s.Usage.Shed, Alarm: s.Usage.Alarm, Error: s.LastError, Parts: parts,
 	}
 }
 
@@ -101,10 +101,10 @@ func (m *Module) countStorage() {
 	m.Gauge("fengsui_intake_queued", "Records waiting in memory.", func() uint64 { return uint64(m.Intake.Stats().Queued) })
 	m.Gauge("fengsui_intake_exposed", "Records in memory alone because the disk takes nothing.", func() uint64 { return m.Intake.Stats().Exposed })
 	m.Gauge("fengsui_intake_spooled", "Records waiting on disk.", func() uint64 { return m.Intake.Stats().Spooled })
-	m.Gauge("fengsui_history_segments", "Segments of closed history that the ledger names.", func() uint64 { return m.History.Stats().Room.Segments })
-	m.Gauge("fengsui_history_bytes", "Size of these segments.", func() uint64 { return m.History.Stats().Room.Bytes })
+	m.Gauge("fengsui_history_segments", "Segments of closed history that the ledger names.", func() uint64 { return m.History.Stats().Usage.Segments })
+	m.Gauge("fengsui_history_bytes", "Size of these segments.", func() uint64 { return m.History.Stats().Usage.Bytes })
 	m.Gauge("fengsui_history_waiting", "Closed runs whose records are still in the state.", func() uint64 { return m.History.Stats().Waiting })
 	m.Gauge("fengsui_history_missing", "Segments that this node still has to fetch.", func() uint64 { return m.History.Stats().Missing })
-	m.Gauge("fengsui_history_shed", "Records given up for room that would still be kept.", func() uint64 { return m.History.Stats().Room.Shed })
+	m.Gauge("fengsui_history_shed", "Records given up for room that would still be kept.", func() uint64 { return m.History.Stats().Usage.Shed })
 	m.Counter("fengsui_history_damaged_blocks_total", "Damaged blocks found on this node's disk.", func() uint64 { return m.Archive.Stats().BlocksDamaged })
 }

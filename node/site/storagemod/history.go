@@ -56,7 +56,7 @@ func (m *Module) openHistory() (err error) {
 	}
 	m.History = archiver.New(archiver.Config{
 		Site: m.Site, Node: m.Config.Node, Ledger: m.Table(schema.TableJournal), Archive: m.Archive, Sealer: m.Cred.Sealer, Codec: m.Codec,
-		Leads: m.Cluster.IsLeader, Voters: m.mesh.Voters, Top: func() bool { return m.Parent() == nil }, Child: m.mesh.ChildOf, Fresh: m.Cluster.Catchup,
+		IsLeader: m.Cluster.IsLeader, Voters: m.mesh.Voters, IsTop: func() bool { return m.Parent() == nil }, Child: m.mesh.ChildOf, ReadBarrier: m.Cluster.Catchup,
 		Keep: archiver.Keep{Days: m.Config.History.Days, Bytes: quota}, Clock: m.Clock, Logger: m.Log.With("part", "history"),
 	})
 	return nil

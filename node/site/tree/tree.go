@@ -41,7 +41,7 @@ func (t *Tree) openServers() error {
 	}
 	if t.upload, err = upload.NewServer(upload.ServerConfig{
 		Tree: &t.Lineage,
-		Site: t.Site, Ledger: t.Table(schema.TableJournal), Sealer: sealer, Codec: t.Codec, Away: t.History, Waits: t.History.Waits, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Logger: log,
+		Site: t.Site, Ledger: t.Table(schema.TableJournal), Sealer: sealer, Codec: t.Codec, Away: t.History, Waits: t.History.ThrottleReason, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Logger: log,
 	}); err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 func TestInABacklogRunsLeaveAsSoonAsTheyAreSealed(t *testing.T) {
 	s := newSite(t)
 	s.nodes[0].cfg.Voters = func() []string { return []string{"n1"} }
-	for range calmRuns + 2 {
+	for range backlogRuns + 2 {
 		s.produce(wire.ClassAlert, 2, 50) // large enough to keep their compression
 	}
 	s.turn(0)
@@ -28,7 +28,7 @@ func TestInABacklogRunsLeaveAsSoonAsTheyAreSealed(t *testing.T) {
 			t.Errorf("the chain breaks before batch %d", i)
 		}
 	}
-	if len(all) != 2*(calmRuns+2) {
+	if len(all) != 2*(backlogRuns+2) {
 		t.Errorf("%d batches came back", len(all))
 	}
 }

@@ -14,37 +14,37 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Share is what the archive holds of one child with all below it, or of the site itself.
-type Share struct {
-	Site  identity.Site
-	Bytes uint64
-	Share uint64 // what it may have when there is no room for all
-	Waits bool   // it was told to wait with its records: next, its own give way
+// FairShare is what the archive holds of one child with all below it, or of the site itself.
+type FairShare struct {
+	Site      identity.Site
+	Bytes     uint64
+	FairShare uint64 // what it may have when there is no room for all
+	Throttled bool   // it was told to wait with its records: next, its own give way
 }
 
-// parts tells what each child has in a segment. Segments never change, so each is looked at once.
-func (k *Manager) parts(ctx context.Context, d archive.Digest) (map[identity.Site]uint64, error) {
-	if known := k.known[d]; known != nil {
+// segmentUsage tells what each child has in a segment. Segments never change, so each is looked at once.
+func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[identity.Site]uint64, error) {
+	if known := m.usageCache[d]; known != nil {
 		return known, nil
 	}
-	segment, err := k.cfg.Archive.Segment(ctx, d)
+	segment, err := m.cfg.Archive.Segment(ctx, d)
 	if err != nil {
 		return nil, err
 	}
 	parts := map[identity.Site]uint64{}
 	for origin, bytes := range segment.Shares() {
-		parts[k.cfg.Child(identity.Site(origin))] += bytes
+		parts[m.cfg.Child(identity.Site(origin))] += bytes
 	}
-	k.known[d] = parts
+	m.usageCache[d] = parts
 	return parts, nil
 }
 
-// divide finds out what each child has. A segment that cannot be read now counts as nobody's, and is left alone.
-func (k *Manager) divide(ctx context.Context, s *survey) error {
-	var faults []error
+// computeUsage finds out what each child has. A segment that cannot be read now counts as nobody's, and is left alone.
+func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
+	var errs []error
 	s.parts, s.used = map[*journal.Run]map[identity.Site]uint64{}, map[identity.Site]uint64{}
-	known := k.known
-	k.known = make(map[archive.Digest]map[identity.Site]uint64, len(known))
+	known := m.usageCache
+	m.usageCache = make(map[archive.Digest]map[identity.Site]uint64, len(known))
 	for _, runs := range s.runs {
 		for _, r := range runs {
 			d := archive.Digest(r.Segment)
@@ -52,11 +52,11 @@ func (k *Manager) divide(ctx context.Context, s *survey) error {
 				d = archive.Digest(r.Next.Segment)
 			}
 			if known[d] != nil {
-				k.known[d] = known[d]
+				m.usageCache[d] = known[d]
 			}
-			parts, err := k.parts(ctx, d)
+			parts, err := m.segmentUsage(ctx, d)
 			if err != nil {
-				faults = append(faults, err)
+				errs = append(errs, err)
 				continue
 			}
 			s.parts[r] = parts
@@ -65,12 +65,12 @@ func (k *Manager) divide(ctx context.Context, s *survey) error {
 			}
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// share is what one child may have when there is no room for all: an equal part of it, and of what those with less leave free.
-func (s *survey) share() (share uint64) {
-	rest := s.room.Quota / 100 * roomShed
+// fairShare is what one child may have when there is no room for all: an equal part of it, and of what those with less leave free.
+func (s *survey) fairShare() (share uint64) {
+	rest := s.usage.Quota / 100 * shedPercent
 	sizes := make([]uint64, 0, len(s.used))
 	for _, n := range s.used {
 		sizes = append(sizes, n)
@@ -85,31 +85,31 @@ func (s *survey) share() (share uint64) {
 	return share
 }
 
-// victim is what goes next: the records that one child has in a run.
-type victim struct {
+// eviction is what goes next: the records that one child has in a run.
+type eviction struct {
 	run       *journal.Run
-	of        identity.Site
+	owner     identity.Site
 	protected bool // the law wants it kept
 }
 
-// next finds what goes next. Whoever has more than its share gives way first, the one with the most before others, and of its records what the law
+// nextEviction finds what goes next. Whoever has more than its share gives way first, the one with the most before others, and of its records what the law
 // does not protect; only then those who keep within theirs.
-func (s *survey) next(now time.Time) *victim {
-	share := s.share()
-	var above, others []identity.Site
+func (s *survey) nextEviction(now time.Time) *eviction {
+	share := s.fairShare()
+	var overShare, others []identity.Site
 	for site, bytes := range s.used {
 		if bytes > share {
-			above = append(above, site)
+			overShare = append(overShare, site)
 		} else {
 			others = append(others, site)
 		}
 	}
-	for _, sites := range [][]identity.Site{above, others} {
+	for _, sites := range [][]identity.Site{overShare, others} {
 		slices.SortFunc(sites, func(a, b identity.Site) int { return cmp.Or(cmp.Compare(s.used[b], s.used[a]), cmp.Compare(a, b)) })
 		for _, protected := range []bool{false, true} {
 			for _, site := range sites {
-				if run := s.leastUrgent(now, site, protected); run != nil {
-					return &victim{run, site, protected}
+				if run := s.leastUrgentRun(now, site, protected); run != nil {
+					return &eviction{run, site, protected}
 				}
 			}
 		}
@@ -117,13 +117,13 @@ func (s *survey) next(now time.Time) *victim {
 	return nil
 }
 
-// leastUrgent is the run from which a child's records go next: by class, delivered ones before others, the oldest first.
-func (s *survey) leastUrgent(now time.Time, site identity.Site, protected bool) *journal.Run {
-	for _, class := range sheddable() {
+// leastUrgentRun is the run from which a child's records go next: by class, delivered ones before others, the oldest first.
+func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected bool) *journal.Run {
+	for _, class := range sheddableClasses() {
 		for _, delivered := range []bool{true, false} {
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
 				young := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
-				return r.Dropped && !r.Expired && !r.Held && !r.Next.Any() && s.parts[r][site] > 0 && young == protected && (r.End() <= s.above[class]) == delivered
+				return r.Dropped && !r.Expired && !r.Held && !r.Next.Any() && s.parts[r][site] > 0 && young == protected && (r.End() <= s.delivered[class]) == delivered
 			})
 			if i >= 0 {
 				return s.runs[class][i]
@@ -133,31 +133,31 @@ func (s *survey) leastUrgent(now time.Time, site identity.Site, protected bool) 
 	return nil
 }
 
-// makeRoom gives up records until the archive is below its quota's limit again. A child is told to wait first; if there is no room by the next survey,
+// freeSpace gives up records until the archive is below its quota's limit again. A child is told to wait first; if there is no room by the next survey,
 // its records go. Every node finds out who waits, the leader acts.
-func (k *Manager) makeRoom(ctx context.Context, s *survey, now time.Time) (err error) {
-	waits, start, full := map[identity.Site]bool{}, time.Now(), s.room.Bytes
-	for full*100 > s.room.Quota*roomShed {
-		v := s.next(now)
-		if v == nil || v.protected && full*100 <= s.room.Quota*roomFloor {
+func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err error) {
+	throttled, start, used := map[identity.Site]bool{}, time.Now(), s.usage.Bytes
+	for used*100 > s.usage.Quota*shedPercent {
+		v := s.nextEviction(now)
+		if v == nil || v.protected && used*100 <= s.usage.Quota*shedProtectedPercent {
 			break
 		}
-		bytes, alone := s.parts[v.run][v.of], len(s.parts[v.run]) == 1
-		waits[v.of] = v.of != k.cfg.Site
-		if err == nil && k.cfg.Leads() && (!waits[v.of] || k.chores.told[v.of]) && time.Since(start) < unchanged {
-			if err = k.giveUp(ctx, v, alone); err == nil {
-				s.room.Bytes -= min(bytes, s.room.Bytes)
+		bytes, soleOwner := s.parts[v.run][v.owner], len(s.parts[v.run]) == 1
+		throttled[v.owner] = v.owner != m.cfg.Site
+		if err == nil && m.cfg.IsLeader() && (!throttled[v.owner] || m.maintenance.throttled[v.owner]) && time.Since(start) < idleInterval {
+			if err = m.evict(ctx, v, soleOwner); err == nil {
+				s.usage.Bytes -= min(bytes, s.usage.Bytes)
 			}
-			if err == nil && alone {
+			if err == nil && soleOwner {
 				v.run.Expired = true
-				s.room.Shed += v.run.Records
+				s.usage.Shed += v.run.Records
 			}
 		}
-		s.parts[v.run] = without(s.parts[v.run], v.of)
-		s.used[v.of] -= bytes
-		full -= min(bytes, full)
+		s.parts[v.run] = without(s.parts[v.run], v.owner)
+		s.used[v.owner] -= bytes
+		used -= min(bytes, used)
 	}
-	k.chores.told = waits
+	m.maintenance.throttled = throttled
 	return err
 }
 
@@ -171,47 +171,47 @@ func without(parts map[identity.Site]uint64, site identity.Site) map[identity.Si
 	return rest
 }
 
-func (k *Manager) giveUp(ctx context.Context, v *victim, alone bool) (err error) {
-	reason := fmt.Sprintf("the archive of %s is full", k.cfg.Site)
-	if !alone || v.of != k.cfg.Site {
-		reason += fmt.Sprintf(" and %s has the most in it", v.of)
+func (m *Manager) evict(ctx context.Context, v *eviction, soleOwner bool) (err error) {
+	reason := fmt.Sprintf("the archive of %s is full", m.cfg.Site)
+	if !soleOwner || v.owner != m.cfg.Site {
+		reason += fmt.Sprintf(" and %s has the most in it", v.owner)
 	}
 	if v.protected {
 		reason += "; the law wanted this kept: T/DSAG 003-2025 §6.2 c"
 	}
-	if alone {
-		err = k.shed(ctx, v.run, reason)
+	if soleOwner {
+		err = m.shed(ctx, v.run, reason)
 	} else {
-		err = k.trim(ctx, v.run, v.of, reason)
+		err = m.trim(ctx, v.run, v.owner, reason)
 	}
 	if err != nil {
-		return fmt.Errorf("giving up what %s has in %s: %w", v.of, ref(v.run), err)
+		return fmt.Errorf("giving up what %s has in %s: %w", v.owner, runRef(v.run), err)
 	}
-	k.cfg.Logger.Error("history: records are given up for room", "run", ref(v.run).String(), "of", v.of, "reason", reason)
+	m.cfg.Logger.Error("history: records are given up for room", "run", runRef(v.run).String(), "of", v.owner, "reason", reason)
 	return nil
 }
 
-// table lists who has what, the most first.
-func (k *Manager) table(s *survey) (list []Share) {
-	share := s.share()
+// shares lists who has what, the most first.
+func (m *Manager) shares(s *survey) (list []FairShare) {
+	share := s.fairShare()
 	for site, bytes := range s.used {
-		list = append(list, Share{Site: site, Bytes: bytes, Share: share})
+		list = append(list, FairShare{Site: site, Bytes: bytes, FairShare: share})
 	}
-	slices.SortFunc(list, func(a, b Share) int { return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Site, b.Site)) })
+	slices.SortFunc(list, func(a, b FairShare) int { return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Site, b.Site)) })
 	return list
 }
 
-// Waits says why a child is to wait with records of a class; "" when it need not. Alarms, and what is never given up, always come through.
-func (k *Manager) Waits(child identity.Site, class wire.Class) string {
-	if class == wire.ClassAlarm || !slices.Contains(sheddable(), class) {
+// ThrottleReason says why a child is to wait with records of a class; "" when it need not. Alarms, and what is never given up, always come through.
+func (m *Manager) ThrottleReason(child identity.Site, class wire.Class) string {
+	if class == wire.ClassAlarm || !slices.Contains(sheddableClasses(), class) {
 		return ""
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	for _, p := range k.stats.Room.Parts {
-		if p.Site == child && p.Waits {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, p := range m.stats.Usage.Shares {
+		if p.Site == child && p.Throttled {
 			return fmt.Sprintf("the archive of %s is full: %s has %d MB in it, its share is %d MB. Records wait until room was made, at the cost of older ones of %s",
-				k.cfg.Site, child, p.Bytes>>20, p.Share>>20, child)
+				m.cfg.Site, child, p.Bytes>>20, p.FairShare>>20, child)
 		}
 	}
 	return ""

@@ -62,7 +62,7 @@ func (c *child) bring(records, bytes int) {
 func (s *site) close(class wire.Class) journal.RunRef {
 	s.t.Helper()
 	runs := s.runs(class)
-	run := ref(runs[len(runs)-1])
+	run := runRef(runs[len(runs)-1])
 	s.propose(journal.KindClose, journal.CloseBody(run))
 	return run
 }
@@ -71,7 +71,7 @@ func (s *site) close(class wire.Class) journal.RunRef {
 func (s *site) survey() {
 	s.t.Helper()
 	for _, i := range []int{1, 2, 0} {
-		s.nodes[i].chores.surveyed = time.Time{}
+		s.nodes[i].maintenance.surveyed = time.Time{}
 		s.turn(i)
 	}
 }
@@ -105,25 +105,25 @@ func TestAFloodCostsItsSender(t *testing.T) {
 	old := archive.Digest(s.run(runs[0]).Segment)
 
 	s.survey()
-	if n := s.nodes[0].Stats().Room.Shed; n != 0 {
+	if n := s.nodes[0].Stats().Usage.Shed; n != 0 {
 		t.Fatalf("%d records are given up before anybody was told to wait", n)
 	}
 	for i, k := range s.nodes {
-		if w := k.Waits("44010601", wire.ClassAlert); !strings.Contains(w, "44010601 has") {
+		if w := k.ThrottleReason("44010601", wire.ClassAlert); !strings.Contains(w, "44010601 has") {
 			t.Errorf("n%d tells the flooding county %q", i+1, w)
 		}
-		if w := k.Waits("44010602", wire.ClassAlert) + k.Waits("44010601", wire.ClassAlarm) + k.Waits("44010601", wire.ClassIncident); w != "" {
+		if w := k.ThrottleReason("44010602", wire.ClassAlert) + k.ThrottleReason("44010601", wire.ClassAlarm) + k.ThrottleReason("44010601", wire.ClassIncident); w != "" {
 			t.Errorf("n%d also lets others wait, or what is urgent: %q", i+1, w)
 		}
 	}
 	for range 4 {
 		s.survey()
 	}
-	room := s.nodes[1].Stats().Room
-	if room.Bytes*100 > room.Quota*roomFloor || room.Shed == 0 || room.Shed > 300 || !strings.Contains(room.Alarm, "given up") {
+	room := s.nodes[1].Stats().Usage
+	if room.Bytes*100 > room.Quota*shedProtectedPercent || room.Shed == 0 || room.Shed > 300 || !strings.Contains(room.Alarm, "given up") {
 		t.Errorf("the room afterwards: %+v", room)
 	}
-	if s.nodes[0].Waits("44010601", wire.ClassAlert) != "" {
+	if s.nodes[0].ThrottleReason("44010601", wire.ClassAlert) != "" {
 		t.Error("there is room, and the county still waits")
 	}
 	if s.nodes[1].cfg.Archive.Has(old) || s.run(runs[0]).Segment == journal.Hash(old) {
@@ -171,7 +171,7 @@ func TestANewLeaderTrimsAnew(t *testing.T) {
 	for range 5 {
 		s.survey()
 	}
-	s.nodes[1].chores.surveyed = time.Time{}
+	s.nodes[1].maintenance.surveyed = time.Time{}
 	s.turn(1)
 	if r := s.run(run); r.Segment == lost || r.Next.Any() || r.Given != 50 || len(r.Holders) < 2 {
 		t.Errorf("the run is %+v", r)
@@ -190,8 +190,8 @@ func TestShares(t *testing.T) {
 		"two floods beside a small one": {map[identity.Site]uint64{"a": 50, "b": 800, "c": 900}, 450},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := &survey{room: Usage{Quota: 1000}, used: c.used}
-			if got := s.share(); got != c.want {
+			s := &survey{usage: Usage{Quota: 1000}, used: c.used}
+			if got := s.fairShare(); got != c.want {
 				t.Errorf("%d, want %d", got, c.want)
 			}
 		})

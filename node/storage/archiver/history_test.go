@@ -86,9 +86,9 @@ func (s *site) start(i int) {
 	name := fmt.Sprintf("n%d", i+1)
 	s.nodes[i] = New(Config{
 		Site: "440106", Node: name, Ledger: s.ledger.Handle, Archive: a, Sealer: s.sealer, Codec: s.codec, Logger: slog.New(slog.DiscardHandler),
-		Leads: func() bool { return s.leader == name }, Voters: func() []string { return []string{"n1", "n2", "n3"} }, Top: func() bool { return true },
-		Child: func(origin identity.Site) identity.Site { return origin[:min(len(origin), 8)] },
-		Fresh: func(context.Context) error { return nil }, Keep: Keep{Days: 365, Bytes: 1 << 40},
+		IsLeader: func() bool { return s.leader == name }, Voters: func() []string { return []string{"n1", "n2", "n3"} }, IsTop: func() bool { return true },
+		Child:       func(origin identity.Site) identity.Site { return origin[:min(len(origin), 8)] },
+		ReadBarrier: func(context.Context) error { return nil }, Keep: Keep{Days: 365, Bytes: 1 << 40},
 	})
 }
 
@@ -112,8 +112,8 @@ func (s *site) produce(class wire.Class, batches, each int) journal.RunRef {
 		s.propose(journal.KindAppend, f.Encode())
 	}
 	run := s.runs(class)[len(s.runs(class))-1]
-	s.propose(journal.KindClose, journal.CloseBody(ref(run)))
-	return ref(run)
+	s.propose(journal.KindClose, journal.CloseBody(runRef(run)))
+	return runRef(run)
 }
 
 func (s *site) propose(kind uint16, body []byte) {
@@ -264,7 +264,7 @@ func TestAFalseSegmentIsNotHeld(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.propose(journal.KindSealed, journal.SealedBody(run, s.run(other).Segment, 1, 3))
-	if _, err := s.nodes[1].step(t.Context()); !errors.Is(err, errDiffers) {
+	if _, err := s.nodes[1].step(t.Context()); !errors.Is(err, errSegmentMismatch) {
 		t.Errorf("another run's segment: %v", err)
 	}
 	if r := s.run(run); len(r.Holders) != 0 {
@@ -305,7 +305,7 @@ func TestTimeIsOver(t *testing.T) {
 		"a year and a day":      {wire.ClassAlert, 366 * day, true},
 		"a year less a day":     {wire.ClassReport, 364 * day, false},
 		"warnings stay longer":  {wire.ClassWarning, 366 * day, false},
-		"three years and a day": {wire.ClassTicket, forPeople + day, true},
+		"three years and a day": {wire.ClassTicket, minCaseRetention + day, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s.now = time.Now().Add(-c.age)
@@ -313,7 +313,7 @@ func TestTimeIsOver(t *testing.T) {
 			s.now = time.Now()
 			s.turn(0, 1, 2, 0)
 			for _, k := range s.nodes {
-				k.chores = chores{}
+				k.maintenance = maintenanceState{}
 			}
 			s.turn(0, 0, 1, 2)
 			r := s.run(run)
@@ -356,12 +356,12 @@ func TestRoomEnds(t *testing.T) {
 			}
 		}
 		s.nodes[0].cfg.Keep.Bytes = used * 100 / c.part
-		s.nodes[0].chores = chores{}
+		s.nodes[0].maintenance = maintenanceState{}
 		s.turn(0)
 		if got := expired(); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%d %% used: given up %v, want %v", c.part, got, c.want)
 		}
-		if a := s.nodes[0].Stats().Room.Alarm; !strings.Contains(a, c.alarm) || c.alarm == "" && a != "" {
+		if a := s.nodes[0].Stats().Usage.Alarm; !strings.Contains(a, c.alarm) || c.alarm == "" && a != "" {
 			t.Errorf("%d %% used: alarm %q, want %q", c.part, a, c.alarm)
 		}
 	}
@@ -391,19 +391,19 @@ func TestGapsCloseNoRun(t *testing.T) {
 	if len(runs) != 1 || runs[0].Closed || runs[0].Records != gaps*journal.GapRecordsMax {
 		t.Fatalf("%d gaps made %d runs; the first: %+v", gaps, len(runs), runs[0])
 	}
-	s.propose(journal.KindClose, journal.CloseBody(ref(runs[0])))
+	s.propose(journal.KindClose, journal.CloseBody(runRef(runs[0])))
 	s.turn(0, 1, 2, 0)
-	if r := s.run(ref(runs[0])); !r.Dropped {
+	if r := s.run(runRef(runs[0])); !r.Dropped {
 		t.Fatalf("the run of gaps is not archived: %+v", r)
 	}
-	if err := s.nodes[0].shed(t.Context(), s.run(ref(runs[0])), "no room"); err != nil {
+	if err := s.nodes[0].shed(t.Context(), s.run(runRef(runs[0])), "no room"); err != nil {
 		t.Fatal(err)
 	}
 	again := s.runs(l.Class)[1]
 	if again.Records != runs[0].Records {
 		t.Errorf("%d records were given up again, want %d", again.Records, runs[0].Records)
 	}
-	if err := s.nodes[0].entries(again, func(*journal.Entry) error { return nil }); err != nil {
+	if err := s.nodes[0].forEachEntry(again, func(*journal.Entry) error { return nil }); err != nil {
 		t.Errorf("the gaps in their place cannot be read: %v", err)
 	}
 }

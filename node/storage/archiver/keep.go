@@ -20,27 +20,27 @@ type Keep struct {
 	Bytes uint64 // all segments together
 }
 
-// forPeople is how long warnings, incidents and tickets are kept.
-const forPeople = 3 * 365 * day
+// minCaseRetention is how long warnings, incidents and tickets are kept.
+const minCaseRetention = 3 * 365 * day
 
-func (p Keep) of(class wire.Class) time.Duration {
-	d := time.Duration(p.Days) * day
+func (k Keep) forClass(class wire.Class) time.Duration {
+	d := time.Duration(k.Days) * day
 	switch class {
 	case wire.ClassWarning, wire.ClassIncident, wire.ClassTicket:
-		return max(d, forPeople)
+		return max(d, minCaseRetention)
 	}
 	return d
 }
 
 // Parts of the room at which something happens, in percent.
 const (
-	roomTold  = 80 // a person is told how long it lasts
-	roomShed  = 95 // what the law does not protect goes
-	roomFloor = 98 // what it does protect, too
+	warnPercent          = 80 // a person is told how long it lasts
+	shedPercent          = 95 // what the law does not protect goes
+	shedProtectedPercent = 98 // what it does protect, too
 )
 
-// sheddable lists the classes that may be given up for room, the first to go first. The others never are.
-func sheddable() []wire.Class {
+// sheddableClasses lists the classes that may be given up for room, the first to go first. The others never are.
+func sheddableClasses() []wire.Class {
 	return []wire.Class{
 		wire.ClassAlertLog, wire.ClassAsset, wire.ClassKnowledge, wire.ClassStatistics, wire.ClassPosture, wire.ClassIntel,
 		wire.ClassAlert, wire.ClassAuthentication, wire.ClassAlarm,
@@ -52,40 +52,40 @@ type Usage struct {
 	Segments uint64
 	Bytes    uint64 // of all segments
 	Quota    uint64
-	Days     int     // that fit at the pace of the last 30 days; -1: nothing to tell by yet
-	Shed     uint64  // records given up that would still be kept if there had been room
-	Parts    []Share // who has how much of it, the most first
-	Alarm    string  // stands as long as a person should do something
+	Days     int         // that fit at the pace of the last 30 days; -1: nothing to tell by yet
+	Shed     uint64      // records given up that would still be kept if there had been room
+	Shares   []FairShare // who has how much of it, the most first
+	Alarm    string      // stands as long as a person should do something
 }
 
 // survey reads the rows of all runs.
 type survey struct {
-	room  Usage
-	runs  map[wire.Class][]*journal.Run // with a segment that has not expired, the oldest first
-	above map[wire.Class]uint64         // the parent holds what lies before
-	gone  []archive.Digest              // files that nobody needs any more
-	parts map[*journal.Run]map[identity.Site]uint64
-	used  map[identity.Site]uint64 // by each child, in all
+	usage     Usage
+	runs      map[wire.Class][]*journal.Run // with a segment that has not expired, the oldest first
+	delivered map[wire.Class]uint64         // the parent holds what lies before
+	obsolete  []archive.Digest              // files that nobody needs any more
+	parts     map[*journal.Run]map[identity.Site]uint64
+	used      map[identity.Site]uint64 // by each child, in all
 }
 
-func (k *Manager) survey(now time.Time) (*survey, error) {
-	s := &survey{runs: map[wire.Class][]*journal.Run{}, above: map[wire.Class]uint64{}, room: Usage{Quota: k.cfg.Keep.Bytes, Days: -1}}
+func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
+	s := &survey{runs: map[wire.Class][]*journal.Run{}, delivered: map[wire.Class]uint64{}, usage: Usage{Quota: m.cfg.Keep.Bytes, Days: -1}}
 	first, recent := now, uint64(0)
-	if err := k.look(nil, func(state *journal.ClassState, runs []*journal.Run) {
+	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
 		class := state.Class
-		s.above[class] = state.Above
+		s.delivered[class] = state.Above
 		for _, r := range runs {
 			newest, opened := time.Unix(0, r.Newest), time.Unix(0, r.Opened)
-			if k.cfg.Clock.Age(newest) < k.cfg.Keep.of(class) {
-				if s.room.Shed += r.Given; r.Expired {
-					s.room.Shed += r.Records - r.Given
+			if m.cfg.Clock.Age(newest) < m.cfg.Keep.forClass(class) {
+				if s.usage.Shed += r.Given; r.Expired {
+					s.usage.Shed += r.Records - r.Given
 				}
 			}
 			if r.Past != (journal.Hash{}) {
-				s.gone = append(s.gone, archive.Digest(r.Past))
+				s.obsolete = append(s.obsolete, archive.Digest(r.Past))
 			}
 			if r.Sealed && r.Expired {
-				s.gone = append(s.gone, archive.Digest(r.Segment))
+				s.obsolete = append(s.obsolete, archive.Digest(r.Segment))
 			}
 			if !r.Sealed || r.Expired {
 				continue
@@ -95,8 +95,8 @@ func (k *Manager) survey(now time.Time) (*survey, error) {
 				size = r.Next.Size
 			}
 			s.runs[class] = append(s.runs[class], r)
-			s.room.Segments++
-			s.room.Bytes += size
+			s.usage.Segments++
+			s.usage.Bytes += size
 			if now.Sub(newest) < 30*day {
 				recent += size
 				if opened.Before(first) {
@@ -109,22 +109,22 @@ func (k *Manager) survey(now time.Time) (*survey, error) {
 	}
 	if over := min(now.Sub(first), 30*day); recent > 0 && over >= time.Hour {
 		perDay := float64(recent) / (float64(over) / float64(day))
-		s.room.Days = int(min(float64(s.room.Quota)/perDay, 36500))
+		s.usage.Days = int(min(float64(s.usage.Quota)/perDay, 36500))
 	}
 	return s, nil
 }
 
 // expire lets go what has been kept long enough. Apply also refuses what the law protects.
-func (k *Manager) expire(ctx context.Context, s *survey) error {
+func (m *Manager) expire(ctx context.Context, s *survey) error {
 	for class, runs := range s.runs {
 		for _, r := range runs {
-			if k.cfg.Clock.Age(time.Unix(0, r.Newest)) < k.cfg.Keep.of(class) {
+			if m.cfg.Clock.Age(time.Unix(0, r.Newest)) < m.cfg.Keep.forClass(class) {
 				break // the following ones are younger
 			}
 			if !r.Dropped || r.Held {
 				continue
 			}
-			if err := k.propose(ctx, journal.KindExpire, journal.ExpireBody(ref(r), k.cfg.Top())); err != nil {
+			if err := m.propose(ctx, journal.KindExpire, journal.ExpireBody(runRef(r), m.cfg.IsTop())); err != nil {
 				return err
 			}
 			r.Expired = true
@@ -134,34 +134,34 @@ func (k *Manager) expire(ctx context.Context, s *survey) error {
 }
 
 // shed puts gaps in the place of what the parent does not have of a run.
-func (k *Manager) shed(ctx context.Context, run *journal.Run, reason string) error {
-	segment, err := k.cfg.Archive.Segment(ctx, run.Segment)
+func (m *Manager) shed(ctx context.Context, run *journal.Run, reason string) error {
+	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
 		return err
 	}
 	list := make([]journal.Stretch, len(segment.Stretches))
 	for i, s := range segment.Stretches {
-		list[i] = journal.Stretch{Lane: laneOf(run.Class, s.Lane), Link: journal.Link{First: s.First, Before: s.Before, Last: s.Last, After: s.After}}
+		list[i] = journal.Stretch{Lane: journalStream(run.Class, s.Lane), Link: journal.Link{First: s.First, Before: s.Before, Last: s.Last, After: s.After}}
 	}
-	return k.propose(ctx, journal.KindShed, journal.ShedBody(ref(run), k.cfg.Site, reason, list))
+	return m.propose(ctx, journal.KindShed, journal.ShedBody(runRef(run), m.cfg.Site, reason, list))
 }
 
-// alarm words what a person should know about the room.
-func (r *Usage) alarm() string {
-	if r.Quota == 0 {
+// alarmText words what a person should know about the room.
+func (u *Usage) alarmText() string {
+	if u.Quota == 0 {
 		return ""
 	}
-	part := r.Bytes * 100 / r.Quota
-	text := fmt.Sprintf("the archive is %d %% full", part)
-	if r.Days >= 0 {
-		text += fmt.Sprintf(" and holds %d days at this pace", r.Days)
+	percent := u.Bytes * 100 / u.Quota
+	text := fmt.Sprintf("the archive is %d %% full", percent)
+	if u.Days >= 0 {
+		text += fmt.Sprintf(" and holds %d days at this pace", u.Days)
 	}
 	switch {
-	case r.Shed > 0:
-		return fmt.Sprintf("%d records were given up for room; %s: make room or raise history.quota", r.Shed, text)
-	case part < roomTold:
+	case u.Shed > 0:
+		return fmt.Sprintf("%d records were given up for room; %s: make room or raise history.quota", u.Shed, text)
+	case percent < warnPercent:
 		return ""
-	case r.Days >= 0 && time.Duration(r.Days)*day < journal.LegalFloor:
+	case u.Days >= 0 && time.Duration(u.Days)*day < journal.LegalFloor:
 		return text + "; T/DSAG 003-2025 §6.2 c wants 6 months: make room or raise history.quota"
 	}
 	return text
@@ -169,89 +169,89 @@ func (r *Usage) alarm() string {
 
 // Times of the chores.
 const (
-	surveyEvery = 10 * time.Minute
-	surveyFull  = 10 * time.Second // when little room is left
-	sweepEvery  = day
-	sweepAge    = day // of a file that nobody names
-	scrubEvery  = 30 * day
-	scrubRest   = 7 * time.Millisecond // after each block: about 5 MB/s
+	surveyInterval         = 10 * time.Minute
+	surveyIntervalWhenFull = 10 * time.Second // when little room is left
+	sweepInterval          = day
+	minSweepAge            = day // of a file that nobody names
+	scrubPeriod            = 30 * day
+	scrubBlockDelay        = 7 * time.Millisecond // after each block: about 5 MB/s
 )
 
-// chores is when what was done last.
-type chores struct {
+// maintenanceState is when what was done last.
+type maintenanceState struct {
 	surveyed, swept, scrubbed time.Time
-	last                      archive.Digest         // scrubbed
-	told                      map[identity.Site]bool // to wait, since there is no room
+	lastScrubbed              archive.Digest         // scrubbed
+	throttled                 map[identity.Site]bool // to wait, since there is no room
 }
 
-// tend does what has no hurry.
-func (k *Manager) tend(ctx context.Context) error {
+// maintain does what has no hurry.
+func (m *Manager) maintain(ctx context.Context) error {
 	now := time.Now()
-	var faults []error
-	for _, d := range k.cfg.Archive.Stats().Damaged {
-		faults = append(faults, k.cfg.Archive.Ensure(ctx, d))
+	var errs []error
+	for _, d := range m.cfg.Archive.Stats().Damaged {
+		errs = append(errs, m.cfg.Archive.Ensure(ctx, d))
 	}
-	every := surveyEvery
-	if room := k.Stats().Room; room.Bytes*100 > room.Quota*roomTold {
-		every = surveyFull
+	interval := surveyInterval
+	if usage := m.Stats().Usage; usage.Bytes*100 > usage.Quota*warnPercent {
+		interval = surveyIntervalWhenFull
 	}
-	if now.Sub(k.chores.surveyed) < every {
-		return errors.Join(faults...)
+	if now.Sub(m.maintenance.surveyed) < interval {
+		return errors.Join(errs...)
 	}
-	s, err := k.survey(now)
+	s, err := m.takeSurvey(now)
 	if err != nil {
-		return errors.Join(append(faults, err)...)
+		return errors.Join(append(errs, err)...)
 	}
-	k.chores.surveyed = now
-	if k.cfg.Leads() {
-		faults = append(faults, k.expire(ctx, s))
+	m.maintenance.surveyed = now
+	if m.cfg.IsLeader() {
+		errs = append(errs, m.expire(ctx, s))
 	}
-	faults = append(faults, k.divide(ctx, s), k.replace(ctx, s))
-	s.room.Parts = k.table(s)
-	faults = append(faults, k.makeRoom(ctx, s, k.cfg.Clock.Now()))
-	for i := range s.room.Parts {
-		s.room.Parts[i].Waits = k.chores.told[s.room.Parts[i].Site]
+	errs = append(errs, m.computeUsage(ctx, s), m.replaceTrimmed(ctx, s))
+	s.usage.Shares = m.shares(s)
+	errs = append(errs, m.freeSpace(ctx, s, m.cfg.Clock.Now()))
+	for i := range s.usage.Shares {
+		s.usage.Shares[i].Throttled = m.maintenance.throttled[s.usage.Shares[i].Site]
 	}
-	for _, d := range s.gone {
-		if k.cfg.Archive.Has(d) {
-			faults = append(faults, k.cfg.Archive.Remove(d))
+	for _, d := range s.obsolete {
+		if m.cfg.Archive.Has(d) {
+			errs = append(errs, m.cfg.Archive.Remove(d))
 		}
 	}
-	k.mu.Lock()
-	s.room.Alarm = s.room.alarm()
-	k.stats.Room = s.room
-	k.mu.Unlock()
-	return errors.Join(append(faults, k.sweep(ctx, now), k.scrub(ctx, s, now))...)
+	m.mu.Lock()
+	s.usage.Alarm = s.usage.alarmText()
+	m.stats.Usage = s.usage
+	m.mu.Unlock()
+	return errors.Join(append(errs, m.sweep(ctx, now), m.scrub(ctx, s, now))...)
 }
 
 // sweep removes files that nobody names, once a day.
-func (k *Manager) sweep(ctx context.Context, now time.Time) error {
-	if now.Sub(k.chores.swept) < sweepEvery {
+func (m *Manager) sweep(ctx context.Context, now time.Time) error {
+	if now.Sub(m.maintenance.swept) < sweepInterval {
 		return nil
 	}
-	if err := k.cfg.Fresh(ctx); err != nil {
+	if err := m.cfg.ReadBarrier(ctx); err != nil {
 		return nil // a state that may lag does not know what is named; later
 	}
-	s, err := k.survey(now)
+	s, err := m.takeSurvey(now)
 	if err != nil {
 		return err
 	}
-	named := map[archive.Digest]bool{}
+	referenced := map[archive.Digest]bool{}
 	for _, runs := range s.runs {
 		for _, r := range runs {
-			named[r.Segment], named[r.Next.Segment] = true, true
+			referenced[r.Segment], referenced[r.Next.Segment] = true, true
 		}
 	}
-	k.chores.swept = now
-	n, err := k.cfg.Archive.Sweep(k.cfg.Clock.Now().Add(-sweepAge), func(d archive.Digest) bool { return named[d] })
+	m.maintenance.swept = now
+	n, err := m.cfg.Archive.Sweep(m.cfg.Clock.Now().Add(-minSweepAge), func(d archive.Digest) bool { return referenced[d] })
 	if n > 0 {
-		k.cfg.Logger.Info("history: files that nobody names were removed", "count", n)
+		m.cfg.Logger.Info("history: files that nobody names were removed", "count", n)
 	}
 	return err
 }
 
 // scrub reads one segment from end to end, so often that each has its turn once a month.
-func (k *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
+func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 	var next, first *archive.Digest
 	for _, runs := range s.runs {
 		for _, r := range runs {
@@ -259,7 +259,7 @@ func (k *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 			if first == nil || string(d[:]) < string(first[:]) {
 				first = &d
 			}
-			if string(d[:]) > string(k.chores.last[:]) && (next == nil || string(d[:]) < string(next[:])) {
+			if string(d[:]) > string(m.maintenance.lastScrubbed[:]) && (next == nil || string(d[:]) < string(next[:])) {
 				next = &d
 			}
 		}
@@ -267,12 +267,12 @@ func (k *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 	if next == nil {
 		next = first
 	}
-	if next == nil || now.Sub(k.chores.scrubbed) < scrubEvery/time.Duration(s.room.Segments) || !k.cfg.Archive.Has(*next) {
+	if next == nil || now.Sub(m.maintenance.scrubbed) < scrubPeriod/time.Duration(s.usage.Segments) || !m.cfg.Archive.Has(*next) {
 		return nil
 	}
-	k.chores.last, k.chores.scrubbed = *next, now
-	if err := k.cfg.Archive.Check(ctx, *next, scrubRest); err != nil {
-		return errors.Join(err, k.cfg.Archive.Ensure(ctx, *next))
+	m.maintenance.lastScrubbed, m.maintenance.scrubbed = *next, now
+	if err := m.cfg.Archive.Check(ctx, *next, scrubBlockDelay); err != nil {
+		return errors.Join(err, m.cfg.Archive.Ensure(ctx, *next))
 	}
 	return nil
 }

@@ -12,12 +12,12 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// blockRest follows each block that is read without anybody waiting for it.
-const blockRest = 5 * time.Millisecond
+// backgroundBlockDelay follows each block that is read without anybody waiting for it.
+const backgroundBlockDelay = 5 * time.Millisecond
 
-// block reads the entries of one block. The head before each is computed from the records before it in the same lane, so that
+// readBlock reads the entries of one block. The head before each is computed from the records before it in the same lane, so that
 // the chain proves them.
-func (k *Manager) block(ctx context.Context, s *archive.Segment, i int) ([]*journal.Entry, error) {
+func (m *Manager) readBlock(ctx context.Context, s *archive.Segment, i int) ([]*journal.Entry, error) {
 	batches, err := s.Block(ctx, i)
 	if err != nil {
 		return nil, err
@@ -29,7 +29,7 @@ func (k *Manager) block(ctx context.Context, s *archive.Segment, i int) ([]*jour
 		if !ok {
 			head = journal.Hash(s.HeadIn(b.Stretch, i))
 		}
-		e, err := k.cfg.Codec.Restore(laneOf(wire.Class(s.Run.Class), b.Lane), b.Position, b.Sequence, head, b.Ingest, b.Body)
+		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(s.Run.Class), b.Lane), b.Position, b.Sequence, head, b.Ingest, b.Body)
 		if err != nil {
 			return nil, fmt.Errorf("segment %s: %w", s.Digest, err)
 		}
@@ -41,12 +41,12 @@ func (k *Manager) block(ctx context.Context, s *archive.Segment, i int) ([]*jour
 	return list, nil
 }
 
-func laneOf(class wire.Class, l archive.Lane) journal.Lane {
+func journalStream(class wire.Class, l archive.Lane) journal.Lane {
 	return journal.Lane{Origin: identity.Site(l.Origin), Epoch: l.Epoch, Class: class}
 }
 
-// unread says which records an error is about, unless it only means that nobody waits any more.
-func unread(ctx context.Context, first, end uint64, err error) error {
+// unreadableError says which records an error is about, unless it only means that nobody waits any more.
+func unreadableError(ctx context.Context, first, end uint64, err error) error {
 	if ctx.Err() != nil {
 		return err
 	}
@@ -54,50 +54,50 @@ func unread(ctx context.Context, first, end uint64, err error) error {
 }
 
 // Around returns the entries of a run that has left the state which lie in one block with a position, in order.
-func (k *Manager) Around(ctx context.Context, run *journal.Run, position uint64) ([]*journal.Entry, error) {
-	s, err := k.cfg.Archive.Segment(ctx, run.Segment)
+func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64) ([]*journal.Entry, error) {
+	s, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
-		return nil, unread(ctx, run.First, run.End(), err)
+		return nil, unreadableError(ctx, run.First, run.End(), err)
 	}
 	i, ok := s.At(position)
 	if !ok {
-		return nil, fmt.Errorf("%s has no position %d", ref(run), position)
+		return nil, fmt.Errorf("%s has no position %d", runRef(run), position)
 	}
-	list, err := k.block(ctx, s, i)
+	list, err := m.readBlock(ctx, s, i)
 	if err != nil {
-		return nil, unread(ctx, s.Blocks[i].First, s.Blocks[i].First+uint64(s.Blocks[i].Records), err)
+		return nil, unreadableError(ctx, s.Blocks[i].First, s.Blocks[i].First+uint64(s.Blocks[i].Records), err)
 	}
 	return list, nil
 }
 
 // Holds tells whether a segment has this place of a lane's chain: a batch that ends with the sequence, and the head behind it.
-func (k *Manager) Holds(ctx context.Context, l journal.Lane, seq uint64, head journal.Hash) (bool, error) {
-	runs, err := k.runs(l.Class)
+func (m *Manager) Holds(ctx context.Context, l journal.Lane, seq uint64, head journal.Hash) (bool, error) {
+	runs, err := m.readRuns(l.Class)
 	if err != nil {
 		return false, err
 	}
-	var faults []error
+	var errs []error
 	for i := len(runs) - 1; i >= 0; i-- { // the newest first: that is where two lives part
 		if !runs[i].Dropped || runs[i].Expired {
 			continue
 		}
-		s, err := k.cfg.Archive.Segment(ctx, runs[i].Segment)
+		s, err := m.cfg.Archive.Segment(ctx, runs[i].Segment)
 		if err != nil {
-			faults = append(faults, err)
+			errs = append(errs, err)
 			continue
 		}
-		found, err := k.holds(ctx, s, l, seq, head)
+		found, err := m.segmentHolds(ctx, s, l, seq, head)
 		if found {
 			return true, nil
 		}
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
-	return false, errors.Join(faults...)
+	return false, errors.Join(errs...)
 }
 
-func (k *Manager) holds(ctx context.Context, s *archive.Segment, l journal.Lane, seq uint64, head journal.Hash) (bool, error) {
+func (m *Manager) segmentHolds(ctx context.Context, s *archive.Segment, l journal.Lane, seq uint64, head journal.Hash) (bool, error) {
 	for _, place := range s.Find(archive.Lane{Origin: string(l.Origin), Epoch: l.Epoch}, seq) {
-		list, err := k.block(ctx, s, place.Block)
+		list, err := m.readBlock(ctx, s, place.Block)
 		if err != nil {
 			return false, err
 		}

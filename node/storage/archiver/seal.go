@@ -11,10 +11,10 @@ import (
 	"fengsui/federation/task"
 )
 
-// entries gives a run as the state still has it, a page at a time.
-func (k *Manager) entries(run *journal.Run, each func(*journal.Entry) error) error {
+// forEachEntry gives a run as the state still has it, a page at a time.
+func (m *Manager) forEachEntry(run *journal.Run, each func(*journal.Entry) error) error {
 	for from := run.First; from < run.End(); {
-		page, err := k.page(run.Class, from)
+		page, err := m.readPage(run.Class, from)
 		if err != nil {
 			return err
 		}
@@ -25,7 +25,7 @@ func (k *Manager) entries(run *journal.Run, each func(*journal.Entry) error) err
 			if e.Position >= run.End() {
 				break
 			}
-			k.recount()
+			m.refreshWaiting()
 			if err := each(e); err != nil {
 				return err
 			}
@@ -36,25 +36,25 @@ func (k *Manager) entries(run *journal.Run, each func(*journal.Entry) error) err
 }
 
 // seal writes the segment of a run, and proposes it once it is durable.
-func (k *Manager) seal(ctx context.Context, run *journal.Run) error {
-	build, err := k.create(run)
+func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
+	build, err := m.createSegment(run)
 	if err != nil {
 		return err
 	}
-	if err := k.entries(run, func(e *journal.Entry) error { return k.add(ctx, build, e) }); err != nil {
+	if err := m.forEachEntry(run, func(e *journal.Entry) error { return m.addEntry(ctx, build, e) }); err != nil {
 		return errors.Join(err, build.Discard())
 	}
 	built, err := build.Finish()
 	if err != nil {
 		return errors.Join(err, build.Discard())
 	}
-	k.mu.Lock()
-	k.stats.Built++
-	k.mu.Unlock()
-	if err := k.propose(ctx, journal.KindSealed, journal.SealedBody(ref(run), built.Digest, uint64(built.Bytes), len(k.cfg.Voters()))); err != nil {
+	m.mu.Lock()
+	m.stats.Built++
+	m.mu.Unlock()
+	if err := m.propose(ctx, journal.KindSealed, journal.SealedBody(runRef(run), built.Digest, uint64(built.Bytes), len(m.cfg.Voters()))); err != nil {
 		return err // another leader may have been first; what nobody names is swept
 	}
-	return k.propose(ctx, journal.KindHeld, journal.HeldBody(k.cfg.Node, true, ref(run)))
+	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true, runRef(run)))
 }
 
 // outline is what the footer tells of an entry.
@@ -69,35 +69,35 @@ func outline(e *journal.Entry) archive.Outline {
 	return o
 }
 
-var errDiffers = errors.New("the segment is not what the state holds")
+var errSegmentMismatch = errors.New("the segment is not what the state holds")
 
-// compare reads the whole segment and holds each entry, with its head computed from the records, against the state's.
-func (k *Manager) compare(ctx context.Context, run *journal.Run) error {
-	segment, err := k.cfg.Archive.Segment(ctx, run.Segment)
+// verifySegment reads the whole segment and holds each entry, with its head computed from the records, against the state's.
+func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
+	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
 		return err
 	}
 	if segment.Run.Class != uint8(run.Class) || segment.Run.Number != run.Number || segment.Run.First != run.First || segment.Records() != run.Records {
-		return fmt.Errorf("%w: it is run %d of class %d, positions %d to %d", errDiffers, segment.Run.Number, segment.Run.Class, segment.Run.First, segment.Run.First+segment.Records()-1)
+		return fmt.Errorf("%w: it is run %d of class %d, positions %d to %d", errSegmentMismatch, segment.Run.Number, segment.Run.Class, segment.Run.First, segment.Run.First+segment.Records()-1)
 	}
 	block, list := 0, []*journal.Entry(nil)
-	return k.entries(run, func(e *journal.Entry) error {
+	return m.forEachEntry(run, func(e *journal.Entry) error {
 		for len(list) == 0 {
 			if block == len(segment.Blocks) {
-				return fmt.Errorf("%w: position %d is missing", errDiffers, e.Position)
+				return fmt.Errorf("%w: position %d is missing", errSegmentMismatch, e.Position)
 			}
-			if list, err = k.block(ctx, segment, block); err != nil {
+			if list, err = m.readBlock(ctx, segment, block); err != nil {
 				return err
 			}
 			block++
-			if k.Stats().Waiting <= calmRuns && !task.Sleep(ctx, blockRest) {
+			if m.Stats().Waiting <= backlogRuns && !task.Sleep(ctx, backgroundBlockDelay) {
 				return context.Cause(ctx)
 			}
 		}
 		got := list[0]
 		list = list[1:]
 		if got.Link() != e.Link() || got.Lane != e.Lane || got.Position != e.Position || got.Ingest != e.Ingest || got.Received != e.Received || !reflect.DeepEqual(got.Gap, e.Gap) {
-			return fmt.Errorf("%w: position %d", errDiffers, e.Position)
+			return fmt.Errorf("%w: position %d", errSegmentMismatch, e.Position)
 		}
 		return nil
 	})

@@ -12,64 +12,64 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// cut is a trimmed segment that this node has written as leader, and what became gaps in it.
-type cut struct {
+// trimResult is a trimmed segment that this node has written as leader, and what became gaps in it.
+type trimResult struct {
 	segment   journal.Hash
 	stretches []journal.Stretch
 }
 
-// create begins the segment of a run.
-func (k *Manager) create(run *journal.Run) (*archive.Build, error) {
-	return k.cfg.Archive.Create(archive.Run{
+// createSegment begins the segment of a run.
+func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
+	return m.cfg.Archive.Create(archive.Run{
 		Class: uint8(run.Class), Number: run.Number, First: run.First,
 		Plain: run.Class == wire.ClassAuthentication, // who tries to log in chooses what is written about it
 	})
 }
 
-func (k *Manager) add(ctx context.Context, build *archive.Build, e *journal.Entry) error {
+func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal.Entry) error {
 	batch := archive.Batch{Lane: archive.Lane{Origin: string(e.Origin), Epoch: e.Epoch}, Position: e.Position, Sequence: e.First, Records: uint32(e.Records), Ingest: e.Ingest}
 	var err error
 	if e.Size >= archive.FrameBytesMin {
 		var packed []byte
-		if batch.Body, packed, err = e.PackedBody(k.cfg.Sealer); err != nil {
+		if batch.Body, packed, err = e.PackedBody(m.cfg.Sealer); err != nil {
 			return err
 		}
 		if build.Takes(packed, e.Size) {
 			return build.AddFrame(ctx, batch, outline(e), packed, e.Size)
 		}
 	}
-	if batch.Body, err = k.cfg.Codec.Body(e, k.cfg.Sealer); err != nil {
+	if batch.Body, err = m.cfg.Codec.Body(e, m.cfg.Sealer); err != nil {
 		return err
 	}
 	return build.Add(ctx, batch, outline(e))
 }
 
 // trim writes a run's segment anew, with gaps in the place of what one child brought, and proposes it. The old one stays until a majority holds the new.
-func (k *Manager) trim(ctx context.Context, run *journal.Run, of identity.Site, reason string) error {
-	segment, err := k.cfg.Archive.Segment(ctx, run.Segment)
+func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Site, reason string) error {
+	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
 		return err
 	}
-	build, err := k.create(run)
+	build, err := m.createSegment(run)
 	if err != nil {
 		return err
 	}
-	var given cut
-	now, goes := time.Now().UnixNano(), map[identity.Site]bool{}
+	var result trimResult
+	now, evicted := time.Now().UnixNano(), map[identity.Site]bool{}
 	for origin := range segment.Shares() {
-		goes[identity.Site(origin)] = k.cfg.Child(identity.Site(origin)) == of
+		evicted[identity.Site(origin)] = m.cfg.Child(identity.Site(origin)) == child
 	}
 	for i := range segment.Blocks {
-		list, err := k.block(ctx, segment, i)
+		list, err := m.readBlock(ctx, segment, i)
 		for _, e := range list {
-			if e.Gap == nil && goes[e.Origin] {
-				given.note(e)
+			if e.Gap == nil && evicted[e.Origin] {
+				result.addGap(e)
 				e = &journal.Entry{
 					Lane: e.Lane, Position: e.Position, First: e.First, Before: e.Before, Ingest: e.Ingest, Received: e.Received,
-					Outline: journal.Outline{Records: e.Records}, Gap: &journal.Gap{After: e.After(), By: k.cfg.Site, Reason: reason, At: now},
+					Outline: journal.Outline{Records: e.Records}, Gap: &journal.Gap{After: e.After(), By: m.cfg.Site, Reason: reason, At: now},
 				}
 			}
-			if err = k.add(ctx, build, e); err != nil {
+			if err = m.addEntry(ctx, build, e); err != nil {
 				break
 			}
 		}
@@ -81,19 +81,19 @@ func (k *Manager) trim(ctx context.Context, run *journal.Run, of identity.Site, 
 	if err != nil {
 		return errors.Join(err, build.Discard())
 	}
-	if err := k.propose(ctx, journal.KindTrim, journal.TrimBody(ref(run), built.Digest, uint64(built.Bytes))); err != nil {
+	if err := m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(run), built.Digest, uint64(built.Bytes))); err != nil {
 		return err
 	}
-	given.segment = journal.Hash(built.Digest)
-	k.cuts[ref(run)] = given
-	return k.propose(ctx, journal.KindHeld, journal.HeldNextBody(k.cfg.Node, ref(run)))
+	result.segment = journal.Hash(built.Digest)
+	m.trims[runRef(run)] = result
+	return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(run)))
 }
 
-// note adds an entry to the stretches that become gaps.
-func (c *cut) note(e *journal.Entry) {
+// addGap adds an entry to the stretches that become gaps.
+func (r *trimResult) addGap(e *journal.Entry) {
 	link := e.Link()
-	for i := len(c.stretches) - 1; i >= 0; i-- {
-		if s := &c.stretches[i]; s.Lane == e.Lane {
+	for i := len(r.stretches) - 1; i >= 0; i-- {
+		if s := &r.stretches[i]; s.Lane == e.Lane {
 			if s.Last+1 == link.First && s.After == link.Before {
 				s.Last, s.After = link.Last, link.After
 				return
@@ -101,45 +101,45 @@ func (c *cut) note(e *journal.Entry) {
 			break
 		}
 	}
-	c.stretches = append(c.stretches, journal.Stretch{Lane: e.Lane, Link: link})
+	r.stretches = append(r.stretches, journal.Stretch{Lane: e.Lane, Link: link})
 }
 
-// replace goes on with trimmed segments: each node fetches them, and with a majority they take the place of the others.
-func (k *Manager) replace(ctx context.Context, s *survey) error {
-	var faults []error
+// replaceTrimmed goes on with trimmed segments: each node fetches them, and with a majority they take the place of the others.
+func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
+	var errs []error
 	for _, runs := range s.runs {
 		for _, r := range runs {
 			if r.Next.Any() {
-				faults = append(faults, k.replaceOne(ctx, r))
+				errs = append(errs, m.replaceTrimmedRun(ctx, r))
 			}
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-func (k *Manager) replaceOne(ctx context.Context, r *journal.Run) error {
-	made, known := k.cuts[ref(r)]
+func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
+	made, known := m.trims[runRef(r)]
 	switch {
-	case k.cfg.Leads() && (!known || made.segment != r.Next.Segment):
-		return k.propose(ctx, journal.KindTrim, journal.TrimBody(ref(r), journal.Hash{}, 0)) // whoever led before knew what is missing in it
-	case !slices.Contains(r.Next.Holders, k.cfg.Node):
-		if err := k.cfg.Archive.Ensure(ctx, archive.Digest(r.Next.Segment)); err != nil {
+	case m.cfg.IsLeader() && (!known || made.segment != r.Next.Segment):
+		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(r), journal.Hash{}, 0)) // whoever led before knew what is missing in it
+	case !slices.Contains(r.Next.Holders, m.cfg.Node):
+		if err := m.cfg.Archive.Ensure(ctx, archive.Digest(r.Next.Segment)); err != nil {
 			return err
 		}
-		return k.propose(ctx, journal.KindHeld, journal.HeldNextBody(k.cfg.Node, ref(r)))
-	case k.cfg.Leads() && k.majority(r.Next.Holders):
-		voters := len(k.cfg.Voters())
-		if err := k.propose(ctx, journal.KindTrimmed, journal.TrimmedBody(ref(r), r.Next.Segment, voters, made.stretches)); err != nil {
+		return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(r)))
+	case m.cfg.IsLeader() && m.hasMajority(r.Next.Holders):
+		voters := len(m.cfg.Voters())
+		if err := m.propose(ctx, journal.KindTrimmed, journal.TrimmedBody(runRef(r), r.Next.Segment, voters, made.stretches)); err != nil {
 			return err
 		}
-		delete(k.cuts, ref(r))
+		delete(m.trims, runRef(r))
 	}
 	return nil
 }
 
-// majority tells whether more than half of the voters are among the holders.
-func (k *Manager) majority(holders []string) bool {
-	voters, n := k.cfg.Voters(), 0
+// hasMajority tells whether more than half of the voters are among the holders.
+func (m *Manager) hasMajority(holders []string) bool {
+	voters, n := m.cfg.Voters(), 0
 	for _, v := range voters {
 		if slices.Contains(holders, v) {
 			n++

@@ -12,18 +12,18 @@ import (
 // pageBytes is how much one read transaction takes: a longer one would pin pages that change meanwhile.
 const pageBytes = 1 << 20
 
-// page reads entries that are still in the state.
-func (k *Manager) page(class wire.Class, from uint64) (page *journal.Page, err error) {
-	err = k.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
+// readPage reads entries that are still in the state.
+func (m *Manager) readPage(class wire.Class, from uint64) (page *journal.Page, err error) {
+	err = m.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
 		page, err = journal.Read(b, class, from, pageBytes)
 		return err
 	})
 	return page, err
 }
 
-// look calls f for every journal with its runs, the oldest first, each from the number given for its class on.
-func (k *Manager) look(from map[wire.Class]uint64, f func(state *journal.ClassState, runs []*journal.Run)) error {
-	err := k.cfg.Ledger.View(func(b *bbolt.Bucket) error {
+// forEachJournal calls f for every journal with its runs, the oldest first, each from the number given for its class on.
+func (m *Manager) forEachJournal(from map[wire.Class]uint64, f func(state *journal.ClassState, runs []*journal.Run)) error {
+	err := m.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		classes, err := journal.Classes(b)
 		if err != nil {
 			return err
@@ -47,9 +47,9 @@ func (k *Manager) look(from map[wire.Class]uint64, f func(state *journal.ClassSt
 	return nil
 }
 
-// runs returns all runs of a class, the oldest first.
-func (k *Manager) runs(class wire.Class) (runs []*journal.Run, err error) {
-	err = k.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
+// readRuns returns all runs of a class, the oldest first.
+func (m *Manager) readRuns(class wire.Class) (runs []*journal.Run, err error) {
+	err = m.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
 		runs, err = journal.Runs(b, class, 0)
 		return err
 	})
