@@ -1,13 +1,16 @@
-// Package archiver moves closed runs of the journals out of the state into segments, and reads them there.
+// Package archiver moves closed runs (ranges of a journal's records) out of the ledger's state into segment files, and
+// reads them back.
 //
-// The leader writes the file of a closed run and proposes its digest (sealed); every node fetches it, compares it with the run
-// it still has, and says so (held); when a majority of voters holds it, the leader lets the records leave the state (drop). Later
-// it lets runs go whose time is over (expire), and, when the disk fills sooner, the least urgent ones (shed). cascade/journal
-// decides in Apply what of that may be; this package only proposes.
+// The leader writes the segment of a closed run and proposes its digest (sealed). Every node fetches the segment,
+// compares it with its own copy of the run, and confirms it (held). Once a majority of voters holds the segment, the
+// leader removes the records from the state (drop). Later it deletes runs whose retention has ended (expire) and, if
+// the disk fills up before that, the least urgent runs (shed). This package only proposes these steps; cascade/journal
+// decides in Apply which are allowed.
 //
-// What it leaves to others: what a batch is (cascade/journal), what a file looks like (federation/archive), how its pieces
-// cross (archive/fetch).
+// The batch format is defined in cascade/journal, the file format in federation/archive, and the transfer between nodes
+// in archive/fetch.
 //
-// Concurrency: Run does all work one thing after the other, in the goroutine that calls it. The reader's methods may be
-// called from any.
+// # Concurrency
+//
+// Run does all its work sequentially in the calling goroutine. The read methods are safe for concurrent use.
 package archiver

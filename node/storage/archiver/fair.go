@@ -14,15 +14,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// FairShare is what the archive holds of one child with all below it, or of the site itself.
+// FairShare is the archive usage of one child together with the sites below it, or of this site itself.
 type FairShare struct {
 	Site      identity.Site
 	Bytes     uint64
-	FairShare uint64 // what it may have when there is no room for all
-	Throttled bool   // it was told to wait with its records: next, its own give way
+	FairShare uint64 // bytes it may use when the archive is full
+	Throttled bool   // its uploads are paused, and its records are evicted next
 }
 
-// segmentUsage tells what each child has in a segment. Segments never change, so each is looked at once.
+// segmentUsage returns the bytes of each child in a segment. Segments are immutable, so the result is cached.
 func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[identity.Site]uint64, error) {
 	if known := m.usageCache[d]; known != nil {
 		return known, nil
@@ -39,7 +39,7 @@ func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[ident
 	return parts, nil
 }
 
-// computeUsage finds out what each child has. A segment that cannot be read now counts as nobody's, and is left alone.
+// computeUsage adds each child's usage to s. A segment that cannot be read counts for no child and is not evicted.
 func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 	var errs []error
 	s.parts, s.used = map[*journal.Run]map[identity.Site]uint64{}, map[identity.Site]uint64{}
@@ -68,7 +68,8 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 	return errors.Join(errs...)
 }
 
-// fairShare is what one child may have when there is no room for all: an equal part of it, and of what those with less leave free.
+// fairShare returns the max-min fair share of one child when the archive is full: an equal part of the space, plus a
+// part of the space that smaller children leave unused.
 func (s *survey) fairShare() (share uint64) {
 	rest := s.usage.Quota / 100 * shedPercent
 	sizes := make([]uint64, 0, len(s.used))
@@ -85,15 +86,15 @@ func (s *survey) fairShare() (share uint64) {
 	return share
 }
 
-// eviction is what goes next: the records that one child has in a run.
+// eviction identifies the records of one child in one run.
 type eviction struct {
 	run       *journal.Run
 	owner     identity.Site
-	protected bool // the law wants it kept
+	protected bool // still within the legal retention period
 }
 
-// nextEviction finds what goes next. Whoever has more than its share gives way first, the one with the most before others, and of its records what the law
-// does not protect; only then those who keep within theirs.
+// nextEviction selects the records to evict next. Children above their fair share come first, and only then the others.
+// Within each group, records without legal protection come first, starting with the largest child.
 func (s *survey) nextEviction(now time.Time) *eviction {
 	share := s.fairShare()
 	var overShare, others []identity.Site
@@ -117,7 +118,8 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 	return nil
 }
 
-// leastUrgentRun is the run from which a child's records go next: by class, delivered ones before others, the oldest first.
+// leastUrgentRun returns the run from which to evict a child's records next. Runs are ordered by class, then delivered
+// before undelivered, then oldest first.
 func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected bool) *journal.Run {
 	for _, class := range sheddableClasses() {
 		for _, delivered := range []bool{true, false} {
@@ -133,8 +135,9 @@ func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected boo
 	return nil
 }
 
-// freeSpace gives up records until the archive is below its quota's limit again. A child is told to wait first; if there is no room by the next survey,
-// its records go. Every node finds out who waits, the leader acts.
+// freeSpace evicts records until the archive is below its limit. A child is throttled first, and its records are
+// evicted only if space is still short at the next survey. Every node computes which children to throttle, but only the
+// leader evicts.
 func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err error) {
 	throttled, start, used := map[identity.Site]bool{}, time.Now(), s.usage.Bytes
 	for used*100 > s.usage.Quota*shedPercent {
@@ -191,7 +194,7 @@ func (m *Manager) evict(ctx context.Context, v *eviction, soleOwner bool) (err e
 	return nil
 }
 
-// shares lists who has what, the most first.
+// shares lists the usage of each child, the largest first.
 func (m *Manager) shares(s *survey) (list []FairShare) {
 	share := s.fairShare()
 	for site, bytes := range s.used {
@@ -201,7 +204,8 @@ func (m *Manager) shares(s *survey) (list []FairShare) {
 	return list
 }
 
-// ThrottleReason says why a child is to wait with records of a class; "" when it need not. Alarms, and what is never given up, always come through.
+// ThrottleReason returns why a child must hold back records of a class, or "" if it may send. Alarms and classes that
+// are never evicted are always accepted.
 func (m *Manager) ThrottleReason(child identity.Site, class wire.Class) string {
 	if class == wire.ClassAlarm || !slices.Contains(sheddableClasses(), class) {
 		return ""

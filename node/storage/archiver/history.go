@@ -18,7 +18,7 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Config is what a Manager works with. All is required.
+// Config configures a Manager. All fields are required.
 type Config struct {
 	Site        identity.Site
 	Node        string
@@ -26,68 +26,68 @@ type Config struct {
 	Archive     *archive.Archive
 	Sealer      journal.Sealer
 	Codec       *journal.Codec
-	IsLeader    func() bool                       // this node leads its site
-	Voters      func() []string                   // the site's nodes with a vote
-	IsTop       func() bool                       // the site has no parent
-	Child       func(identity.Site) identity.Site // whose an origin's records are: of the child it lies below, or of this site
-	ReadBarrier func(context.Context) error       // returns when the state has everything that was committed before
+	IsLeader    func() bool                       // reports whether this node leads its site
+	Voters      func() []string                   // returns the site's voting nodes
+	IsTop       func() bool                       // reports whether the site has no parent
+	Child       func(identity.Site) identity.Site // returns the owner of an origin's records: the child that it is below, or this site
+	ReadBarrier func(context.Context) error       // blocks until the local state has all earlier commits
 	Keep        Keep
 	Clock       *clockguard.Guard
 	Logger      *slog.Logger
 }
 
-// Times of the loop.
+// Intervals and timeouts of the main loop.
 const (
-	pollInterval   = time.Second      // between two looks at the journals
-	idleInterval   = 10 * time.Second // without any change
-	retryDelay     = 5 * time.Second  // after something went wrong
+	pollInterval   = time.Second      // between two checks of the journals
+	idleInterval   = 10 * time.Second // the same, while nothing changes
+	retryDelay     = 5 * time.Second  // after an error
 	proposeTimeout = 10 * time.Second // for one command
 
-	backlogPollInterval = 100 * time.Millisecond // instead of pause, while records arrive faster than they leave the state
+	backlogPollInterval = 100 * time.Millisecond // replaces pollInterval while records arrive faster than they are archived
 )
 
-// Numbers of closed runs in the state.
+// Thresholds for the number of closed runs still in the state.
 const (
-	backlogRuns = 2  // with more, room in the state comes before rests
-	stalledRuns = 32 // with more, the other voters evidently take no segments, and haste would not help
+	backlogRuns = 2  // above this, freeing the state takes priority over rate limiting
+	stalledRuns = 32 // above this, the other voters are evidently not taking segments, so polling faster would not help
 )
 
-// Manager moves a node's history into segments.
+// Manager moves a node's closed runs into segments.
 type Manager struct {
 	cfg Config
 
-	firstUnsettled map[wire.Class]uint64                       // below these runs nothing is left to do; Run's own
-	maintenance    maintenanceState                            // Run's own
-	usageCache     map[archive.Digest]map[identity.Site]uint64 // Run's own: who has what in a segment
-	trims          map[journal.RunRef]trimResult               // Run's own
-	countedAt      time.Time                                   // Run's own: when Stats.Waiting was
+	firstUnsettled map[wire.Class]uint64                       // runs with lower numbers need no more work; used only by Run
+	maintenance    maintenanceState                            // used only by Run
+	usageCache     map[archive.Digest]map[identity.Site]uint64 // bytes per child in each segment; used only by Run
+	trims          map[journal.RunRef]trimResult               // used only by Run
+	countedAt      time.Time                                   // when Stats.Waiting was last computed; used only by Run
 
 	mu    sync.Mutex
 	stats Stats
 }
 
-// Stats tell how the history stands on this node.
+// Stats describes the state of archiving on this node.
 type Stats struct {
-	Missing   uint64 // named by the state, still to be fetched
+	Missing   uint64 // segments that the state refers to, still to be fetched
 	Waiting   uint64 // closed runs whose records are still in the state
 	Built     uint64 // segments this node has written
-	LastError string // why the last step failed; "" when it did not
+	LastError string // error of the last step; "" if it succeeded
 	Usage     Usage
 }
 
-// New makes a Manager.
+// New returns a Manager.
 func New(cfg Config) *Manager {
 	return &Manager{cfg: cfg, firstUnsettled: map[wire.Class]uint64{}, trims: map[journal.RunRef]trimResult{}}
 }
 
-// Stats returns the present state.
+// Stats returns the current statistics.
 func (m *Manager) Stats() Stats {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.stats
 }
 
-// Run works until ctx ends, and then returns nil. What fails is tried again; Stats says what it was.
+// Run works until ctx ends, and then returns nil. Failed steps are retried, and Stats reports the last error.
 func (m *Manager) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := m.cfg.Ledger.Watch()
@@ -133,7 +133,8 @@ func (m *Manager) recordError(err error) {
 	m.stats.LastError = text
 }
 
-// step does what there is to do, the most urgent first, for a while; then it looks again. What fails keeps nothing else waiting.
+// step runs the pending jobs, the most urgent first, and returns after about idleInterval so that they are planned
+// again. A failed job does not block the others.
 func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 	jobs, err := m.planJobs()
 	if err != nil {
@@ -156,9 +157,9 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 		if do(j); j.action == actionDrop || m.Stats().Waiting <= backlogRuns {
 			continue
 		}
-		ready, _ := m.planJobs() // an error shows at the next step
+		ready, _ := m.planJobs() // an error is reported by the next step
 		for _, next := range ready {
-			if next.action == actionDrop { // in a backlog, runs leave the state before the next is begun
+			if next.action == actionDrop { // during a backlog, drop runs before starting the next job
 				do(next)
 			}
 		}
@@ -168,29 +169,29 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 
 const actionDrop = "dropping"
 
-// refreshWaiting keeps Stats.Waiting current during a long job, because it decides about rests.
+// refreshWaiting keeps Stats.Waiting current during a long job, because rate limiting depends on it.
 func (m *Manager) refreshWaiting() {
 	if time.Since(m.countedAt) >= backlogPollInterval {
-		_, _ = m.planJobs() // an error shows at the next step
+		_, _ = m.planJobs() // an error is reported by the next step
 	}
 }
 
-// job is one thing to do with a run.
+// job is one action on a run.
 type job struct {
 	action string
 	run    *journal.Run
 	do     func(context.Context) error
 }
 
-// planJobs looks at the runs that are not settled: first those whose records wait in the state, the oldest first, then what this
-// node lacks, the newest first.
+// planJobs returns the jobs for unsettled runs. Runs whose records are still in the state come first, oldest first.
+// Segments that this node lacks follow, newest first.
 func (m *Manager) planJobs() (jobs []job, err error) {
 	var waiting, missing []job
 	var s Stats
 	isLeader := m.cfg.IsLeader()
 	m.countedAt = time.Now()
 	if err := m.forEachJournal(m.firstUnsettled, func(state *journal.ClassState, runs []*journal.Run) {
-		done := true // so far, from the oldest on
+		done := true // all older runs are settled
 		for _, run := range runs {
 			j, settled := m.jobFor(run, isLeader)
 			if done = done && settled; done {
@@ -218,7 +219,7 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 	return append(waiting, missing...), nil
 }
 
-// jobFor says what is to be done for a run, and whether nothing will be any more.
+// jobFor returns the next job for a run, if any, and reports whether the run is settled and needs no further work.
 func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 	held := slices.Contains(run.Holders, m.cfg.Node)
 	has := run.Sealed && m.cfg.Archive.Has(run.Segment)
@@ -251,7 +252,8 @@ func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 
 func runRef(r *journal.Run) journal.RunRef { return journal.RunRef{Class: r.Class, Number: r.Number} }
 
-// propose commits a command about segments. All of them free space, or lead there, so the reserve is theirs too.
+// propose commits a command about segments. All such commands free space or lead to that, so they may use the ledger's
+// reserved space.
 func (m *Manager) propose(ctx context.Context, kind uint16, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
@@ -259,11 +261,12 @@ func (m *Manager) propose(ctx context.Context, kind uint16, body []byte) error {
 	return err
 }
 
-// holdSegment makes sure that the segment is here and is what the state says, and tells the site.
+// holdSegment makes sure that this node has the run's segment and that it matches the state, and then records this node
+// as a holder.
 func (m *Manager) holdSegment(ctx context.Context, run *journal.Run, isLeader bool) error {
 	err := m.cfg.Archive.Ensure(ctx, run.Segment)
 	if errors.Is(err, archive.ErrMissing) && isLeader && !run.Dropped {
-		return m.seal(ctx, run) // whoever wrote the file has lost it; the records are still here
+		return m.seal(ctx, run) // the segment's writer has lost it, but the records are still in the state
 	}
 	if err != nil {
 		return err

@@ -14,13 +14,13 @@ import (
 
 const day = 24 * time.Hour
 
-// Keep says how long records are kept and how much room they may take.
+// Keep is the retention policy: how long records are kept and how much space they may use.
 type Keep struct {
-	Days  int    // of most classes; those for people are kept three years at least
-	Bytes uint64 // all segments together
+	Days  int    // for most classes; cases are kept for at least three years
+	Bytes uint64 // for all segments together
 }
 
-// minCaseRetention is how long warnings, incidents and tickets are kept.
+// minCaseRetention is the minimum retention of warnings, incidents and tickets.
 const minCaseRetention = 3 * 365 * day
 
 func (k Keep) forClass(class wire.Class) time.Duration {
@@ -32,14 +32,15 @@ func (k Keep) forClass(class wire.Class) time.Duration {
 	return d
 }
 
-// Parts of the room at which something happens, in percent.
+// Thresholds, in percent of the quota.
 const (
-	warnPercent          = 80 // a person is told how long it lasts
-	shedPercent          = 95 // what the law does not protect goes
-	shedProtectedPercent = 98 // what it does protect, too
+	warnPercent          = 80 // operators are warned and shown how many days fit
+	shedPercent          = 95 // records without legal protection are evicted
+	shedProtectedPercent = 98 // legally protected records are evicted too
 )
 
-// sheddableClasses lists the classes that may be given up for room, the first to go first. The others never are.
+// sheddableClasses lists the classes that may be evicted to free space, in order of eviction. Other classes are never
+// evicted.
 func sheddableClasses() []wire.Class {
 	return []wire.Class{
 		wire.ClassAlertLog, wire.ClassAsset, wire.ClassKnowledge, wire.ClassStatistics, wire.ClassPosture, wire.ClassIntel,
@@ -47,25 +48,25 @@ func sheddableClasses() []wire.Class {
 	}
 }
 
-// Usage tells how full the archive is.
+// Usage describes how full the archive is.
 type Usage struct {
 	Segments uint64
 	Bytes    uint64 // of all segments
 	Quota    uint64
-	Days     int         // that fit at the pace of the last 30 days; -1: nothing to tell by yet
-	Shed     uint64      // records given up that would still be kept if there had been room
-	Shares   []FairShare // who has how much of it, the most first
-	Alarm    string      // stands as long as a person should do something
+	Days     int         // days that fit at the rate of the last 30 days; -1 if not known yet
+	Shed     uint64      // evicted records that would still be within their retention
+	Shares   []FairShare // usage per child, the largest first
+	Alarm    string      // set while an operator should act
 }
 
-// survey reads the rows of all runs.
+// survey is a snapshot of all runs and of the space that they use.
 type survey struct {
 	usage     Usage
-	runs      map[wire.Class][]*journal.Run // with a segment that has not expired, the oldest first
-	delivered map[wire.Class]uint64         // the parent holds what lies before
-	obsolete  []archive.Digest              // files that nobody needs any more
+	runs      map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
+	delivered map[wire.Class]uint64         // the parent holds everything before this position
+	obsolete  []archive.Digest              // segments that are no longer needed
 	parts     map[*journal.Run]map[identity.Site]uint64
-	used      map[identity.Site]uint64 // by each child, in all
+	used      map[identity.Site]uint64 // total bytes per child
 }
 
 func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
@@ -114,12 +115,12 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	return s, nil
 }
 
-// expire lets go what has been kept long enough. Apply also refuses what the law protects.
+// expire deletes the runs whose retention has ended. Apply additionally refuses to expire legally protected runs.
 func (m *Manager) expire(ctx context.Context, s *survey) error {
 	for class, runs := range s.runs {
 		for _, r := range runs {
 			if m.cfg.Clock.Age(time.Unix(0, r.Newest)) < m.cfg.Keep.forClass(class) {
-				break // the following ones are younger
+				break // the remaining runs are newer
 			}
 			if !r.Dropped || r.Held {
 				continue
@@ -133,7 +134,7 @@ func (m *Manager) expire(ctx context.Context, s *survey) error {
 	return nil
 }
 
-// shed puts gaps in the place of what the parent does not have of a run.
+// shed evicts a run, and replaces its undelivered records with gaps.
 func (m *Manager) shed(ctx context.Context, run *journal.Run, reason string) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -146,7 +147,7 @@ func (m *Manager) shed(ctx context.Context, run *journal.Run, reason string) err
 	return m.propose(ctx, journal.KindShed, journal.ShedBody(runRef(run), m.cfg.Site, reason, list))
 }
 
-// alarmText words what a person should know about the room.
+// alarmText returns the warning for operators about the archive's space, or "".
 func (u *Usage) alarmText() string {
 	if u.Quota == 0 {
 		return ""
@@ -167,24 +168,24 @@ func (u *Usage) alarmText() string {
 	return text
 }
 
-// Times of the chores.
+// Intervals of the maintenance tasks.
 const (
 	surveyInterval         = 10 * time.Minute
-	surveyIntervalWhenFull = 10 * time.Second // when little room is left
+	surveyIntervalWhenFull = 10 * time.Second // when little space is left
 	sweepInterval          = day
-	minSweepAge            = day // of a file that nobody names
+	minSweepAge            = day // of an unreferenced file
 	scrubPeriod            = 30 * day
 	scrubBlockDelay        = 7 * time.Millisecond // after each block: about 5 MB/s
 )
 
-// maintenanceState is when what was done last.
+// maintenanceState records when each maintenance task last ran.
 type maintenanceState struct {
 	surveyed, swept, scrubbed time.Time
-	lastScrubbed              archive.Digest         // scrubbed
-	throttled                 map[identity.Site]bool // to wait, since there is no room
+	lastScrubbed              archive.Digest         // the segment scrubbed most recently
+	throttled                 map[identity.Site]bool // children that must wait because the archive is full
 }
 
-// maintain does what has no hurry.
+// maintain runs the maintenance tasks that are due: repair, expiry, eviction, sweeping and scrubbing.
 func (m *Manager) maintain(ctx context.Context) error {
 	now := time.Now()
 	var errs []error
@@ -224,13 +225,13 @@ func (m *Manager) maintain(ctx context.Context) error {
 	return errors.Join(append(errs, m.sweep(ctx, now), m.scrub(ctx, s, now))...)
 }
 
-// sweep removes files that nobody names, once a day.
+// sweep removes unreferenced files once a day.
 func (m *Manager) sweep(ctx context.Context, now time.Time) error {
 	if now.Sub(m.maintenance.swept) < sweepInterval {
 		return nil
 	}
 	if err := m.cfg.ReadBarrier(ctx); err != nil {
-		return nil // a state that may lag does not know what is named; later
+		return nil // a lagging state may lack references; try again later
 	}
 	s, err := m.takeSurvey(now)
 	if err != nil {
@@ -250,7 +251,7 @@ func (m *Manager) sweep(ctx context.Context, now time.Time) error {
 	return err
 }
 
-// scrub reads one segment from end to end, so often that each has its turn once a month.
+// scrub verifies one whole segment, at a rate that covers every segment once a month.
 func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 	var next, first *archive.Digest
 	for _, runs := range s.runs {

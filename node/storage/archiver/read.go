@@ -12,11 +12,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// backgroundBlockDelay follows each block that is read without anybody waiting for it.
+// backgroundBlockDelay is the pause after each block that is read in the background.
 const backgroundBlockDelay = 5 * time.Millisecond
 
-// readBlock reads the entries of one block. The head before each is computed from the records before it in the same lane, so that
-// the chain proves them.
+// readBlock reads the entries of one block. It computes the head before each entry from the preceding records of the
+// same stream, so the hash chain verifies them.
 func (m *Manager) readBlock(ctx context.Context, s *archive.Segment, i int) ([]*journal.Entry, error) {
 	batches, err := s.Block(ctx, i)
 	if err != nil {
@@ -45,7 +45,7 @@ func journalStream(class wire.Class, l archive.Lane) journal.Lane {
 	return journal.Lane{Origin: identity.Site(l.Origin), Epoch: l.Epoch, Class: class}
 }
 
-// unreadableError says which records an error is about, unless it only means that nobody waits any more.
+// unreadableError annotates err with the range of affected records, unless ctx has ended.
 func unreadableError(ctx context.Context, first, end uint64, err error) error {
 	if ctx.Err() != nil {
 		return err
@@ -53,7 +53,7 @@ func unreadableError(ctx context.Context, first, end uint64, err error) error {
 	return &journal.Unread{First: first, End: end, Err: err}
 }
 
-// Around returns the entries of a run that has left the state which lie in one block with a position, in order.
+// Around returns, in order, the entries of the block that contains position in an archived run.
 func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64) ([]*journal.Entry, error) {
 	s, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -70,14 +70,15 @@ func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64)
 	return list, nil
 }
 
-// Holds tells whether a segment has this place of a lane's chain: a batch that ends with the sequence, and the head behind it.
+// Holds reports whether a segment contains the given point of a stream's chain: a batch that ends at seq with the given
+// head.
 func (m *Manager) Holds(ctx context.Context, l journal.Lane, seq uint64, head journal.Hash) (bool, error) {
 	runs, err := m.readRuns(l.Class)
 	if err != nil {
 		return false, err
 	}
 	var errs []error
-	for i := len(runs) - 1; i >= 0; i-- { // the newest first: that is where two lives part
+	for i := len(runs) - 1; i >= 0; i-- { // newest first, because that is where two epochs diverge
 		if !runs[i].Dropped || runs[i].Expired {
 			continue
 		}

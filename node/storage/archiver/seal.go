@@ -11,7 +11,7 @@ import (
 	"fengsui/federation/task"
 )
 
-// forEachEntry gives a run as the state still has it, a page at a time.
+// forEachEntry calls each for the entries of a run that is still in the state, reading one page at a time.
 func (m *Manager) forEachEntry(run *journal.Run, each func(*journal.Entry) error) error {
 	for from := run.First; from < run.End(); {
 		page, err := m.readPage(run.Class, from)
@@ -52,12 +52,12 @@ func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 	m.stats.Built++
 	m.mu.Unlock()
 	if err := m.propose(ctx, journal.KindSealed, journal.SealedBody(runRef(run), built.Digest, uint64(built.Bytes), len(m.cfg.Voters()))); err != nil {
-		return err // another leader may have been first; what nobody names is swept
+		return err // another leader may have been first; an unreferenced file is swept later
 	}
 	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true, runRef(run)))
 }
 
-// outline is what the footer tells of an entry.
+// outline returns the metadata of an entry for the segment's footer.
 func outline(e *journal.Entry) archive.Outline {
 	o := archive.Outline{Before: e.Before, After: e.After(), Event: archive.Span{First: e.From, Last: e.To}, Level: e.Level}
 	if e.Gap != nil {
@@ -71,7 +71,8 @@ func outline(e *journal.Entry) archive.Outline {
 
 var errSegmentMismatch = errors.New("the segment is not what the state holds")
 
-// verifySegment reads the whole segment and holds each entry, with its head computed from the records, against the state's.
+// verifySegment reads the whole segment and compares each entry, with its head computed from the records, to the entry
+// in the state.
 func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {

@@ -12,17 +12,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// trimResult is a trimmed segment that this node has written as leader, and what became gaps in it.
+// trimResult is a trimmed segment that this node wrote as leader, with the stretches that became gaps.
 type trimResult struct {
 	segment   journal.Hash
 	stretches []journal.Stretch
 }
 
-// createSegment begins the segment of a run.
+// createSegment starts writing the segment of a run.
 func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
 	return m.cfg.Archive.Create(archive.Run{
 		Class: uint8(run.Class), Number: run.Number, First: run.First,
-		Plain: run.Class == wire.ClassAuthentication, // who tries to log in chooses what is written about it
+		Plain: run.Class == wire.ClassAuthentication, // an attacker who tries to log in controls part of these records
 	})
 }
 
@@ -44,7 +44,8 @@ func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal
 	return build.Add(ctx, batch, outline(e))
 }
 
-// trim writes a run's segment anew, with gaps in the place of what one child brought, and proposes it. The old one stays until a majority holds the new.
+// trim rewrites a run's segment with gaps in place of one child's records, and proposes it. The old segment is kept
+// until a majority holds the new one.
 func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Site, reason string) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -104,7 +105,8 @@ func (r *trimResult) addGap(e *journal.Entry) {
 	r.stretches = append(r.stretches, journal.Stretch{Lane: e.Lane, Link: link})
 }
 
-// replaceTrimmed goes on with trimmed segments: each node fetches them, and with a majority they take the place of the others.
+// replaceTrimmed advances pending trims. Each node fetches the trimmed segment, which replaces the old one once a
+// majority holds it.
 func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 	var errs []error
 	for _, runs := range s.runs {
@@ -121,7 +123,7 @@ func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
 	made, known := m.trims[runRef(r)]
 	switch {
 	case m.cfg.IsLeader() && (!known || made.segment != r.Next.Segment):
-		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(r), journal.Hash{}, 0)) // whoever led before knew what is missing in it
+		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(r), journal.Hash{}, 0)) // cancel the trim: only the previous leader knew its gaps
 	case !slices.Contains(r.Next.Holders, m.cfg.Node):
 		if err := m.cfg.Archive.Ensure(ctx, archive.Digest(r.Next.Segment)); err != nil {
 			return err
@@ -137,7 +139,7 @@ func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
 	return nil
 }
 
-// hasMajority tells whether more than half of the voters are among the holders.
+// hasMajority reports whether more than half of the voters are among the holders.
 func (m *Manager) hasMajority(holders []string) bool {
 	voters, n := m.cfg.Voters(), 0
 	for _, v := range voters {

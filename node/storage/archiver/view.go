@@ -9,7 +9,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// pageBytes is how much one read transaction takes: a longer one would pin pages that change meanwhile.
+// pageBytes is the amount read in one transaction. A longer transaction would pin database pages that change in the
+// meantime.
 const pageBytes = 1 << 20
 
 // readPage reads entries that are still in the state.
@@ -21,7 +22,8 @@ func (m *Manager) readPage(class wire.Class, from uint64) (page *journal.Page, e
 	return page, err
 }
 
-// forEachJournal calls f for every journal with its runs, the oldest first, each from the number given for its class on.
+// forEachJournal calls f for every journal with its runs, oldest first, starting at the run number that from gives for
+// its class.
 func (m *Manager) forEachJournal(from map[wire.Class]uint64, f func(state *journal.ClassState, runs []*journal.Run)) error {
 	err := m.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		classes, err := journal.Classes(b)
