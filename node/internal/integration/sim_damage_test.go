@@ -58,7 +58,7 @@ func (n *simNode) damageFile(name, way string) bool {
 
 func (n *simNode) damageFiles() (names []string) {
 	damageMust(n.s.t, fs.WalkDir(os.DirFS(n.cfg.Data), ".", func(name string, d fs.DirEntry, err error) error {
-		if err == nil && d.Type().IsRegular() && !datadir.Scratch(name) {
+		if err == nil && d.Type().IsRegular() && !datadir.IsScratch(name) {
 			names = append(names, name)
 		}
 		return err

@@ -47,7 +47,7 @@ func (m *Module) refill(ctx context.Context) {
 			restored = err == nil
 		}
 		if restored {
-			m.Inventory.Refilled(l)
+			m.Inventory.MarkRefilled(l)
 		}
 	}
 }

@@ -73,7 +73,7 @@ func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 			n, _ := strconv.ParseUint(strings.TrimSpace(string(read(mesh.StartsFile))), 10, 64)
 			return n
 		},
-		Another: func() bool {
+		IsReplaced: func() bool {
 			if spare := read(datadir.SpareDir, "node.key"); !isCompletePEM(spare) {
 				return false
 			} else if bytes.Equal(spare, read("node.key")) {

@@ -21,7 +21,7 @@ type finding struct {
 	name, problem string
 	kind          *Kind
 	period        period
-	stays         bool // what is left of it is of use
+	keepInPlace   bool // what is left of it is of use
 	intact        bool // the damage has hit no data
 }
 
@@ -31,23 +31,23 @@ type comparison struct {
 	v        *Inventory
 	was, now entry
 	known    bool
-	left     *int64 // bytes that may still be read
+	budget   *int64 // bytes that may still be read
 }
 
-// visit compares a file with its entry, and brings that up to date. mu is held.
-func (v *Inventory) visit(ctx context.Context, name string, k *Kind, p period, left *int64) finding {
-	c := comparison{finding: finding{name: name, kind: k, period: p, stays: k.Stays}, v: v, left: left}
-	c.was, c.known = v.rec.Files[name]
-	info, err := os.Stat(v.path(name))
+// checkFile compares a file with its entry, and brings that up to date. mu is held.
+func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p period, budget *int64) finding {
+	c := comparison{finding: finding{name: name, kind: k, period: p, keepInPlace: k.KeepInPlace}, v: in, budget: budget}
+	c.was, c.known = in.rec.Files[name]
+	info, err := os.Stat(in.path(name))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return c.missing()
+		return c.checkMissing()
 	case err != nil || info.IsDir() != (k.Form == Folder): // its owner says why it cannot be opened
 		return c.finding
 	case k.Form != Folder:
 		c.now = entryOf(info)
 	}
-	if c.known && c.now.same(c.was) {
+	if c.known && c.now.sameSizeAndTime(c.was) {
 		c.now = c.was
 	}
 	switch {
@@ -55,28 +55,28 @@ func (v *Inventory) visit(ctx context.Context, name string, k *Kind, p period, l
 		c.problem, c.now.Bad = c.now.Bad, ""
 	case c.now.Bad != "":
 	case k.Form == Rewritten:
-		c.rewritten(ctx)
+		c.checkRewritten(ctx)
 	case k.Form == Immutable:
-		c.immutable(ctx)
+		c.checkImmutable(ctx)
 	case k.Form == Appended:
-		c.appended(ctx)
+		c.checkAppended(ctx)
 	case k.Form == Database:
-		c.database(ctx)
+		c.checkDatabase(ctx)
 	}
 	if c.was.Bad == Deleted && p == running { // its owner has made a new one
-		v.restarted(name)
+		in.clearRestart(name)
 	}
 	c.now.Bulk, c.was.Bulk = k.Bulk, k.Bulk
-	v.rec.Files[name] = c.now
+	in.rec.Files[name] = c.now
 	if !c.known || c.now != c.was && (k.Form == Immutable || k.Form == Appended) { // what else changes says nothing after a crash
-		v.changed(k)
+		in.markDirty(k)
 	}
 	return c.finding
 }
 
-func (v *Inventory) changed(k *Kind) { v.pending, v.urgent = true, v.urgent || !k.Bulk }
+func (in *Inventory) markDirty(k *Kind) { in.pending, in.urgent = true, in.urgent || !k.Bulk }
 
-func (c *comparison) missing() finding {
+func (c *comparison) checkMissing() finding {
 	k, p, v := c.kind, c.period, c.v
 	if !c.known || c.was.Bad == Deleted && p == running {
 		return c.finding
@@ -100,165 +100,165 @@ func (c *comparison) missing() finding {
 			v.rec.Files[c.name] = entry{Bad: Deleted}
 		}
 	}
-	v.changed(k)
+	v.markDirty(k)
 	return c.finding
 }
 
-func (v *Inventory) exists(name string) bool {
-	_, err := os.Stat(v.path(name))
+func (in *Inventory) exists(name string) bool {
+	_, err := os.Stat(in.path(name))
 	return err == nil
 }
 
-// differs says that the file is damaged, and how.
-func (c *comparison) differs() {
+// markDamaged says that the file is damaged, and how.
+func (c *comparison) markDamaged() {
 	if c.problem = Changed; c.now.Size < c.was.Size {
 		c.problem = Cut
 	}
 }
 
-// afford takes the size of the file from what may be read.
-func (c *comparison) afford() bool {
-	if c.now.Size > *c.left {
+// spendBudget takes the size of the file from what may be read.
+func (c *comparison) spendBudget() bool {
+	if c.now.Size > *c.budget {
 		return false
 	}
-	*c.left -= c.now.Size
+	*c.budget -= c.now.Size
 	return true
 }
 
-// sumDiffers reads what was summed before, if there is reason to.
-func (c *comparison) sumDiffers(ctx context.Context) bool {
-	if !c.was.Summed || c.now.same(c.was) && (c.kind.Bulk || c.kind.Form == Appended) || !c.afford() {
+// checksumDiffers reads what was summed before, if there is reason to.
+func (c *comparison) checksumDiffers(ctx context.Context) bool {
+	if !c.was.Summed || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) || !c.spendBudget() {
 		return false
 	}
-	got, err := sumOf(ctx, c.v.path(c.name), c.was, false)
+	got, err := checksumFile(ctx, c.v.path(c.name), c.was, false)
 	return err == nil && got.Sum != c.was.Sum
 }
 
-func (c *comparison) rewritten(ctx context.Context) {
+func (c *comparison) checkRewritten(ctx context.Context) {
 	k := c.kind
 	switch {
-	case c.known && c.period == stopped && !k.Unlocked && (c.now.Size != c.was.Size || c.sumDiffers(ctx)):
-		c.differs()
-	case k.Valid != nil && (!c.now.same(c.was) || c.period == crashed || c.period == foreign):
+	case c.known && c.period == stopped && !k.WrittenUnlocked && (c.now.Size != c.was.Size || c.checksumDiffers(ctx)):
+		c.markDamaged()
+	case k.Valid != nil && (!c.now.sameSizeAndTime(c.was) || c.period == crashed || c.period == foreign):
 		if b, err := os.ReadFile(c.v.path(c.name)); err == nil && !k.Valid(b) {
-			c.differs()
+			c.markDamaged()
 		}
 	}
 }
 
-func (c *comparison) appended(ctx context.Context) {
-	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.sumDiffers(ctx)) {
-		c.differs()
-	} else if !c.now.Summed && c.afford() {
-		c.now, _ = sumOf(ctx, c.v.path(c.name), c.now, false) // else it stays without a sum
+func (c *comparison) checkAppended(ctx context.Context) {
+	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.checksumDiffers(ctx)) {
+		c.markDamaged()
+	} else if !c.now.Summed && c.spendBudget() {
+		c.now, _ = checksumFile(ctx, c.v.path(c.name), c.now, false) // else it stays without a sum
 	}
 }
 
-func (c *comparison) immutable(ctx context.Context) {
+func (c *comparison) checkImmutable(ctx context.Context) {
 	if c.known && (c.now.Size < c.was.Size || c.now.Size > c.was.Size && c.period == stopped) {
-		c.differs()
+		c.markDamaged()
 		return
 	}
-	touched, hasSum := !c.now.same(c.was), c.was.Summed && c.now.Size == c.was.Size
-	due := c.period == running && time.Since(time.Unix(c.now.Checked, 0)) > recheck
-	if !due && (!touched || !hasSum) {
+	modified, hasSum := !c.now.sameSizeAndTime(c.was), c.was.Summed && c.now.Size == c.was.Size
+	due := c.period == running && time.Since(time.Unix(c.now.Checked, 0)) > recheckInterval
+	if !due && (!modified || !hasSum) {
 		return
 	}
 	// In the background one file may exceed what is left, or a large one would never be read.
-	if background := c.period == running && *c.left > 0 && ctx.Done() != nil; !c.afford() {
+	if background := c.period == running && *c.budget > 0 && ctx.Done() != nil; !c.spendBudget() {
 		if !background {
 			if hasSum && c.period == stopped { // it is read later
 				c.now.Summed, c.now.Sum, c.now.Zeros = true, c.was.Sum, c.was.Zeros
 			}
 			return
 		}
-		*c.left = 0
+		*c.budget = 0
 	}
 	c.v.mu.Unlock() // the spool must not wait for this
-	got, err := sumOf(ctx, c.v.path(c.name), c.now, true)
+	got, err := checksumFile(ctx, c.v.path(c.name), c.now, true)
 	c.v.mu.Lock()
-	if info, fault := os.Stat(c.v.path(c.name)); err != nil || fault != nil || !entryOf(info).same(c.now) {
+	if info, statErr := os.Stat(c.v.path(c.name)); err != nil || statErr != nil || !entryOf(info).sameSizeAndTime(c.now) {
 		return
 	}
 	// A file that was fetched again is encrypted anew: it has another sum, but no more zeros.
-	if c.now = got; hasSum && got.Sum != c.was.Sum && (!touched || c.period == stopped || got.Zeros > c.was.Zeros) {
-		c.differs()
+	if c.now = got; hasSum && got.Sum != c.was.Sum && (!modified || c.period == stopped || got.Zeros > c.was.Zeros) {
+		c.markDamaged()
 	}
 	c.now.Checked = time.Now().Unix()
 }
 
-// database leaves the file of a node that has not stopped in order to its owner, which checks it while opening.
-func (c *comparison) database(ctx context.Context) {
+// checkDatabase leaves the file of a node that has not stopped in order to its owner, which checks it while opening.
+func (c *comparison) checkDatabase(ctx context.Context) {
 	if c.now.Size == 0 && c.was.Size > 0 {
-		c.differs()
-		c.stays = c.kind.Parsed
+		c.markDamaged()
+		c.keepInPlace = c.kind.Parsed
 		return
 	}
 	if !c.known || c.period != stopped {
 		return
 	}
-	unsure := !c.now.same(c.was) && (!c.was.Summed || c.now.Size > *c.left)
-	hit := c.now.Size != c.was.Size || c.sumDiffers(ctx)
-	if !hit && !unsure {
+	unsure := !c.now.sameSizeAndTime(c.was) && (!c.was.Summed || c.now.Size > *c.budget)
+	damaged := c.now.Size != c.was.Size || c.checksumDiffers(ctx)
+	if !damaged && !unsure {
 		return
 	}
 	found, err := boltfile.Check(c.v.path(c.name), boltfile.Options{})
 	switch {
 	case errors.Is(err, boltfile.ErrDamaged):
-		c.differs()
-		c.stays = c.kind.Parsed
+		c.markDamaged()
+		c.keepInPlace = c.kind.Parsed
 	case err != nil || !c.was.Summed || found.Tx > c.was.Tx: // somebody has written it through bbolt
 	case found.Tx < c.was.Tx: // only the last write is gone
-		c.differs()
-		c.stays = c.kind.Aside == nil
+		c.markDamaged()
+		c.keepInPlace = c.kind.MoveAside == nil
 	case found.Sum != c.was.Pages:
-		c.differs()
-	case hit:
-		c.differs()
-		c.stays, c.intact = true, true
+		c.markDamaged()
+	case damaged:
+		c.markDamaged()
+		c.keepInPlace, c.intact = true, true
 	}
 }
 
-// sumAll gives the files of a stopped node their sums, the Bulk ones last.
-func (v *Inventory) sumAll() {
-	left, names := int64(stopBytes), slices.Sorted(maps.Keys(v.rec.Files))
+// checksumAll gives the files of a stopped node their sums, the Bulk ones last.
+func (in *Inventory) checksumAll() {
+	budget, names := int64(stopReadBytes), slices.Sorted(maps.Keys(in.rec.Files))
 	for _, bulk := range []bool{false, true} {
 		for _, name := range names {
-			e, k := v.rec.Files[name], v.kindOf(name)
+			e, k := in.rec.Files[name], in.kindOf(name)
 			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Bad != "" || e.Summed && bulk {
 				continue
 			}
-			if e.Summed = false; e.Size <= min(left, startBytes/2) {
-				left -= e.Size
-				e, _ = sumOf(context.Background(), v.path(name), e, false) // else it stays without a sum
+			if e.Summed = false; e.Size <= min(budget, startReadBytes/2) {
+				budget -= e.Size
+				e, _ = checksumFile(context.Background(), in.path(name), e, false) // else it stays without a sum
 			}
 			if e.Summed && k.Form == Database {
-				found, err := boltfile.Check(v.path(name), boltfile.Options{})
+				found, err := boltfile.Check(in.path(name), boltfile.Options{})
 				if e.Tx, e.Pages, e.Summed = found.Tx, found.Sum, err == nil; errors.Is(err, boltfile.ErrDamaged) && e.Size > 0 {
 					e.Bad = Changed
 				}
 			}
-			v.rec.Files[name] = e
+			in.rec.Files[name] = e
 		}
 	}
 }
 
-// sumOf returns e with the sum of the file's first e.Size bytes.
-func sumOf(ctx context.Context, path string, e entry, zeros bool) (entry, error) {
+// checksumFile returns e with the sum of the file's first e.Size bytes.
+func checksumFile(ctx context.Context, path string, e entry, zeros bool) (entry, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return e, err
 	}
 	defer func() { _ = f.Close() }() // only read
-	out, buf, run := e, make([]byte, min(e.Size, 256<<10)), make([]byte, 32)
+	out, buf, zeroRun := e, make([]byte, min(e.Size, 256<<10)), make([]byte, 32)
 	out.Summed, out.Sum, out.Zeros = true, 0, 0
-	for left := e.Size; left > 0; left -= int64(len(buf)) {
-		buf = buf[:min(left, int64(len(buf)))]
+	for budget := e.Size; budget > 0; budget -= int64(len(buf)) {
+		buf = buf[:min(budget, int64(len(buf)))]
 		if _, err := io.ReadFull(f, buf); err != nil || ctx.Err() != nil {
 			return e, errors.Join(err, ctx.Err())
 		}
 		if out.Sum = crc32.Update(out.Sum, crc32.IEEETable, buf); zeros {
-			out.Zeros += bytes.Count(buf, run)
+			out.Zeros += bytes.Count(buf, zeroRun)
 		}
 	}
 	return out, nil

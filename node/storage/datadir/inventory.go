@@ -21,13 +21,13 @@ import (
 
 // Limits of what is read for checksums, so that neither start nor stop grows with the stores. Files beyond them are compared by size, and later.
 const (
-	startBytes = 128 << 20
-	stopBytes  = 256 << 20
-	lookBytes  = 64 << 20 // a minute
-	recheck    = 7 * 24 * time.Hour
+	startReadBytes  = 128 << 20
+	stopReadBytes   = 256 << 20
+	scanReadBytes   = 64 << 20 // a minute
+	recheckInterval = 7 * 24 * time.Hour
 
-	smallRecord = 2000             // files; a larger record is written for changes of Bulk files only every
-	saveEvery   = 10 * time.Minute // so often
+	smallRecordFiles = 2000             // files; a larger record is written for changes of Bulk files only every
+	bulkSaveInterval = 10 * time.Minute // so often
 )
 
 // period says what has happened since the record was written; see the package comment.
@@ -42,21 +42,21 @@ const (
 
 // Config is what an Inventory needs. All is required.
 type Config struct {
-	Dir     string
-	Kinds   []Kind
-	Starts  func() uint64 // how often any release has started here
-	Another func() bool   // after another program's work: the directory now holds another node, or an earlier format
-	Logger  *slog.Logger
+	Dir        string
+	Kinds      []Kind
+	Starts     func() uint64 // how often any release has started here
+	IsReplaced func() bool   // after another program's work: the directory now holds another node, or an earlier format
+	Logger     *slog.Logger
 }
 
 // Inventory is the record of one locked data directory. The methods of a nil Inventory that report or remove work without one.
 type Inventory struct {
-	cfg     Config
-	unlock  func() error
-	witness string // what the lock file held
-	since   period
-	trusted bool
-	losses  atomic.Pointer[[]Loss]
+	cfg         Config
+	unlock      func() error
+	lockContent string // what the lock file held
+	since       period
+	trusted     bool
+	losses      atomic.Pointer[[]Loss]
 
 	mu              sync.Mutex
 	rec             *record
@@ -67,40 +67,40 @@ type Inventory struct {
 
 // Lock takes the lock of the directory, and changes nothing else.
 func Lock(cfg Config) (*Inventory, error) {
-	witness, _ := os.ReadFile(filepath.Join(cfg.Dir, lockFile)) // without it nothing is assumed
+	lockContent, _ := os.ReadFile(filepath.Join(cfg.Dir, lockFile)) // without it nothing is assumed
 	unlock, err := durable.LockDir(cfg.Dir)
 	if err != nil {
 		return nil, err
 	}
-	return &Inventory{cfg: cfg, unlock: unlock, witness: strings.TrimSpace(string(witness)), rec: &record{Files: map[string]entry{}}}, nil
+	return &Inventory{cfg: cfg, unlock: unlock, lockContent: strings.TrimSpace(string(lockContent)), rec: &record{Files: map[string]entry{}}}, nil
 }
 
 // Inspect compares the directory with the record before anything opens it. It puts damaged files aside and puts back those that have a second copy.
 // The error is a *FatalError, or says that a damaged file could not be moved.
-func (v *Inventory) Inspect() error {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if err := v.load(); err != nil {
+func (in *Inventory) Inspect() error {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if err := in.load(); err != nil {
 		return err
 	}
-	v.takeNotes()
+	in.importNotes()
 	var found []finding
-	var faults []error
-	left := int64(startBytes)
-	for _, name := range v.names(true) {
-		if k := v.kindOf(name); k.Form == Copied {
-			faults = append(faults, v.mirror(name, k, v.since))
-		} else if f := v.visit(context.Background(), name, k, v.since, &left); f.problem != "" {
+	var errs []error
+	budget := int64(startReadBytes)
+	for _, name := range in.fileNames(true) {
+		if k := in.kindOf(name); k.Form == Copied {
+			errs = append(errs, in.syncSpare(name, k, in.since))
+		} else if f := in.checkFile(context.Background(), name, k, in.since, &budget); f.problem != "" {
 			found = append(found, f)
 		}
 	}
 	for _, f := range found { // only now: one of them may take a whole folder with it
-		faults = append(faults, v.settle(f))
+		errs = append(errs, in.handleDamage(f))
 	}
-	if v.publish(); v.urgent && (len(v.rec.Losses) > 0 || v.rec.Number > 0) {
-		v.save()
+	if in.publishLosses(); in.urgent && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
+		in.save()
 	}
-	for _, err := range faults {
+	for _, err := range errs {
 		if err != nil {
 			return err // one line; the log has all
 		}
@@ -109,66 +109,66 @@ func (v *Inventory) Inspect() error {
 }
 
 // load reads the record and finds out what has happened since.
-func (v *Inventory) load() error {
-	rec, problems := readRecord(v.cfg.Dir)
+func (in *Inventory) load() error {
+	rec, problems := readRecord(in.cfg.Dir)
 	if rec != nil {
-		v.rec = rec
+		in.rec = rec
 		switch {
-		case rec.Token != "" && rec.Token == v.witness:
-			v.since = stopped
-		case rec.Token == "" && v.witness == strconv.Itoa(rec.PID) && v.cfg.Starts() <= rec.Starts+1:
-			v.since = crashed
+		case rec.Token != "" && rec.Token == in.lockContent:
+			in.since = stopped
+		case rec.Token == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
+			in.since = crashed
 		}
 	}
-	if v.since == foreign && v.cfg.Another() {
-		v.rec = &record{Files: map[string]entry{}}
-		return errors.Join(durable.Remove(v.path(RecordFile)), os.RemoveAll(v.path(SpareDir)))
+	if in.since == foreign && in.cfg.IsReplaced() {
+		in.rec = &record{Files: map[string]entry{}}
+		return errors.Join(durable.Remove(in.path(RecordFile)), os.RemoveAll(in.path(SpareDir)))
 	}
-	for i := range v.rec.Losses {
-		v.rec.Losses[i].Restart = false
+	for i := range in.rec.Losses {
+		in.rec.Losses[i].Restart = false
 	}
-	spares, _ := os.ReadDir(v.path(SpareDir)) // they are written after the first record
-	had := strings.HasPrefix(v.witness, tokenPrefix) || slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !Scratch(e.Name()) })
+	spares, _ := os.ReadDir(in.path(SpareDir)) // they are written after the first record
+	hadRecord := strings.HasPrefix(in.lockContent, tokenPrefix) || slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !IsScratch(e.Name()) })
 	for i, name := range recordFiles() {
 		switch {
-		case problems[i] == "" || problems[i] == Deleted && (rec == nil && !had || rec != nil && !rec.Twice):
+		case problems[i] == "" || problems[i] == Deleted && (rec == nil && !hadRecord || rec != nil && !rec.Twice):
 		case rec != nil:
-			v.note(Loss{File: name, Kind: KindCopy, Problem: problems[i], Refilled: time.Now()})
+			in.recordLoss(Loss{File: name, Kind: KindCopy, Problem: problems[i], Refilled: time.Now()})
 		default:
-			v.note(Loss{File: name, Kind: KindRecord, Problem: problems[i]})
+			in.recordLoss(Loss{File: name, Kind: KindRecord, Problem: problems[i]})
 		}
 	}
 	return nil
 }
 
-// names lists what is recorded and what is there, each once and in order.
-func (v *Inventory) names(bulk bool) []string {
-	names := v.list(bulk)
-	for name, e := range v.rec.Files {
+// fileNames lists what is recorded and what is there, each once and in order.
+func (in *Inventory) fileNames(bulk bool) []string {
+	names := in.listFiles(bulk)
+	for name, e := range in.rec.Files {
 		if e.Bulk && !bulk {
 			continue
 		}
 		name = strings.TrimPrefix(name, SpareDir+"/")
-		if k := v.kindOf(name); k != nil && (bulk || !k.Bulk) {
+		if k := in.kindOf(name); k != nil && (bulk || !k.Bulk) {
 			names = append(names, name)
 		}
 	}
-	for _, k := range v.cfg.Kinds {
+	for _, k := range in.cfg.Kinds {
 		if k.Essential {
 			names = append(names, k.Patterns...)
 		}
 	}
 	slices.Sort(names)
-	return v.watched(slices.Compact(names))
+	return in.limitWatched(slices.Compact(names))
 }
 
-// watched leaves out, and forgets, the files beyond their Kind's Most.
-func (v *Inventory) watched(names []string) []string {
+// limitWatched leaves out, and forgets, the files beyond their Kind's MaxFiles.
+func (in *Inventory) limitWatched(names []string) []string {
 	counts := map[*Kind]int{}
 	for i, name := range slices.Backward(names) {
-		if k := v.kindOf(name); k.Most > 0 {
-			if counts[k]++; counts[k] > k.Most {
-				delete(v.rec.Files, name)
+		if k := in.kindOf(name); k.MaxFiles > 0 {
+			if counts[k]++; counts[k] > k.MaxFiles {
+				delete(in.rec.Files, name)
 				names[i] = ""
 			}
 		}
@@ -177,54 +177,54 @@ func (v *Inventory) watched(names []string) []string {
 }
 
 // Trust says that the node's keys have been read from this directory: from now on files are copied to spare/, and Close records them.
-func (v *Inventory) Trust() { v.trusted = true }
+func (in *Inventory) Trust() { in.trusted = true }
 
 // Begin records the directory as the opened node has left it, and that it runs.
-func (v *Inventory) Begin() {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	maps.DeleteFunc(v.rec.Files, func(name string, _ entry) bool { // opening may have tidied them
-		k := v.kindOf(strings.TrimPrefix(name, SpareDir+"/"))
+func (in *Inventory) Begin() {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { // opening may have tidied them
+		k := in.kindOf(strings.TrimPrefix(name, SpareDir+"/"))
 		if k == nil || k.Bulk || k.Form == Copied {
 			return k == nil
 		}
-		_, err := os.Stat(v.path(name))
+		_, err := os.Stat(in.path(name))
 		return errors.Is(err, os.ErrNotExist)
 	})
-	v.rec.Token, v.rec.PID, v.rec.Starts = "", os.Getpid(), v.cfg.Starts()
-	if v.rec.Number == 0 {
-		v.save()
+	in.rec.Token, in.rec.PID, in.rec.Starts = "", os.Getpid(), in.cfg.Starts()
+	if in.rec.Number == 0 {
+		in.save()
 	}
-	v.look(context.Background(), false, startBytes)
-	v.saved = time.Now()
-	v.save()
+	in.lookLocked(context.Background(), false, startReadBytes)
+	in.saved = time.Now()
+	in.save()
 }
 
 // Look compares the directory of the running node with the record, and records what has changed. bulk includes the Bulk files.
-func (v *Inventory) Look(ctx context.Context, bulk bool) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	v.look(ctx, bulk, lookBytes)
-	v.expire()
-	if v.urgent || v.pending && (len(v.rec.Files) < smallRecord || time.Since(v.saved) >= saveEvery) {
-		v.saved = time.Now()
-		v.save()
+func (in *Inventory) Look(ctx context.Context, bulk bool) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.lookLocked(ctx, bulk, scanReadBytes)
+	in.expireLosses()
+	if in.urgent || in.pending && (len(in.rec.Files) < smallRecordFiles || time.Since(in.saved) >= bulkSaveInterval) {
+		in.saved = time.Now()
+		in.save()
 	}
 }
 
-func (v *Inventory) look(ctx context.Context, bulk bool, left int64) {
-	for _, name := range v.names(bulk) {
+func (in *Inventory) lookLocked(ctx context.Context, bulk bool, budget int64) {
+	for _, name := range in.fileNames(bulk) {
 		if ctx.Err() != nil {
 			return
 		}
 		var err error
-		if k := v.kindOf(name); k.Form == Copied {
-			err = v.mirror(name, k, running)
-		} else if f := v.visit(ctx, name, k, running, &left); f.problem != "" {
-			err = v.settle(f)
+		if k := in.kindOf(name); k.Form == Copied {
+			err = in.syncSpare(name, k, running)
+		} else if f := in.checkFile(ctx, name, k, running, &budget); f.problem != "" {
+			err = in.handleDamage(f)
 		}
-		if err != nil && !v.unsaved {
-			v.cfg.Logger.Debug("a file of the data directory could not be looked after", "file", name, "error", err)
+		if err != nil && !in.unsaved {
+			in.cfg.Logger.Debug("a file of the data directory could not be looked after", "file", name, "error", err)
 		}
 	}
 }
@@ -232,43 +232,43 @@ func (v *Inventory) look(ctx context.Context, bulk bool, left int64) {
 const tokenPrefix = "stopped "
 
 // Close records the files, which everybody else has closed, and releases the lock.
-func (v *Inventory) Close() error {
-	v.mu.Lock()
-	defer v.mu.Unlock()
+func (in *Inventory) Close() error {
+	in.mu.Lock()
+	defer in.mu.Unlock()
 	token := ""
-	if v.trusted {
-		if v.rec.Number == 0 {
-			v.save()
+	if in.trusted {
+		if in.rec.Number == 0 {
+			in.save()
 		}
-		v.look(context.Background(), true, stopBytes)
-		v.sumAll()
-		v.rec.Token = tokenPrefix + rand.Text()
-		if v.save() {
-			token = v.rec.Token
+		in.lookLocked(context.Background(), true, stopReadBytes)
+		in.checksumAll()
+		in.rec.Token = tokenPrefix + rand.Text()
+		if in.save() {
+			token = in.rec.Token
 		}
-	} else if v.since == stopped && !v.unsaved {
-		token = v.rec.Token
+	} else if in.since == stopped && !in.unsaved {
+		token = in.rec.Token
 	}
-	if err := v.unlock(); err != nil || token == "" {
+	if err := in.unlock(); err != nil || token == "" {
 		return err
 	}
-	if err := os.WriteFile(v.path(lockFile), fmt.Appendln(nil, token), 0o600); err != nil {
-		v.cfg.Logger.Warn("the orderly stop could not be noted: the next start checks the files less strictly", "error", err)
+	if err := os.WriteFile(in.path(lockFile), fmt.Appendln(nil, token), 0o600); err != nil {
+		in.cfg.Logger.Warn("the orderly stop could not be noted: the next start checks the files less strictly", "error", err)
 	}
 	return nil
 }
 
 // Remove deletes a file whose loss would be reported, by its full path.
-func (v *Inventory) Remove(path string) error {
-	if v == nil {
+func (in *Inventory) Remove(path string) error {
+	if in == nil {
 		return durable.Remove(path)
 	}
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if name, err := filepath.Rel(v.cfg.Dir, path); err == nil {
-		if _, known := v.rec.Files[filepath.ToSlash(name)]; known {
-			delete(v.rec.Files, filepath.ToSlash(name))
-			v.save()
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if name, err := filepath.Rel(in.cfg.Dir, path); err == nil {
+		if _, known := in.rec.Files[filepath.ToSlash(name)]; known {
+			delete(in.rec.Files, filepath.ToSlash(name))
+			in.save()
 		}
 	}
 	return durable.Remove(path)

@@ -46,35 +46,35 @@ type Kind struct {
 	Name     string
 	Patterns []string // of path.Match
 	Form     Form
-	Most     int // only so many are watched, the last by name; 0: all
+	MaxFiles int // only so many are watched, the last by name; 0: all
 
-	Permanent bool // no release removes it, except through Inventory.Remove
-	Queue     bool // removed in the order of the names
-	Bulk      bool // many or busy: looked at once a minute
-	Essential bool // the node cannot start without it
-	Harmless  bool // nothing is lost with it
-	Open      bool // the running node uses it: it is put aside at the next start
-	Stays     bool // its owner saves what can be read: it stays, and damaged/ gets a second name for it
-	Unlocked  bool // also written while the node is stopped
-	Edited    bool // by people: only Restore puts it back
-	Parsed    bool // Valid notices every cut; of a Database: its owner puts aside one that cannot be read
+	Permanent       bool // no release removes it, except through Inventory.Remove
+	Queue           bool // removed in the order of the names
+	Bulk            bool // many or busy: looked at once a minute
+	Essential       bool // the node cannot start without it
+	Harmless        bool // nothing is lost with it
+	Open            bool // the running node uses it: it is put aside at the next start
+	KeepInPlace     bool // its owner saves what can be read: it stays, and damaged/ gets a second name for it
+	WrittenUnlocked bool // also written while the node is stopped
+	UserEdited      bool // by people: only Restore puts it back
+	Parsed          bool // Valid notices every cut; of a Database: its owner puts aside one that cannot be read
 
-	Valid   func([]byte) bool                 // optional
-	Expired func(name string) bool            // a Folder may be gone by now
-	Aside   func(name string) (string, error) // optional: takes the place of moving it to damaged/, and is also called for a deleted file
+	Valid     func([]byte) bool                 // optional
+	Expired   func(name string) bool            // a Folder may be gone by now
+	MoveAside func(name string) (string, error) // optional: takes the place of moving it to damaged/, and is also called for a deleted file
 }
 
-// valid judges the content of a Copied file. Without Valid that is text or encrypted.
-func (k *Kind) valid(b []byte) bool {
+// isValid judges the content of a Copied file. Without Valid that is text or encrypted.
+func (k *Kind) isValid(b []byte) bool {
 	if k.Valid != nil {
 		return k.Valid(b)
 	}
 	return len(b) > 0 && !bytes.Contains(b, make([]byte, 16))
 }
 
-// Scratch tells the files that are not watched: locks, unfinished writes, reserved space, what was put aside, and the redo file, which no
+// IsScratch tells the files that are not watched: locks, unfinished writes, reserved space, what was put aside, and the redo file, which no
 // orderly stop leaves behind.
-func Scratch(name string) bool {
+func IsScratch(name string) bool {
 	for part := range strings.SplitSeq(name, "/") {
 		switch ext := path.Ext(part); {
 		case part == lockFile, part == asideDir, part == "quarantine", part == "reserve", strings.HasPrefix(part, "."),
@@ -86,30 +86,30 @@ func Scratch(name string) bool {
 }
 
 // kindOf returns nil for a file of no Kind.
-func (v *Inventory) kindOf(name string) *Kind {
-	for i := range v.cfg.Kinds {
-		for _, pattern := range v.cfg.Kinds[i].Patterns {
+func (in *Inventory) kindOf(name string) *Kind {
+	for i := range in.cfg.Kinds {
+		for _, pattern := range in.cfg.Kinds[i].Patterns {
 			if ok, _ := path.Match(pattern, name); ok { // the patterns are constants
-				return &v.cfg.Kinds[i]
+				return &in.cfg.Kinds[i]
 			}
 		}
 	}
 	return nil
 }
 
-// list names the files that are there. It reads no folder that holds none of a Kind.
-func (v *Inventory) list(bulk bool) (names []string) {
-	for _, k := range v.cfg.Kinds {
+// listFiles names the files that are there. It reads no folder that holds none of a Kind.
+func (in *Inventory) listFiles(bulk bool) (names []string) {
+	for _, k := range in.cfg.Kinds {
 		if k.Bulk && !bulk {
 			continue
 		}
 		for _, pattern := range k.Patterns {
-			found, _ := fs.Glob(os.DirFS(v.cfg.Dir), pattern) // the patterns are constants
-			if k.Most > 0 {
-				found = found[max(len(found)-k.Most, 0):]
+			found, _ := fs.Glob(os.DirFS(in.cfg.Dir), pattern) // the patterns are constants
+			if k.MaxFiles > 0 {
+				found = found[max(len(found)-k.MaxFiles, 0):]
 			}
 			for _, name := range found {
-				if !Scratch(name) {
+				if !IsScratch(name) {
 					names = append(names, name)
 				}
 			}

@@ -9,7 +9,7 @@ import (
 
 func TestOnlyTheLastFilesOfALargeKindAreWatched(t *testing.T) {
 	v := &Inventory{
-		cfg: Config{Dir: t.TempDir(), Kinds: []Kind{{Patterns: []string{"*.many"}, Most: 2, Bulk: true}, {Patterns: []string{"*.few"}}}},
+		cfg: Config{Dir: t.TempDir(), Kinds: []Kind{{Patterns: []string{"*.many"}, MaxFiles: 2, Bulk: true}, {Patterns: []string{"*.few"}}}},
 		rec: &record{Files: map[string]entry{"1.many": {Bulk: true}}},
 	}
 	for _, name := range []string{"0.few", "1.many", "2.many", "3.many", "4.many"} {
@@ -17,7 +17,7 @@ func TestOnlyTheLastFilesOfALargeKindAreWatched(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := v.names(true); !slices.Equal(got, []string{"0.few", "3.many", "4.many"}) || len(v.rec.Files) != 0 {
+	if got := v.fileNames(true); !slices.Equal(got, []string{"0.few", "3.many", "4.many"}) || len(v.rec.Files) != 0 {
 		t.Errorf("watched %q, recorded %v", got, v.rec.Files)
 	}
 }

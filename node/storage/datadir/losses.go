@@ -30,9 +30,9 @@ const (
 )
 
 const (
-	lossesMax    = 100 // of one kind; further ones are counted
-	asideMax     = 64
-	keepRefilled = 7 * 24 * time.Hour
+	lossesMax         = 100 // of one kind; further ones are counted
+	asideMax          = 64
+	refilledRetention = 7 * 24 * time.Hour
 )
 
 // Loss is one damaged file. It is kept until somebody acknowledges it, or for a week after it was refilled.
@@ -48,41 +48,41 @@ type Loss struct {
 }
 
 // Losses lists them, the oldest first. It never waits for the disk, and the caller must not change the list.
-func (v *Inventory) Losses() []Loss {
-	if v == nil || v.losses.Load() == nil {
+func (in *Inventory) Losses() []Loss {
+	if in == nil || in.losses.Load() == nil {
 		return nil
 	}
-	return *v.losses.Load()
+	return *in.losses.Load()
 }
 
-func (v *Inventory) publish() { v.losses.Store(new(slices.Clone(v.rec.Losses))) }
+func (in *Inventory) publishLosses() { in.losses.Store(new(slices.Clone(in.rec.Losses))) }
 
-// note adds a loss, in place of an earlier one of its file. mu is held.
-func (v *Inventory) note(l Loss) {
-	l.Found, v.urgent = time.Now(), true
-	v.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File, "problem", l.Problem, "aside", l.Aside, "refilled", !l.Refilled.IsZero())
+// recordLoss adds a loss, in place of an earlier one of its file. mu is held.
+func (in *Inventory) recordLoss(l Loss) {
+	l.Found, in.urgent = time.Now(), true
+	in.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File, "problem", l.Problem, "aside", l.Aside, "refilled", !l.Refilled.IsZero())
 	same := func(o Loss) bool { return o.File == l.File }
-	if i := slices.IndexFunc(v.rec.Losses, same); i >= 0 {
-		if l.More = v.rec.Losses[i].More; l.Kind == KindIntact && v.rec.Losses[i].Refilled.IsZero() {
+	if i := slices.IndexFunc(in.rec.Losses, same); i >= 0 {
+		if l.More = in.rec.Losses[i].More; l.Kind == KindIntact && in.rec.Losses[i].Refilled.IsZero() {
 			return // the earlier one is worse
 		}
 	}
-	v.rec.Losses = slices.DeleteFunc(v.rec.Losses, same)
+	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, same)
 	count, last := 0, 0
-	for i, o := range v.rec.Losses {
+	for i, o := range in.rec.Losses {
 		if o.Kind == l.Kind {
 			count, last = count+1, i
 		}
 	}
 	if count < lossesMax {
-		v.rec.Losses = append(v.rec.Losses, l)
-	} else if v.rec.Losses[last].More++; l.Refilled.IsZero() {
-		v.rec.Losses[last].Refilled = time.Time{}
+		in.rec.Losses = append(in.rec.Losses, l)
+	} else if in.rec.Losses[last].More++; l.Refilled.IsZero() {
+		in.rec.Losses[last].Refilled = time.Time{}
 	}
 }
 
-// settle puts a damaged file aside as its Kind wants, and notes the loss. mu is held.
-func (v *Inventory) settle(f finding) (err error) {
+// handleDamage puts a damaged file aside as its Kind wants, and notes the loss. mu is held.
+func (in *Inventory) handleDamage(f finding) (err error) {
 	k := f.kind
 	l := Loss{File: f.name, Kind: k.Name, Problem: f.problem}
 	switch {
@@ -90,26 +90,26 @@ func (v *Inventory) settle(f finding) (err error) {
 		l.Kind = KindIntact
 	case f.period == running && k.Open:
 		l.Restart = true
-		e := v.rec.Files[f.name]
+		e := in.rec.Files[f.name]
 		if e.Bad = f.problem; f.problem != Deleted {
-			v.rec.Files[f.name] = e
+			in.rec.Files[f.name] = e
 		}
-	case k.Aside != nil:
-		if l.Aside, err = k.Aside(f.name); l.Aside != "" {
-			l.Aside, _ = filepath.Rel(v.cfg.Dir, l.Aside) // it lies below
+	case k.MoveAside != nil:
+		if l.Aside, err = k.MoveAside(f.name); l.Aside != "" {
+			l.Aside, _ = filepath.Rel(in.cfg.Dir, l.Aside) // it lies below
 		}
 		dir := filepath.Dir(f.name) + "/"
-		maps.DeleteFunc(v.rec.Files, func(name string, _ entry) bool { return strings.HasPrefix(name, dir) && !v.exists(name) })
-	case f.stays && k.Form == Database: // a second name would change with it
+		maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { return strings.HasPrefix(name, dir) && !in.exists(name) })
+	case f.keepInPlace && k.Form == Database: // a second name would change with it
 	default:
-		if l.Aside, err = putAside(v.cfg.Dir, f.name, f.stays); !f.stays {
-			delete(v.rec.Files, f.name)
+		if l.Aside, err = putAside(in.cfg.Dir, f.name, f.keepInPlace); !f.keepInPlace {
+			delete(in.rec.Files, f.name)
 		}
 	}
 	if err == nil && !l.Restart && (k.Harmless || f.intact) {
 		l.Refilled = time.Now()
 	}
-	v.note(l)
+	in.recordLoss(l)
 	return err
 }
 
@@ -122,7 +122,7 @@ func putAside(dir, name string, link bool) (string, error) {
 	aside := asideDir + "/" + time.Now().UTC().Format("20060102T150405.000-") + strings.ReplaceAll(name, "/", "_")
 	err := errors.Join(durable.EnsureDir(folder, 0o700), durable.Remove(filepath.Join(dir, aside)))
 	if all, _ := os.ReadDir(folder); len(all) >= asideMax { // by time; what cannot be removed stays
-		if i := slices.IndexFunc(all, func(e os.DirEntry) bool { return !Scratch(e.Name()) }); i >= 0 {
+		if i := slices.IndexFunc(all, func(e os.DirEntry) bool { return !IsScratch(e.Name()) }); i >= 0 {
 			_ = os.Remove(filepath.Join(folder, all[i].Name()))
 		}
 	}
@@ -142,82 +142,82 @@ func putAside(dir, name string, link bool) (string, error) {
 }
 
 // Report notes damage that the owner of a file or folder has found and put aside itself.
-func (v *Inventory) Report(l Loss) {
-	if v == nil {
+func (in *Inventory) Report(l Loss) {
+	if in == nil {
 		return
 	}
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	maps.DeleteFunc(v.rec.Files, func(name string, _ entry) bool { return name == l.File || strings.HasPrefix(name, l.File+"/") })
-	if rel, err := filepath.Rel(v.cfg.Dir, l.Aside); err == nil && strings.HasPrefix(l.Aside, v.cfg.Dir) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { return name == l.File || strings.HasPrefix(name, l.File+"/") })
+	if rel, err := filepath.Rel(in.cfg.Dir, l.Aside); err == nil && strings.HasPrefix(l.Aside, in.cfg.Dir) {
 		l.Aside = rel
 	}
-	v.note(l)
-	v.save()
+	in.recordLoss(l)
+	in.save()
 }
 
 // PutAside moves a file of a known Kind away that its owner cannot read, and notes the loss.
-func (v *Inventory) PutAside(name string) error {
-	if v == nil {
+func (in *Inventory) PutAside(name string) error {
+	if in == nil {
 		return nil
 	}
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	defer v.save()
-	return v.settle(finding{name: name, problem: Unreadable, kind: v.kindOf(name)})
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	defer in.save()
+	return in.handleDamage(finding{name: name, problem: Unreadable, kind: in.kindOf(name)})
 }
 
-// restarted notes that a file need not wait for a restart any more. mu is held.
-func (v *Inventory) restarted(name string) {
-	for i, l := range v.rec.Losses {
+// clearRestart notes that a file need not wait for a restart any more. mu is held.
+func (in *Inventory) clearRestart(name string) {
+	for i, l := range in.rec.Losses {
 		if l.File == name {
-			v.rec.Losses[i].Restart, v.urgent = false, true
+			in.rec.Losses[i].Restart, in.urgent = false, true
 		}
 	}
 }
 
-// Refilled notes that what was lost is back.
-func (v *Inventory) Refilled(l Loss) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if i := slices.Index(v.rec.Losses, l); i >= 0 {
-		v.cfg.Logger.Info("a damaged file has been refilled", "file", l.File)
-		v.rec.Losses[i].Refilled = time.Now()
-		v.save()
+// MarkRefilled notes that what was lost is back.
+func (in *Inventory) MarkRefilled(l Loss) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if i := slices.Index(in.rec.Losses, l); i >= 0 {
+		in.cfg.Logger.Info("a damaged file has been refilled", "file", l.File)
+		in.rec.Losses[i].Refilled = time.Now()
+		in.save()
 	}
 }
 
-func (v *Inventory) expire() {
-	count := len(v.rec.Losses)
-	v.rec.Losses = slices.DeleteFunc(v.rec.Losses, func(l Loss) bool { return !l.Refilled.IsZero() && time.Since(l.Refilled) > keepRefilled })
-	v.urgent = v.urgent || len(v.rec.Losses) < count
+func (in *Inventory) expireLosses() {
+	count := len(in.rec.Losses)
+	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, func(l Loss) bool { return !l.Refilled.IsZero() && time.Since(l.Refilled) > refilledRetention })
+	in.urgent = in.urgent || len(in.rec.Losses) < count
 }
 
 // ErrUnknown says that no loss of a file is reported.
 var ErrUnknown = errors.New("no loss is reported for it")
 
 // Acknowledge removes the losses of the named files from the list, without names all, and returns them. After an error nothing has changed.
-func (v *Inventory) Acknowledge(files ...string) (gone []Loss, err error) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	all := v.rec.Losses
+func (in *Inventory) Acknowledge(files ...string) (removed []Loss, err error) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	all := in.rec.Losses
 	for _, name := range files {
 		if !slices.ContainsFunc(all, func(l Loss) bool { return l.File == name }) {
 			return nil, fmt.Errorf("%.200q: %w", name, ErrUnknown)
 		}
 	}
-	v.rec.Losses = nil
+	in.rec.Losses = nil
 	for _, l := range all {
 		if len(files) == 0 || slices.Contains(files, l.File) {
-			gone = append(gone, l)
+			removed = append(removed, l)
 		} else {
-			v.rec.Losses = append(v.rec.Losses, l)
+			in.rec.Losses = append(in.rec.Losses, l)
 		}
 	}
-	if !v.save() {
-		v.rec.Losses = all
-		v.publish()
+	if !in.save() {
+		in.rec.Losses = all
+		in.publishLosses()
 		return nil, errors.New("the inventory cannot be written: is the disk full?")
 	}
-	return gone, nil
+	return removed, nil
 }

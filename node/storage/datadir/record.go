@@ -50,7 +50,7 @@ func entryOf(info fs.FileInfo) entry {
 	return entry{Size: info.Size(), Time: info.ModTime().UnixNano()}
 }
 
-func (e entry) same(o entry) bool { return e.Size == o.Size && e.Time == o.Time }
+func (e entry) sameSizeAndTime(o entry) bool { return e.Size == o.Size && e.Time == o.Time }
 
 func recordFiles() [2]string { return [2]string{RecordFile, SpareDir + "/" + RecordFile} }
 
@@ -77,37 +77,37 @@ func readRecord(dir string) (newest *record, problems [2]string) {
 }
 
 // save writes both copies, and tells whether one is on disk. A failure is logged and tried again: a node must run on a full disk too. mu is held.
-func (v *Inventory) save() bool {
-	v.publish()
-	v.rec.Number++
-	text, err := json.Marshal(v.rec)
+func (in *Inventory) save() bool {
+	in.publishLosses()
+	in.rec.Number++
+	text, err := json.Marshal(in.rec)
 	written := 0
 	if err == nil {
 		text = append(fmt.Appendf(nil, "%08x\n", crc32.ChecksumIEEE(text)), text...)
 		for _, name := range recordFiles() {
-			if err = v.write(name, text); err != nil {
+			if err = in.write(name, text); err != nil {
 				break
 			}
 			written++
 		}
 	}
-	if err != nil && !v.unsaved {
-		v.cfg.Logger.Warn("the inventory of the data directory could not be written", "error", err)
+	if err != nil && !in.unsaved {
+		in.cfg.Logger.Warn("the inventory of the data directory could not be written", "error", err)
 	}
-	v.unsaved, v.urgent, v.pending = err != nil, err != nil, err != nil
-	if err == nil && !v.rec.Twice {
-		v.rec.Twice, v.urgent = true, true
+	in.unsaved, in.urgent, in.pending = err != nil, err != nil, err != nil
+	if err == nil && !in.rec.Twice {
+		in.rec.Twice, in.urgent = true, true
 	}
 	return written > 0
 }
 
-func (v *Inventory) path(name string) string {
-	return filepath.Join(v.cfg.Dir, filepath.FromSlash(name))
+func (in *Inventory) path(name string) string {
+	return filepath.Join(in.cfg.Dir, filepath.FromSlash(name))
 }
 
-func (v *Inventory) write(name string, b []byte) error {
-	if err := durable.EnsureDir(filepath.Dir(v.path(name)), 0o700); err != nil {
+func (in *Inventory) write(name string, b []byte) error {
+	if err := durable.EnsureDir(filepath.Dir(in.path(name)), 0o700); err != nil {
 		return err
 	}
-	return durable.WriteFile(v.path(name), b, 0o600)
+	return durable.WriteFile(in.path(name), b, 0o600)
 }

@@ -23,28 +23,28 @@ func (e *FatalError) Error() string {
 	return fmt.Sprintf("%s is %s, and %s/ has no good copy of it", e.Path, e.Problem, SpareDir)
 }
 
-// ruined tells whether b is whole with its end cut off or some bytes zeroed.
-func ruined(b, whole []byte) bool {
-	if len(b) > len(whole) || bytes.Equal(b, whole) {
+// isTruncatedOrZeroed tells whether b is whole with its end cut off or some bytes zeroed.
+func isTruncatedOrZeroed(b, original []byte) bool {
+	if len(b) > len(original) || bytes.Equal(b, original) {
 		return false
 	}
 	for i, c := range b {
-		if c != 0 && c != whole[i] {
+		if c != 0 && c != original[i] {
 			return false
 		}
 	}
 	return true
 }
 
-// spoilt tells whether b is damaged, given an earlier content if there is one. A person may remove the last lines of a file, but hardly half of one.
-func (k *Kind) spoilt(b, earlier []byte) bool {
-	if !k.valid(b) {
+// isDamaged tells whether b is damaged, given an earlier content if there is one. A person may remove the last lines of a file, but hardly half of one.
+func (k *Kind) isDamaged(b, earlier []byte) bool {
+	if !k.isValid(b) {
 		return true
 	}
-	if k.Parsed || !ruined(b, earlier) {
+	if k.Parsed || !isTruncatedOrZeroed(b, earlier) {
 		return false
 	}
-	return !k.Edited || !bytes.HasPrefix(earlier, b) || !bytes.HasSuffix(b, []byte("\n")) && !bytes.ContainsAny(earlier[len(b):][:1], "\r\n")
+	return !k.UserEdited || !bytes.HasPrefix(earlier, b) || !bytes.HasSuffix(b, []byte("\n")) && !bytes.ContainsAny(earlier[len(b):][:1], "\r\n")
 }
 
 func problemOf(b, earlier []byte, err error) string {
@@ -57,114 +57,114 @@ func problemOf(b, earlier []byte, err error) string {
 	return Changed
 }
 
-// untouched tells whether a file has the size and time of its entry.
-func (v *Inventory) untouched(name string) bool {
-	info, err := os.Stat(v.path(name))
-	return err == nil && entryOf(info).same(v.rec.Files[name]) && time.Since(info.ModTime()).Abs() > time.Second // or it may have been written twice in one tick
+// isUnmodified tells whether a file has the size and time of its entry.
+func (in *Inventory) isUnmodified(name string) bool {
+	info, err := os.Stat(in.path(name))
+	return err == nil && entryOf(info).sameSizeAndTime(in.rec.Files[name]) && time.Since(info.ModTime()).Abs() > time.Second // or it may have been written twice in one tick
 }
 
-// mirror repairs a Copied file from its second copy, or the copy from it. mu is held.
-func (v *Inventory) mirror(name string, k *Kind, p period) error {
-	second := SpareDir + "/" + name
-	if p == running && v.untouched(name) && v.untouched(second) {
+// syncSpare repairs a Copied file from its second copy, or the copy from it. mu is held.
+func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
+	spareName := SpareDir + "/" + name
+	if p == running && in.isUnmodified(name) && in.isUnmodified(spareName) {
 		return nil
 	}
-	if info, err := os.Lstat(v.path(name)); err == nil && !info.Mode().IsRegular() { // a link: it lies elsewhere
+	if info, err := os.Lstat(in.path(name)); err == nil && !info.Mode().IsRegular() { // a link: it lies elsewhere
 		return nil
 	}
-	own, ownErr := os.ReadFile(v.path(name))
-	spare, spareErr := os.ReadFile(v.path(second))
+	own, ownErr := os.ReadFile(in.path(name))
+	spare, spareErr := os.ReadFile(in.path(spareName))
 	if ownErr != nil && !errors.Is(ownErr, fs.ErrNotExist) || spareErr != nil && !errors.Is(spareErr, fs.ErrNotExist) {
 		return nil // its owner says why it cannot be read
 	}
-	_, known := v.rec.Files[name]
-	was, copied := v.rec.Files[second]
+	_, known := in.rec.Files[name]
+	was, copied := in.rec.Files[spareName]
 	differs := copied && crc32.ChecksumIEEE(spare) != was.Sum
-	good := spareErr == nil && k.valid(spare) && (!differs || p != stopped && !k.spoilt(spare, own))
+	good := spareErr == nil && k.isValid(spare) && (!differs || p != stopped && !k.isDamaged(spare, own))
 	if !good && (copied || spareErr == nil) {
-		loss := Loss{File: second, Kind: KindCopy, Problem: problemOf(spare, own, spareErr), Refilled: time.Now()}
-		loss.Aside, _ = putAside(v.cfg.Dir, second, false) // else it is overwritten
-		delete(v.rec.Files, second)
-		v.note(loss)
+		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, own, spareErr), Refilled: time.Now()}
+		loss.Aside, _ = putAside(in.cfg.Dir, spareName, false) // else it is overwritten
+		delete(in.rec.Files, spareName)
+		in.recordLoss(loss)
 	}
 	if !good {
 		spare = nil
 	}
 	switch {
-	case ownErr == nil && !k.spoilt(own, spare):
-		return v.copy(name, k, own, !good || !bytes.Equal(own, spare))
-	case k.Edited:
+	case ownErr == nil && !k.isDamaged(own, spare):
+		return in.updateSpare(name, k, own, !good || !bytes.Equal(own, spare))
+	case k.UserEdited:
 		return nil
 	case ownErr != nil && (!known && !good || !k.Permanent && p != stopped):
 		if known {
-			v.changed(k)
+			in.markDirty(k)
 		}
-		delete(v.rec.Files, name)
-		delete(v.rec.Files, second)
-		return durable.Remove(v.path(second))
+		delete(in.rec.Files, name)
+		delete(in.rec.Files, spareName)
+		return durable.Remove(in.path(spareName))
 	}
-	return v.putBack(name, k, problemOf(own, spare, ownErr), spare)
+	return in.restoreFromSpare(name, k, problemOf(own, spare, ownErr), spare)
 }
 
-// putBack puts a damaged file aside, and its second copy in its place; nil if there is none.
-func (v *Inventory) putBack(name string, k *Kind, problem string, spare []byte) (err error) {
+// restoreFromSpare puts a damaged file aside, and its second copy in its place; nil if there is none.
+func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spare []byte) (err error) {
 	if spare == nil && k.Essential {
-		v.cfg.Logger.Error("a file that the node needs is lost", "file", name, "problem", problem)
-		return &FatalError{v.path(name), problem}
+		in.cfg.Logger.Error("a file that the node needs is lost", "file", name, "problem", problem)
+		return &FatalError{in.path(name), problem}
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problem}
-	if loss.Aside, err = putAside(v.cfg.Dir, name, spare != nil); err == nil && spare != nil {
-		if err = v.write(name, spare); err == nil {
+	if loss.Aside, err = putAside(in.cfg.Dir, name, spare != nil); err == nil && spare != nil {
+		if err = in.write(name, spare); err == nil {
 			loss.Refilled = time.Now()
 		}
 	}
 	if spare == nil {
-		delete(v.rec.Files, name)
+		delete(in.rec.Files, name)
 	}
-	v.note(loss)
+	in.recordLoss(loss)
 	return err
 }
 
-// copy records a sound file, and writes its second copy if that is stale.
-func (v *Inventory) copy(name string, k *Kind, b []byte, stale bool) error {
-	if !v.trusted {
+// updateSpare records a sound file, and writes its second copy if that is stale.
+func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) error {
+	if !in.trusted {
 		return nil
 	}
-	second := SpareDir + "/" + name
+	spareName := SpareDir + "/" + name
 	if stale {
-		if err := v.write(second, b); err != nil {
+		if err := in.write(spareName, b); err != nil {
 			return err
 		}
-		v.changed(k)
+		in.markDirty(k)
 	}
-	for _, name := range []string{name, second} {
-		info, err := os.Stat(v.path(name))
+	for _, name := range []string{name, spareName} {
+		info, err := os.Stat(in.path(name))
 		if err != nil {
 			return err
 		}
 		e := entryOf(info)
-		if e.Sum = crc32.ChecksumIEEE(b); e.Size != int64(len(b)) || name != second && stale {
+		if e.Sum = crc32.ChecksumIEEE(b); e.Size != int64(len(b)) || name != spareName && stale {
 			e.Time = 0 // it may have been replaced since it was read: the next look reads it again
 		}
-		v.rec.Files[name] = e
+		in.rec.Files[name] = e
 	}
 	return nil
 }
 
 // Revert puts back the one Essential file that differs from its second copy, for a caller who has found that the files are useless and the copies
 // are good. It does nothing if several differ: then the copies are out of date.
-func (v *Inventory) Revert() (done bool) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
+func (in *Inventory) Revert() (done bool) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
 	var names []string
 	var content []byte
-	for _, k := range v.cfg.Kinds {
+	for _, k := range in.cfg.Kinds {
 		for _, name := range k.Patterns {
 			if !k.Essential {
 				break
 			}
-			own, err := os.ReadFile(v.path(name))
-			if spare, fault := os.ReadFile(v.path(SpareDir + "/" + name)); err == nil && fault == nil && !bytes.Equal(own, spare) {
+			own, err := os.ReadFile(in.path(name))
+			if spare, spareErr := os.ReadFile(in.path(SpareDir + "/" + name)); err == nil && spareErr == nil && !bytes.Equal(own, spare) {
 				names, content = append(names, name), spare
 			}
 		}
@@ -172,17 +172,17 @@ func (v *Inventory) Revert() (done bool) {
 	if len(names) != 1 {
 		return false
 	}
-	defer v.save()
-	return v.putBack(names[0], v.kindOf(names[0]), Changed, content) == nil
+	defer in.save()
+	return in.restoreFromSpare(names[0], in.kindOf(names[0]), Changed, content) == nil
 }
 
 // notesFile holds the losses that were found before the directory was locked.
 const notesFile = asideDir + "/.notes"
 
-// Restore puts the second copy of an Edited file in its place if the file is damaged. It is for before the directory can be locked.
+// Restore puts the second copy of an UserEdited file in its place if the file is damaged. It is for before the directory can be locked.
 func Restore(dir string, k Kind, name string) error {
 	spare, err := os.ReadFile(filepath.Join(dir, SpareDir, name))
-	if err != nil || !k.valid(spare) {
+	if err != nil || !k.isValid(spare) {
 		return nil
 	}
 	path := filepath.Join(dir, name)
@@ -190,20 +190,20 @@ func Restore(dir string, k Kind, name string) error {
 		return nil
 	}
 	own, err := os.ReadFile(path)
-	if err == nil && !k.spoilt(own, spare) || err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err == nil && !k.isDamaged(own, spare) || err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problemOf(own, spare, err), Refilled: time.Now()}
 	if loss.Aside, err = putAside(dir, name, true); err != nil {
 		return err
 	}
-	return errors.Join(durable.WriteFile(path, spare, 0o600), leaveNote(dir, loss))
+	return errors.Join(durable.WriteFile(path, spare, 0o600), appendNote(dir, loss))
 }
 
 // Discard puts a file aside before the directory can be locked. The next Inspect reports it.
 func Discard(dir, kind, name, problem string) error {
 	aside, err := putAside(dir, name, false)
-	return errors.Join(err, leaveNote(dir, Loss{File: name, Kind: kind, Problem: problem, Aside: aside}))
+	return errors.Join(err, appendNote(dir, Loss{File: name, Kind: kind, Problem: problem, Aside: aside}))
 }
 
 // Verify compares an Immutable file with the record, before the directory can be locked. It returns the problem; "" if none is known.
@@ -220,10 +220,10 @@ func Verify(dir, name string) string {
 	switch {
 	case now.Size < was.Size:
 		return Cut
-	case now.same(was):
+	case now.sameSizeAndTime(was):
 		return was.Bad
 	case now.Size == was.Size && was.Summed:
-		if got, err := sumOf(context.Background(), filepath.Join(dir, name), now, false); err == nil && got.Sum != was.Sum {
+		if got, err := checksumFile(context.Background(), filepath.Join(dir, name), now, false); err == nil && got.Sum != was.Sum {
 			return Changed
 		}
 	}
@@ -237,7 +237,7 @@ func readNotes(dir string) (list []Loss) {
 	return list
 }
 
-func leaveNote(dir string, l Loss) error {
+func appendNote(dir string, l Loss) error {
 	b, err := json.Marshal(append(readNotes(dir), l))
 	if err := errors.Join(err, durable.EnsureDir(filepath.Join(dir, asideDir), 0o700)); err != nil {
 		return err
@@ -245,13 +245,13 @@ func leaveNote(dir string, l Loss) error {
 	return durable.WriteFile(filepath.Join(dir, notesFile), b, 0o600)
 }
 
-func (v *Inventory) takeNotes() {
-	list := readNotes(v.cfg.Dir)
+func (in *Inventory) importNotes() {
+	list := readNotes(in.cfg.Dir)
 	for _, l := range list {
-		delete(v.rec.Files, l.File)
-		v.note(l)
+		delete(in.rec.Files, l.File)
+		in.recordLoss(l)
 	}
-	if len(list) > 0 && v.save() {
-		_ = durable.Remove(v.path(notesFile)) // else they are reported again
+	if len(list) > 0 && in.save() {
+		_ = durable.Remove(in.path(notesFile)) // else they are reported again
 	}
 }
