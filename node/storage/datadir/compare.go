@@ -16,16 +16,16 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// finding is what is wrong with one file; problem "" if nothing is.
+// finding is the result of checking one file. problem is "" if the file is undamaged.
 type finding struct {
 	name, problem string
 	kind          *Kind
 	period        period
-	keepInPlace   bool // what is left of it is of use
-	intact        bool // the damage has hit no data
+	keepInPlace   bool // the rest of the file is still useful
+	intact        bool // the damage affected no data
 }
 
-// comparison is one file with its entry, before and now.
+// comparison holds the recorded and the current entry of one file.
 type comparison struct {
 	finding
 	v        *Inventory
@@ -34,7 +34,7 @@ type comparison struct {
 	budget   *int64 // bytes that may still be read
 }
 
-// checkFile compares a file with its entry, and brings that up to date. mu is held.
+// checkFile compares a file with its entry, and updates the entry. The caller must hold mu.
 func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p period, budget *int64) finding {
 	c := comparison{finding: finding{name: name, kind: k, period: p, keepInPlace: k.KeepInPlace}, v: in, budget: budget}
 	c.was, c.known = in.rec.Files[name]
@@ -42,7 +42,7 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return c.checkMissing()
-	case err != nil || info.IsDir() != (k.Form == Folder): // its owner says why it cannot be opened
+	case err != nil || info.IsDir() != (k.Form == Folder): // the file's owner reports why it cannot be opened
 		return c.finding
 	case k.Form != Folder:
 		c.now = entryOf(info)
@@ -63,12 +63,12 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	case k.Form == Database:
 		c.checkDatabase(ctx)
 	}
-	if c.was.Bad == Deleted && p == running { // its owner has made a new one
+	if c.was.Bad == Deleted && p == running { // its owner has created a new one
 		in.clearRestart(name)
 	}
 	c.now.Bulk, c.was.Bulk = k.Bulk, k.Bulk
 	in.rec.Files[name] = c.now
-	if !c.known || c.now != c.was && (k.Form == Immutable || k.Form == Appended) { // what else changes says nothing after a crash
+	if !c.known || c.now != c.was && (k.Form == Immutable || k.Form == Appended) { // changes to other forms prove nothing after a crash
 		in.markDirty(k)
 	}
 	return c.finding
@@ -87,7 +87,7 @@ func (c *comparison) checkMissing() finding {
 		lost = p != foreign && !k.Expired(c.name)
 	case k.Form == Appended:
 		lost = p != foreign && c.was.Size > 0
-	case k.Queue && !lost: // the older ones, which come first, would have gone before it
+	case k.Queue && !lost: // in a queue, older files would have been removed first
 		for name := range v.rec.Files {
 			if lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) && v.exists(name); lost {
 				break
@@ -109,14 +109,14 @@ func (in *Inventory) exists(name string) bool {
 	return err == nil
 }
 
-// markDamaged says that the file is damaged, and how.
+// markDamaged records the file as truncated or changed.
 func (c *comparison) markDamaged() {
 	if c.problem = Changed; c.now.Size < c.was.Size {
 		c.problem = Cut
 	}
 }
 
-// spendBudget takes the size of the file from what may be read.
+// spendBudget deducts the file's size from the read budget, and reports whether the budget sufficed.
 func (c *comparison) spendBudget() bool {
 	if c.now.Size > *c.budget {
 		return false
@@ -125,7 +125,8 @@ func (c *comparison) spendBudget() bool {
 	return true
 }
 
-// checksumDiffers reads what was summed before, if there is reason to.
+// checksumDiffers reports whether the previously checksummed part of the file has changed. It reads the file only if
+// there is a reason to and the budget allows.
 func (c *comparison) checksumDiffers(ctx context.Context) bool {
 	if !c.was.Summed || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) || !c.spendBudget() {
 		return false
@@ -150,7 +151,7 @@ func (c *comparison) checkAppended(ctx context.Context) {
 	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.checksumDiffers(ctx)) {
 		c.markDamaged()
 	} else if !c.now.Summed && c.spendBudget() {
-		c.now, _ = checksumFile(ctx, c.v.path(c.name), c.now, false) // else it stays without a sum
+		c.now, _ = checksumFile(ctx, c.v.path(c.name), c.now, false) // on error the entry has no checksum
 	}
 }
 
@@ -164,7 +165,7 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	if !due && (!modified || !hasSum) {
 		return
 	}
-	// In the background one file may exceed what is left, or a large one would never be read.
+	// In the background one file may exceed the budget, or a large file would never be read.
 	if background := c.period == running && *c.budget > 0 && ctx.Done() != nil; !c.spendBudget() {
 		if !background {
 			if hasSum && c.period == stopped { // it is read later
@@ -174,20 +175,21 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 		}
 		*c.budget = 0
 	}
-	c.v.mu.Unlock() // the spool must not wait for this
+	c.v.mu.Unlock() // the spool must not wait for this read
 	got, err := checksumFile(ctx, c.v.path(c.name), c.now, true)
 	c.v.mu.Lock()
 	if info, statErr := os.Stat(c.v.path(c.name)); err != nil || statErr != nil || !entryOf(info).sameSizeAndTime(c.now) {
 		return
 	}
-	// A file that was fetched again is encrypted anew: it has another sum, but no more zeros.
+	// A file that was fetched again is re-encrypted, so it has a different checksum but no additional runs of zeros.
 	if c.now = got; hasSum && got.Sum != c.was.Sum && (!modified || c.period == stopped || got.Zeros > c.was.Zeros) {
 		c.markDamaged()
 	}
 	c.now.Checked = time.Now().Unix()
 }
 
-// checkDatabase leaves the file of a node that has not stopped in order to its owner, which checks it while opening.
+// checkDatabase checks a bbolt file. After an unclean shutdown it only detects an emptied file, because the owner
+// checks the file when opening it.
 func (c *comparison) checkDatabase(ctx context.Context) {
 	if c.now.Size == 0 && c.was.Size > 0 {
 		c.markDamaged()
@@ -207,8 +209,8 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	case errors.Is(err, boltfile.ErrDamaged):
 		c.markDamaged()
 		c.keepInPlace = c.kind.Parsed
-	case err != nil || !c.was.Summed || found.Tx > c.was.Tx: // somebody has written it through bbolt
-	case found.Tx < c.was.Tx: // only the last write is gone
+	case err != nil || !c.was.Summed || found.Tx > c.was.Tx: // not damage, for example another program wrote it through bbolt
+	case found.Tx < c.was.Tx: // only the last write is lost
 		c.markDamaged()
 		c.keepInPlace = c.kind.MoveAside == nil
 	case found.Sum != c.was.Pages:
@@ -219,7 +221,7 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 	}
 }
 
-// checksumAll gives the files of a stopped node their sums, the Bulk ones last.
+// checksumAll computes the checksums of a stopped node's files, the Bulk ones last.
 func (in *Inventory) checksumAll() {
 	budget, names := int64(stopReadBytes), slices.Sorted(maps.Keys(in.rec.Files))
 	for _, bulk := range []bool{false, true} {
@@ -230,7 +232,7 @@ func (in *Inventory) checksumAll() {
 			}
 			if e.Summed = false; e.Size <= min(budget, startReadBytes/2) {
 				budget -= e.Size
-				e, _ = checksumFile(context.Background(), in.path(name), e, false) // else it stays without a sum
+				e, _ = checksumFile(context.Background(), in.path(name), e, false) // on error the entry has no checksum
 			}
 			if e.Summed && k.Form == Database {
 				found, err := boltfile.Check(in.path(name), boltfile.Options{})
@@ -243,7 +245,8 @@ func (in *Inventory) checksumAll() {
 	}
 }
 
-// checksumFile returns e with the sum of the file's first e.Size bytes.
+// checksumFile returns e with the checksum of the file's first e.Size bytes. If zeros is set, it also counts runs of
+// zero bytes.
 func checksumFile(ctx context.Context, path string, e entry, zeros bool) (entry, error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -19,18 +19,19 @@ import (
 	"fengsui/federation/durable"
 )
 
-// Limits of what is read for checksums, so that neither start nor stop grows with the stores. Files beyond them are compared by size, and later.
+// These limits bound the bytes read for checksums, so that startup and shutdown times do not grow with the stores.
+// Files beyond the limits are compared by size, and checksummed later.
 const (
 	startReadBytes  = 128 << 20
 	stopReadBytes   = 256 << 20
-	scanReadBytes   = 64 << 20 // a minute
+	scanReadBytes   = 64 << 20 // per minute
 	recheckInterval = 7 * 24 * time.Hour
 
-	smallRecordFiles = 2000             // files; a larger record is written for changes of Bulk files only every
-	bulkSaveInterval = 10 * time.Minute // so often
+	smallRecordFiles = 2000             // for changes to Bulk files, a record with more files than this is saved only every bulkSaveInterval
+	bulkSaveInterval = 10 * time.Minute // see smallRecordFiles
 )
 
-// period says what has happened since the record was written; see the package comment.
+// period describes the directory's history since the record was written. See the package comment.
 type period int
 
 const (
@@ -40,34 +41,35 @@ const (
 	running
 )
 
-// Config is what an Inventory needs. All is required.
+// Config configures an Inventory. All fields are required.
 type Config struct {
 	Dir        string
 	Kinds      []Kind
-	Starts     func() uint64 // how often any release has started here
-	IsReplaced func() bool   // after another program's work: the directory now holds another node, or an earlier format
+	Starts     func() uint64 // returns how often any release has started here
+	IsReplaced func() bool   // reports whether another program left a different node or an earlier format here
 	Logger     *slog.Logger
 }
 
-// Inventory is the record of one locked data directory. The methods of a nil Inventory that report or remove work without one.
+// Inventory tracks the files of one locked data directory. The methods that report or remove files also work on a nil
+// Inventory.
 type Inventory struct {
 	cfg         Config
 	unlock      func() error
-	lockContent string // what the lock file held
+	lockContent string // content of the lock file before it was locked
 	since       period
 	trusted     bool
 	losses      atomic.Pointer[[]Loss]
 
 	mu              sync.Mutex
 	rec             *record
-	urgent, pending bool // the record has changed; pending alone: in Bulk files only
+	urgent, pending bool // the record has unsaved changes; only pending is set if they are all in Bulk files
 	unsaved         bool
 	saved           time.Time
 }
 
-// Lock takes the lock of the directory, and changes nothing else.
+// Lock locks the directory and changes nothing else.
 func Lock(cfg Config) (*Inventory, error) {
-	lockContent, _ := os.ReadFile(filepath.Join(cfg.Dir, lockFile)) // without it nothing is assumed
+	lockContent, _ := os.ReadFile(filepath.Join(cfg.Dir, lockFile)) // if unreadable, nothing is assumed about the last run
 	unlock, err := durable.LockDir(cfg.Dir)
 	if err != nil {
 		return nil, err
@@ -75,8 +77,9 @@ func Lock(cfg Config) (*Inventory, error) {
 	return &Inventory{cfg: cfg, unlock: unlock, lockContent: strings.TrimSpace(string(lockContent)), rec: &record{Files: map[string]entry{}}}, nil
 }
 
-// Inspect compares the directory with the record before anything opens it. It puts damaged files aside and puts back those that have a second copy.
-// The error is a *FatalError, or says that a damaged file could not be moved.
+// Inspect compares the directory with the record, and must be called before any file is opened. It moves damaged files
+// aside and restores those that have a spare copy. The error is a *FatalError, or reports that a damaged file could not
+// be moved.
 func (in *Inventory) Inspect() error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -94,7 +97,7 @@ func (in *Inventory) Inspect() error {
 			found = append(found, f)
 		}
 	}
-	for _, f := range found { // only now: one of them may take a whole folder with it
+	for _, f := range found { // only after all checks, because handling one may move a whole folder
 		errs = append(errs, in.handleDamage(f))
 	}
 	if in.publishLosses(); in.urgent && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
@@ -102,13 +105,13 @@ func (in *Inventory) Inspect() error {
 	}
 	for _, err := range errs {
 		if err != nil {
-			return err // one line; the log has all
+			return err // the first error only; the log has all of them
 		}
 	}
 	return nil
 }
 
-// load reads the record and finds out what has happened since.
+// load reads the record and determines the period since it was written.
 func (in *Inventory) load() error {
 	rec, problems := readRecord(in.cfg.Dir)
 	if rec != nil {
@@ -127,7 +130,7 @@ func (in *Inventory) load() error {
 	for i := range in.rec.Losses {
 		in.rec.Losses[i].Restart = false
 	}
-	spares, _ := os.ReadDir(in.path(SpareDir)) // they are written after the first record
+	spares, _ := os.ReadDir(in.path(SpareDir)) // spare copies are written after the first record
 	hadRecord := strings.HasPrefix(in.lockContent, tokenPrefix) || slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !IsScratch(e.Name()) })
 	for i, name := range recordFiles() {
 		switch {
@@ -141,7 +144,7 @@ func (in *Inventory) load() error {
 	return nil
 }
 
-// fileNames lists what is recorded and what is there, each once and in order.
+// fileNames lists the recorded and the existing files, sorted and without duplicates.
 func (in *Inventory) fileNames(bulk bool) []string {
 	names := in.listFiles(bulk)
 	for name, e := range in.rec.Files {
@@ -162,7 +165,7 @@ func (in *Inventory) fileNames(bulk bool) []string {
 	return in.limitWatched(slices.Compact(names))
 }
 
-// limitWatched leaves out, and forgets, the files beyond their Kind's MaxFiles.
+// limitWatched removes the files beyond their Kind's MaxFiles from names and from the record.
 func (in *Inventory) limitWatched(names []string) []string {
 	counts := map[*Kind]int{}
 	for i, name := range slices.Backward(names) {
@@ -176,14 +179,15 @@ func (in *Inventory) limitWatched(names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
-// Trust says that the node's keys have been read from this directory: from now on files are copied to spare/, and Close records them.
+// Trust declares that the node's keys have been read from this directory. From then on files are copied to spare/, and
+// Close records them.
 func (in *Inventory) Trust() { in.trusted = true }
 
-// Begin records the directory as the opened node has left it, and that it runs.
+// Begin records the state of the directory after the node has opened it, and marks the node as running.
 func (in *Inventory) Begin() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { // opening may have tidied them
+	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { // opening the node may have removed files
 		k := in.kindOf(strings.TrimPrefix(name, SpareDir+"/"))
 		if k == nil || k.Bulk || k.Form == Copied {
 			return k == nil
@@ -200,7 +204,8 @@ func (in *Inventory) Begin() {
 	in.save()
 }
 
-// Look compares the directory of the running node with the record, and records what has changed. bulk includes the Bulk files.
+// Look compares the directory of the running node with the record, and records any changes. If bulk is set, it includes
+// the Bulk files.
 func (in *Inventory) Look(ctx context.Context, bulk bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -231,7 +236,7 @@ func (in *Inventory) lookLocked(ctx context.Context, bulk bool, budget int64) {
 
 const tokenPrefix = "stopped "
 
-// Close records the files, which everybody else has closed, and releases the lock.
+// Close records the files and releases the lock. All other users must have closed their files.
 func (in *Inventory) Close() error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -258,7 +263,7 @@ func (in *Inventory) Close() error {
 	return nil
 }
 
-// Remove deletes a file whose loss would be reported, by its full path.
+// Remove deletes a tracked file without reporting it as lost. path is the file's full path.
 func (in *Inventory) Remove(path string) error {
 	if in == nil {
 		return durable.Remove(path)

@@ -1,23 +1,28 @@
-// Package datadir knows which files a node's data directory should hold, notices damage to them, and keeps the list of losses.
+// Package datadir tracks the files that a node's data directory should hold, detects damage to them, and maintains a
+// list of losses.
 //
-// The inventory records size and checksum of every file of a known Kind. How strictly it is compared depends on what has happened since:
+// The inventory records the size and checksum of every file of a known Kind. How strictly files are compared depends on
+// the period since the record was written:
 //
-//	stopped   this release stopped in order and nobody has locked the directory since: every difference is damage
+//	stopped   this release shut down cleanly and the directory was not locked since: every difference is damage
 //	crashed   this release was killed: files may have changed, and those that expire may be gone
-//	foreign   another program has worked here (an earlier release, a recovery), or nothing is known: only what no program does is damage
-//	running   as crashed, but open files are left in place until the next start
+//	foreign   another program ran here (an earlier release, a recovery), or nothing is known: only changes that no program makes are damage
+//	running   like crashed, but open files are left in place until the next start
 //
-// The lock file tells these apart. Every release empties it when it takes the lock, a crash leaves the process id in it, and Close leaves a token.
+// The lock file distinguishes these cases. Every release empties it when taking the lock, a crash leaves the process id
+// in it, and Close leaves a token.
 //
 // On disk:
 //
-//	inventory   the record, behind a line with its checksum
-//	spare/      a second copy of it, and of the small files that nothing else could replace
-//	damaged/    what was put aside, the newest 64 files
+//	inventory   the record, preceded by a line with its checksum
+//	spare/      a second copy of the record, and of small files that are irreplaceable
+//	damaged/    the newest 64 files that were moved aside
 //
-// What it does not do: it refills nothing but from spare/, and ignores files of no Kind, which are the operator's.
+// The package restores files only from spare/. It ignores files of no Kind, which belong to the operator.
 //
-// Concurrency: Inspect, Trust, Begin, Look and Close belong to one goroutine at a time; the other methods are safe for concurrent use.
+// # Concurrency
+//
+// Inspect, Trust, Begin, Look and Close must not be called concurrently. The other methods are safe for concurrent use.
 package datadir
 
 import (
@@ -33,38 +38,40 @@ type Form int
 
 // The forms.
 const (
-	Rewritten Form = iota // whole or in place
-	Copied                // small, rewritten whole, and kept a second time in spare/
+	Rewritten Form = iota // replaced completely or modified in place
+	Copied                // small, replaced completely, and copied to spare/
 	Immutable             // a name always has the same content
 	Appended              // only grows, and is removed through Inventory.Remove
 	Database              // bbolt
-	Folder                // only its presence counts
+	Folder                // only its presence is checked
 )
 
-// Kind describes files that are treated alike. Names have slashes and start at the data directory.
+// Kind describes a group of files that are treated alike. File names are slash-separated and relative to the data
+// directory.
 type Kind struct {
 	Name     string
-	Patterns []string // of path.Match
+	Patterns []string // in path.Match syntax
 	Form     Form
-	MaxFiles int // only so many are watched, the last by name; 0: all
+	MaxFiles int // watch only this many files, the last by name; 0 = all
 
 	Permanent       bool // no release removes it, except through Inventory.Remove
-	Queue           bool // removed in the order of the names
-	Bulk            bool // many or busy: looked at once a minute
+	Queue           bool // files are removed in name order
+	Bulk            bool // numerous or busy, so checked only once a minute
 	Essential       bool // the node cannot start without it
-	Harmless        bool // nothing is lost with it
-	Open            bool // the running node uses it: it is put aside at the next start
-	KeepInPlace     bool // its owner saves what can be read: it stays, and damaged/ gets a second name for it
+	Harmless        bool // losing it loses no data
+	Open            bool // used by the running node, so moved aside only at the next start
+	KeepInPlace     bool // its owner salvages the readable parts, so it stays and is hard-linked into damaged/
 	WrittenUnlocked bool // also written while the node is stopped
-	UserEdited      bool // by people: only Restore puts it back
-	Parsed          bool // Valid notices every cut; of a Database: its owner puts aside one that cannot be read
+	UserEdited      bool // edited by people, so only Restore replaces it
+	Parsed          bool // Valid detects every truncation; for a Database, its owner moves an unreadable file aside
 
 	Valid     func([]byte) bool                 // optional
-	Expired   func(name string) bool            // a Folder may be gone by now
-	MoveAside func(name string) (string, error) // optional: takes the place of moving it to damaged/, and is also called for a deleted file
+	Expired   func(name string) bool            // reports whether a Folder may have been removed by now
+	MoveAside func(name string) (string, error) // optional; replaces the move to damaged/, and is also called for a deleted file
 }
 
-// isValid judges the content of a Copied file. Without Valid that is text or encrypted.
+// isValid checks the content of a Copied file. If Valid is nil, the content is assumed to be text or encrypted, so it
+// must not be empty or contain 16 consecutive zero bytes.
 func (k *Kind) isValid(b []byte) bool {
 	if k.Valid != nil {
 		return k.Valid(b)
@@ -72,8 +79,8 @@ func (k *Kind) isValid(b []byte) bool {
 	return len(b) > 0 && !bytes.Contains(b, make([]byte, 16))
 }
 
-// IsScratch tells the files that are not watched: locks, unfinished writes, reserved space, what was put aside, and the redo file, which no
-// orderly stop leaves behind.
+// IsScratch reports whether a file is not watched: locks, unfinished writes, reserved space, files moved aside, and the
+// redo file, which never survives a clean shutdown.
 func IsScratch(name string) bool {
 	for part := range strings.SplitSeq(name, "/") {
 		switch ext := path.Ext(part); {
@@ -97,7 +104,7 @@ func (in *Inventory) kindOf(name string) *Kind {
 	return nil
 }
 
-// listFiles names the files that are there. It reads no folder that holds none of a Kind.
+// listFiles lists the existing files of known Kinds. It reads only the folders that their patterns name.
 func (in *Inventory) listFiles(bulk bool) (names []string) {
 	for _, k := range in.cfg.Kinds {
 		if k.Bulk && !bulk {

@@ -14,7 +14,7 @@ import (
 	"fengsui/federation/durable"
 )
 
-// What can be wrong with a file.
+// Problems that a file can have. Cut means truncated.
 const (
 	Deleted    = "deleted"
 	Cut        = "cut"
@@ -22,32 +22,33 @@ const (
 	Unreadable = "unreadable"
 )
 
-// Kinds of loss that belong to no Kind of file.
+// Values of Loss.Kind that do not name a Kind of file.
 const (
-	KindCopy   = "copy"      // one of two copies; it is written again
+	KindCopy   = "copy"      // one of two copies, which is written again
 	KindRecord = "inventory" // both copies of the record
-	KindIntact = "intact"    // the damage has hit no data
+	KindIntact = "intact"    // the damage affected no data
 )
 
 const (
-	lossesMax         = 100 // of one kind; further ones are counted
+	lossesMax         = 100 // per kind; further losses are only counted
 	asideMax          = 64
 	refilledRetention = 7 * 24 * time.Hour
 )
 
-// Loss is one damaged file. It is kept until somebody acknowledges it, or for a week after it was refilled.
+// Loss describes one damaged file. It is kept until an operator acknowledges it, or for a week after the content was
+// restored (Refilled).
 type Loss struct {
 	File     string    `json:"file"`
 	Kind     string    `json:"kind"`
 	Problem  string    `json:"problem"`
 	Found    time.Time `json:"found"`
-	Aside    string    `json:"aside,omitempty"` // where the damaged file lies
+	Aside    string    `json:"aside,omitempty"` // where the damaged file was moved
 	Refilled time.Time `json:"refilled,omitzero"`
-	Restart  bool      `json:"restart,omitempty"` // the file is in use: the next start repairs it
+	Restart  bool      `json:"restart,omitempty"` // the file is in use, so the next start repairs it
 	More     int       `json:"more,omitempty"`    // further files of its kind, beyond the limit
 }
 
-// Losses lists them, the oldest first. It never waits for the disk, and the caller must not change the list.
+// Losses lists the losses, the oldest first. It never waits for the disk. The caller must not modify the list.
 func (in *Inventory) Losses() []Loss {
 	if in == nil || in.losses.Load() == nil {
 		return nil
@@ -57,14 +58,14 @@ func (in *Inventory) Losses() []Loss {
 
 func (in *Inventory) publishLosses() { in.losses.Store(new(slices.Clone(in.rec.Losses))) }
 
-// recordLoss adds a loss, in place of an earlier one of its file. mu is held.
+// recordLoss adds a loss, replacing any earlier loss of the same file. The caller must hold mu.
 func (in *Inventory) recordLoss(l Loss) {
 	l.Found, in.urgent = time.Now(), true
 	in.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File, "problem", l.Problem, "aside", l.Aside, "refilled", !l.Refilled.IsZero())
 	same := func(o Loss) bool { return o.File == l.File }
 	if i := slices.IndexFunc(in.rec.Losses, same); i >= 0 {
 		if l.More = in.rec.Losses[i].More; l.Kind == KindIntact && in.rec.Losses[i].Refilled.IsZero() {
-			return // the earlier one is worse
+			return // the earlier loss is worse
 		}
 	}
 	in.rec.Losses = slices.DeleteFunc(in.rec.Losses, same)
@@ -81,7 +82,7 @@ func (in *Inventory) recordLoss(l Loss) {
 	}
 }
 
-// handleDamage puts a damaged file aside as its Kind wants, and notes the loss. mu is held.
+// handleDamage moves a damaged file aside as its Kind requires, and records the loss. The caller must hold mu.
 func (in *Inventory) handleDamage(f finding) (err error) {
 	k := f.kind
 	l := Loss{File: f.name, Kind: k.Name, Problem: f.problem}
@@ -96,11 +97,11 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 		}
 	case k.MoveAside != nil:
 		if l.Aside, err = k.MoveAside(f.name); l.Aside != "" {
-			l.Aside, _ = filepath.Rel(in.cfg.Dir, l.Aside) // it lies below
+			l.Aside, _ = filepath.Rel(in.cfg.Dir, l.Aside) // cannot fail: the path is inside Dir
 		}
 		dir := filepath.Dir(f.name) + "/"
 		maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { return strings.HasPrefix(name, dir) && !in.exists(name) })
-	case f.keepInPlace && k.Form == Database: // a second name would change with it
+	case f.keepInPlace && k.Form == Database: // a hard link would change along with the database
 	default:
 		if l.Aside, err = putAside(in.cfg.Dir, f.name, f.keepInPlace); !f.keepInPlace {
 			delete(in.rec.Files, f.name)
@@ -113,7 +114,8 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	return err
 }
 
-// putAside moves a file to damaged/, or with link gives it a second name there. It returns that name; "" if there is none.
+// putAside moves a file to damaged/, or hard-links it there if link is set. It returns the new name, or "" if there is
+// none.
 func putAside(dir, name string, link bool) (string, error) {
 	from, folder := filepath.Join(dir, name), filepath.Join(dir, asideDir)
 	if _, err := os.Lstat(from); errors.Is(err, fs.ErrNotExist) {
@@ -121,14 +123,14 @@ func putAside(dir, name string, link bool) (string, error) {
 	}
 	aside := asideDir + "/" + time.Now().UTC().Format("20060102T150405.000-") + strings.ReplaceAll(name, "/", "_")
 	err := errors.Join(durable.EnsureDir(folder, 0o700), durable.Remove(filepath.Join(dir, aside)))
-	if all, _ := os.ReadDir(folder); len(all) >= asideMax { // by time; what cannot be removed stays
+	if all, _ := os.ReadDir(folder); len(all) >= asideMax { // sorted by time; a file that cannot be removed stays
 		if i := slices.IndexFunc(all, func(e os.DirEntry) bool { return !IsScratch(e.Name()) }); i >= 0 {
 			_ = os.Remove(filepath.Join(folder, all[i].Name()))
 		}
 	}
 	if link {
 		if err != nil || os.Link(from, filepath.Join(dir, aside)) != nil {
-			return "", nil // repairing goes before keeping evidence
+			return "", nil // repair takes priority over keeping evidence
 		}
 		return aside, nil
 	}
@@ -141,7 +143,7 @@ func putAside(dir, name string, link bool) (string, error) {
 	return aside, nil
 }
 
-// Report notes damage that the owner of a file or folder has found and put aside itself.
+// Report records damage that the owner of a file or folder has found and moved aside itself.
 func (in *Inventory) Report(l Loss) {
 	if in == nil {
 		return
@@ -156,7 +158,7 @@ func (in *Inventory) Report(l Loss) {
 	in.save()
 }
 
-// PutAside moves a file of a known Kind away that its owner cannot read, and notes the loss.
+// PutAside moves aside a file of a known Kind that its owner cannot read, and records the loss.
 func (in *Inventory) PutAside(name string) error {
 	if in == nil {
 		return nil
@@ -167,7 +169,7 @@ func (in *Inventory) PutAside(name string) error {
 	return in.handleDamage(finding{name: name, problem: Unreadable, kind: in.kindOf(name)})
 }
 
-// clearRestart notes that a file need not wait for a restart any more. mu is held.
+// clearRestart records that a file no longer needs a restart to be repaired. The caller must hold mu.
 func (in *Inventory) clearRestart(name string) {
 	for i, l := range in.rec.Losses {
 		if l.File == name {
@@ -176,7 +178,7 @@ func (in *Inventory) clearRestart(name string) {
 	}
 }
 
-// MarkRefilled notes that what was lost is back.
+// MarkRefilled records that the lost content has been restored.
 func (in *Inventory) MarkRefilled(l Loss) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -193,10 +195,11 @@ func (in *Inventory) expireLosses() {
 	in.urgent = in.urgent || len(in.rec.Losses) < count
 }
 
-// ErrUnknown says that no loss of a file is reported.
+// ErrUnknown means that no loss is recorded for a file.
 var ErrUnknown = errors.New("no loss is reported for it")
 
-// Acknowledge removes the losses of the named files from the list, without names all, and returns them. After an error nothing has changed.
+// Acknowledge removes and returns the losses of the named files, or all losses if none is named. On error nothing is
+// changed.
 func (in *Inventory) Acknowledge(files ...string) (removed []Loss, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

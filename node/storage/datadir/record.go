@@ -21,29 +21,29 @@ const (
 	lockFile   = "lock"
 )
 
-// record is what the inventory keeps on disk.
+// record is the inventory's on-disk state.
 type record struct {
-	Number uint64           `json:"number"`          // of the write
+	Number uint64           `json:"number"`          // incremented by every write
 	Twice  bool             `json:"twice,omitempty"` // both copies had been written before this write
-	Token  string           `json:"token,omitempty"` // the node has stopped in order, and left this in the lock file
+	Token  string           `json:"token,omitempty"` // written to the lock file at a clean shutdown
 	PID    int              `json:"pid,omitempty"`   // of the running node
-	Starts uint64           `json:"starts"`          // as counted when it began to run
+	Starts uint64           `json:"starts"`          // the start count when the node began to run
 	Files  map[string]entry `json:"files"`
 	Losses []Loss           `json:"losses,omitempty"`
 }
 
-// entry is what is known of one file.
+// entry is the recorded state of one file.
 type entry struct {
 	Size    int64  `json:"size"`
 	Time    int64  `json:"time"`
-	Bulk    bool   `json:"-"` // of its Kind, which is slow to find
+	Bulk    bool   `json:"-"` // cached from its Kind, which is slow to look up
 	Summed  bool   `json:"summed,omitempty"`
 	Sum     uint32 `json:"sum,omitempty"`
 	Zeros   int    `json:"zeros,omitempty"`   // runs of zero bytes in an Immutable file
-	Checked int64  `json:"checked,omitempty"` // when that was last read whole, in seconds
-	Tx      uint64 `json:"tx,omitempty"`      // of a Database
-	Pages   uint32 `json:"pages,omitempty"`   // the sum over its pages in use
-	Bad     string `json:"bad,omitempty"`     // the problem found while it was open
+	Checked int64  `json:"checked,omitempty"` // when the Immutable file was last read completely, in Unix seconds
+	Tx      uint64 `json:"tx,omitempty"`      // transaction id of a Database
+	Pages   uint32 `json:"pages,omitempty"`   // checksum of a Database's pages in use
+	Bad     string `json:"bad,omitempty"`     // the problem found while the file was in use
 }
 
 func entryOf(info fs.FileInfo) entry {
@@ -54,7 +54,7 @@ func (e entry) sameSizeAndTime(o entry) bool { return e.Size == o.Size && e.Time
 
 func recordFiles() [2]string { return [2]string{RecordFile, SpareDir + "/" + RecordFile} }
 
-// readRecord returns the newer of the two copies, nil if neither can be read, and what is wrong with each.
+// readRecord returns the newer of the record's two copies, or nil if neither can be read, and the problem of each copy.
 func readRecord(dir string) (newest *record, problems [2]string) {
 	var first []byte
 	for i, name := range recordFiles() {
@@ -76,7 +76,8 @@ func readRecord(dir string) (newest *record, problems [2]string) {
 	return newest, problems
 }
 
-// save writes both copies, and tells whether one is on disk. A failure is logged and tried again: a node must run on a full disk too. mu is held.
+// save writes both copies of the record, and reports whether at least one is on disk. A failure is logged and retried
+// later, because a node must keep running on a full disk. The caller must hold mu.
 func (in *Inventory) save() bool {
 	in.publishLosses()
 	in.rec.Number++

@@ -15,7 +15,7 @@ import (
 	"fengsui/federation/durable"
 )
 
-// FatalError says that an Essential file is lost, and its second copy too.
+// FatalError means that both an Essential file and its spare copy are lost.
 type FatalError struct{ Path, Problem string }
 
 // Error names the file.
@@ -23,7 +23,7 @@ func (e *FatalError) Error() string {
 	return fmt.Sprintf("%s is %s, and %s/ has no good copy of it", e.Path, e.Problem, SpareDir)
 }
 
-// isTruncatedOrZeroed tells whether b is whole with its end cut off or some bytes zeroed.
+// isTruncatedOrZeroed reports whether b equals original with its end cut off or some bytes zeroed.
 func isTruncatedOrZeroed(b, original []byte) bool {
 	if len(b) > len(original) || bytes.Equal(b, original) {
 		return false
@@ -36,7 +36,8 @@ func isTruncatedOrZeroed(b, original []byte) bool {
 	return true
 }
 
-// isDamaged tells whether b is damaged, given an earlier content if there is one. A person may remove the last lines of a file, but hardly half of one.
+// isDamaged reports whether b is damaged, given its earlier content if that is known. A person may delete a file's last
+// lines, but is unlikely to delete half a line.
 func (k *Kind) isDamaged(b, earlier []byte) bool {
 	if !k.isValid(b) {
 		return true
@@ -57,25 +58,25 @@ func problemOf(b, earlier []byte, err error) string {
 	return Changed
 }
 
-// isUnmodified tells whether a file has the size and time of its entry.
+// isUnmodified reports whether a file has the size and modification time of its entry.
 func (in *Inventory) isUnmodified(name string) bool {
 	info, err := os.Stat(in.path(name))
-	return err == nil && entryOf(info).sameSizeAndTime(in.rec.Files[name]) && time.Since(info.ModTime()).Abs() > time.Second // or it may have been written twice in one tick
+	return err == nil && entryOf(info).sameSizeAndTime(in.rec.Files[name]) && time.Since(info.ModTime()).Abs() > time.Second // a recent file may have been written twice in one clock tick
 }
 
-// syncSpare repairs a Copied file from its second copy, or the copy from it. mu is held.
+// syncSpare repairs a Copied file from its spare copy, or the spare copy from the file. The caller must hold mu.
 func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	spareName := SpareDir + "/" + name
 	if p == running && in.isUnmodified(name) && in.isUnmodified(spareName) {
 		return nil
 	}
-	if info, err := os.Lstat(in.path(name)); err == nil && !info.Mode().IsRegular() { // a link: it lies elsewhere
+	if info, err := os.Lstat(in.path(name)); err == nil && !info.Mode().IsRegular() { // a symbolic link: the file is stored elsewhere
 		return nil
 	}
 	own, ownErr := os.ReadFile(in.path(name))
 	spare, spareErr := os.ReadFile(in.path(spareName))
 	if ownErr != nil && !errors.Is(ownErr, fs.ErrNotExist) || spareErr != nil && !errors.Is(spareErr, fs.ErrNotExist) {
-		return nil // its owner says why it cannot be read
+		return nil // the file's owner reports why it cannot be read
 	}
 	_, known := in.rec.Files[name]
 	was, copied := in.rec.Files[spareName]
@@ -83,7 +84,7 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	good := spareErr == nil && k.isValid(spare) && (!differs || p != stopped && !k.isDamaged(spare, own))
 	if !good && (copied || spareErr == nil) {
 		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, own, spareErr), Refilled: time.Now()}
-		loss.Aside, _ = putAside(in.cfg.Dir, spareName, false) // else it is overwritten
+		loss.Aside, _ = putAside(in.cfg.Dir, spareName, false) // on error it is overwritten instead
 		delete(in.rec.Files, spareName)
 		in.recordLoss(loss)
 	}
@@ -106,7 +107,7 @@ func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
 	return in.restoreFromSpare(name, k, problemOf(own, spare, ownErr), spare)
 }
 
-// restoreFromSpare puts a damaged file aside, and its second copy in its place; nil if there is none.
+// restoreFromSpare moves a damaged file aside and writes spare in its place. spare is nil if there is no good copy.
 func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spare []byte) (err error) {
 	if spare == nil && k.Essential {
 		in.cfg.Logger.Error("a file that the node needs is lost", "file", name, "problem", problem)
@@ -125,7 +126,7 @@ func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spar
 	return err
 }
 
-// updateSpare records a sound file, and writes its second copy if that is stale.
+// updateSpare records an undamaged file, and rewrites its spare copy if that is stale.
 func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) error {
 	if !in.trusted {
 		return nil
@@ -144,15 +145,16 @@ func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) err
 		}
 		e := entryOf(info)
 		if e.Sum = crc32.ChecksumIEEE(b); e.Size != int64(len(b)) || name != spareName && stale {
-			e.Time = 0 // it may have been replaced since it was read: the next look reads it again
+			e.Time = 0 // it may have been replaced since it was read, so the next scan reads it again
 		}
 		in.rec.Files[name] = e
 	}
 	return nil
 }
 
-// Revert puts back the one Essential file that differs from its second copy, for a caller who has found that the files are useless and the copies
-// are good. It does nothing if several differ: then the copies are out of date.
+// Revert restores the one Essential file that differs from its spare copy. The caller must have found that the files
+// are unusable and that the copies are good. If several files differ, the copies are out of date and Revert does
+// nothing.
 func (in *Inventory) Revert() (done bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -179,7 +181,7 @@ func (in *Inventory) Revert() (done bool) {
 // notesFile holds the losses that were found before the directory was locked.
 const notesFile = asideDir + "/.notes"
 
-// Restore puts the second copy of an UserEdited file in its place if the file is damaged. It is for before the directory can be locked.
+// Restore replaces a damaged UserEdited file with its spare copy. It is for use before the directory can be locked.
 func Restore(dir string, k Kind, name string) error {
 	spare, err := os.ReadFile(filepath.Join(dir, SpareDir, name))
 	if err != nil || !k.isValid(spare) {
@@ -200,13 +202,14 @@ func Restore(dir string, k Kind, name string) error {
 	return errors.Join(durable.WriteFile(path, spare, 0o600), appendNote(dir, loss))
 }
 
-// Discard puts a file aside before the directory can be locked. The next Inspect reports it.
+// Discard moves a file aside before the directory can be locked. The next Inspect reports the loss.
 func Discard(dir, kind, name, problem string) error {
 	aside, err := putAside(dir, name, false)
 	return errors.Join(err, appendNote(dir, Loss{File: name, Kind: kind, Problem: problem, Aside: aside}))
 }
 
-// Verify compares an Immutable file with the record, before the directory can be locked. It returns the problem; "" if none is known.
+// Verify compares an Immutable file with the record, before the directory can be locked. It returns the problem, or ""
+// if none is found.
 func Verify(dir, name string) string {
 	info, err := os.Stat(filepath.Join(dir, name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -252,6 +255,6 @@ func (in *Inventory) importNotes() {
 		in.recordLoss(l)
 	}
 	if len(list) > 0 && in.save() {
-		_ = durable.Remove(in.path(notesFile)) // else they are reported again
+		_ = durable.Remove(in.path(notesFile)) // on error the losses are reported again
 	}
 }
