@@ -106,7 +106,7 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	case subject.Describe != nil:
 		l.Object, l.What = subject.Describe(c.Body)
 	case c.Kind == docstore.KindChange:
-		l.Object, l.What = docstore.About(c.Body)
+		l.Object, l.What = docstore.Describe(c.Body)
 	case c.Kind == KindEvent:
 		var e Event
 		_ = json.Unmarshal(c.Body, &e) // the table has already refused a malformed body

@@ -85,7 +85,7 @@ func (s *Service) File(ctx context.Context, parent string, mask func(string) str
 	list := slices.Concat(buildFilings("unit", units, mask), buildFilings("person", persons, mask), buildFilings("asset", assets, mask))
 	if full {
 		list = append(list, filing{End: true})
-	} else if units.Whole || persons.Whole || assets.Whole { // the removal history is incomplete, so the next call starts a new round
+	} else if units.Full || persons.Full || assets.Full { // the removal history is incomplete, so the next call starts a new round
 		list, mark.Parent = nil, ""
 	}
 	records := make([][]byte, len(list))

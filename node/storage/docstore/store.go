@@ -55,50 +55,52 @@ type Store struct {
 
 // Collection holds the documents of one type.
 type Collection[T Document] struct {
-	cabinet *Store
+	store   *Store
 	name    string
-	most    int
+	maxDocs int
 
-	mu     sync.Mutex
-	cards  map[string]T
-	change uint64
+	mu         sync.Mutex
+	docs       map[string]T
+	lastChange uint64
 }
 
 // Open returns the collection of a name, which is a file format and the plural in errors. It holds at most so many documents.
-func Open[T Document](s *Store, name string, most int) *Collection[T] {
-	return &Collection[T]{cabinet: s, name: name, most: most}
+func Open[T Document](s *Store, name string, maxDocs int) *Collection[T] {
+	return &Collection[T]{store: s, name: name, maxDocs: maxDocs}
 }
 
 // Watch returns a channel that is closed at the collection's next change.
-func (d *Collection[T]) Watch() <-chan struct{} { return d.cabinet.Ledger.WatchTopic(d.name) }
+func (co *Collection[T]) Watch() <-chan struct{} { return co.store.Ledger.WatchTopic(co.name) }
 
 // Change waits to be committed.
 type Change struct {
 	write
-	card Document // nil: it is removed
+	doc Document // nil: it is removed
 }
 
 // Put replaces the version that the document names.
-func (d *Collection[T]) Put(card T) Change {
-	c := d.Remove(card)
-	c.card = card
+func (co *Collection[T]) Put(doc T) Change {
+	c := co.Remove(doc)
+	c.doc = doc
 	return c
 }
 
 // Remove removes the version that the document names.
-func (d *Collection[T]) Remove(card T) Change {
-	h := card.Heading()
-	return Change{write: write{Drawer: d.name, Most: uint64(d.most), ID: h.ID, From: h.Version}}
+func (co *Collection[T]) Remove(doc T) Change {
+	h := doc.Heading()
+	return Change{write: write{Collection: co.name, MaxDocs: uint64(co.maxDocs), ID: h.ID, From: h.Version}}
 }
 
-func sealContext(drawer, id string) []byte { return []byte("fengsui card v1 " + drawer + keyCard + id) }
+func sealContext(collection, id string) []byte {
+	return []byte("fengsui card v1 " + collection + keyDoc + id)
+}
 
 // Commit makes changes, all or none, in the name of the actor of ctx. object and what are for the audit, which keeps them in clear.
-func (s *Store) Commit(ctx context.Context, object, what string, changes ...Change) error {
+func (s *Store) Commit(ctx context.Context, object, action string, changes ...Change) error {
 	if len(changes) == 0 {
 		return nil
 	}
-	all, err := s.command(object, what, changes)
+	all, err := s.buildCommand(object, action, changes)
 	if err != nil {
 		return err
 	}
@@ -115,15 +117,15 @@ func (s *Store) Commit(ctx context.Context, object, what string, changes ...Chan
 	return err
 }
 
-func (s *Store) command(object, what string, changes []Change) (command, error) {
-	all := command{Object: object, What: what}
+func (s *Store) buildCommand(object, action string, changes []Change) (command, error) {
+	all := command{Object: object, What: action}
 	for _, c := range changes {
-		if c.card != nil {
-			plain, err := json.Marshal(c.card)
+		if c.doc != nil {
+			plain, err := json.Marshal(c.doc)
 			if err != nil {
 				return all, Invalidf("%v", err)
 			}
-			c.Sealed = s.Sealer.Seal(nil, plain, sealContext(c.Drawer, c.ID))
+			c.Sealed = s.Sealer.Seal(nil, plain, sealContext(c.Collection, c.ID))
 		}
 		all.Writes = append(all.Writes, c.write)
 	}
@@ -131,8 +133,8 @@ func (s *Store) command(object, what string, changes []Change) (command, error) 
 }
 
 // Encode returns changes as the body of KindChange, for a site that does not run. It needs only the Sealer.
-func (s *Store) Encode(object, what string, changes ...Change) ([]byte, error) {
-	all, err := s.command(object, what, changes)
+func (s *Store) Encode(object, action string, changes ...Change) ([]byte, error) {
+	all, err := s.buildCommand(object, action, changes)
 	if err != nil {
 		return nil, err
 	}

@@ -20,16 +20,16 @@ func Kinds() []uint16 { return []uint16{KindChange} }
 
 // The keys of a collection are its name, one of these, and what stands beside it.
 const (
-	keyTally   = "/t" // → tally
-	keyCard    = "/c" // ID → stamp, sealed document
-	keyPut     = "/p" // number of a document's latest change → ID
-	keyRemoved = "/r" // number of a removal → ID
+	keyCounters = "/t" // → tally
+	keyDoc      = "/c" // ID → stamp, sealed document
+	keyPut      = "/p" // number of a document's latest change → ID
+	keyRemoved  = "/r" // number of a removal → ID
 )
 
 const (
-	idBytesMax   = 128
-	cardBytesMax = 1 << 20
-	removedMax   = 2000 // removals that a collection remembers; a reader who has missed more begins anew
+	idBytesMax  = 128
+	docBytesMax = 1 << 20
+	removedMax  = 2000 // removals that a collection remembers; a reader who has missed more begins anew
 )
 
 // Refusal codes of the table.
@@ -46,35 +46,35 @@ type command struct {
 
 // write puts a document; without Sealed it removes one.
 type write struct {
-	Drawer string `json:"d"`
-	Most   uint64 `json:"most"` // cards in the collection: the proposer's word, so that replicas of two releases agree
-	ID     string `json:"id"`
-	From   uint32 `json:"from,omitempty"` // the version it replaces; 0: there is none
-	Sealed []byte `json:"sealed,omitempty"`
+	Collection string `json:"d"`
+	MaxDocs    uint64 `json:"most"` // cards in the collection: the proposer's word, so that replicas of two releases agree
+	ID         string `json:"id"`
+	From       uint32 `json:"from,omitempty"` // the version it replaces; 0: there is none
+	Sealed     []byte `json:"sealed,omitempty"`
 }
 
-// tally counts for a collection. Removals up to the change Floor are forgotten.
-type tally struct{ Changes, Cards, Removed, Floor uint64 }
+// counters counts for a collection. Removals up to the change Floor are forgotten.
+type counters struct{ Changes, Cards, Removed, Floor uint64 }
 
-// stamp is what the table knows of a document.
-type stamp struct {
+// docMeta is what the table knows of a document.
+type docMeta struct {
 	Change  uint64
 	At      int64
 	Version uint32
 }
 
 // decode reads a tally or a stamp; of nothing it makes the zero value.
-func decode[T tally | stamp](b []byte) (v T, rest []byte) {
+func decode[T counters | docMeta](b []byte) (v T, rest []byte) {
 	n, _ := binary.Decode(b, binary.BigEndian, &v)
 	return v, b[n:]
 }
 
-func encode[T tally | stamp](v T) []byte {
+func encode[T counters | docMeta](v T) []byte {
 	b, _ := binary.Append(nil, binary.BigEndian, v) // both have a fixed size
 	return b
 }
 
-func numbered(prefix string, n uint64) []byte {
+func numberedKey(prefix string, n uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte(prefix), n)
 }
 
@@ -93,38 +93,38 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if err := json.Unmarshal(c.Body, &body); err != nil {
 		return nil, fmt.Errorf("read a change of cards: %w", err)
 	}
-	if err := admit(tx.Bucket(), body.Writes); err != nil {
+	if err := validateWrites(tx.Bucket(), body.Writes); err != nil {
 		return nil, err
 	}
 	for i, w := range body.Writes {
 		if err := w.apply(tx.Bucket(), c.At.UnixNano()); err != nil {
 			return nil, err
 		}
-		if i == 0 || body.Writes[i-1].Drawer != w.Drawer {
-			tx.Wake(w.Drawer)
+		if i == 0 || body.Writes[i-1].Collection != w.Collection {
+			tx.Wake(w.Collection)
 		}
 	}
 	return nil, nil
 }
 
-func admit(b *bbolt.Bucket, writes []write) error {
-	seen, more := map[string]bool{}, map[string]int{}
+func validateWrites(b *bbolt.Bucket, writes []write) error {
+	seen, added := map[string]bool{}, map[string]int{}
 	for _, w := range writes {
-		key := w.Drawer + keyCard + w.ID
-		if w.ID == "" || len(key) > idBytesMax || len(w.Sealed) > cardBytesMax || seen[key] {
+		key := w.Collection + keyDoc + w.ID
+		if w.ID == "" || len(key) > idBytesMax || len(w.Sealed) > docBytesMax || seen[key] {
 			return fmt.Errorf("the card %.80q is too large, has no name, or is changed twice", key)
 		}
 		seen[key] = true
-		present, _ := decode[stamp](b.Get([]byte(key)))
+		present, _ := decode[docMeta](b.Get([]byte(key)))
 		switch {
 		case present.Version != w.From, w.From == 0 && w.Sealed == nil:
-			return &ledger.Refusal{Code: codeChanged, Text: fmt.Sprintf("%s %s is at version %d, not %d", w.Drawer, w.ID, present.Version, w.From)}
+			return &ledger.Refusal{Code: codeChanged, Text: fmt.Sprintf("%s %s is at version %d, not %d", w.Collection, w.ID, present.Version, w.From)}
 		case w.Sealed == nil:
-			more[w.Drawer]--
+			added[w.Collection]--
 		case w.From == 0:
-			t, _ := decode[tally](b.Get([]byte(w.Drawer + keyTally)))
-			if more[w.Drawer]++; int(t.Cards)+more[w.Drawer] > int(w.Most) {
-				return &ledger.Refusal{Code: codeFull, Text: fmt.Sprintf("a site keeps at most %d %s", w.Most, w.Drawer)}
+			t, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
+			if added[w.Collection]++; int(t.Cards)+added[w.Collection] > int(w.MaxDocs) {
+				return &ledger.Refusal{Code: codeFull, Text: fmt.Sprintf("a site keeps at most %d %s", w.MaxDocs, w.Collection)}
 			}
 		}
 	}
@@ -132,30 +132,30 @@ func admit(b *bbolt.Bucket, writes []write) error {
 }
 
 func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
-	key := []byte(w.Drawer + keyCard + w.ID)
-	t, _ := decode[tally](b.Get([]byte(w.Drawer + keyTally)))
+	key := []byte(w.Collection + keyDoc + w.ID)
+	t, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
 	t.Changes++
-	if old, _ := decode[stamp](b.Get(key)); old.Version != 0 {
+	if old, _ := decode[docMeta](b.Get(key)); old.Version != 0 {
 		t.Cards--
-		err = b.Delete(numbered(w.Drawer+keyPut, old.Change))
+		err = b.Delete(numberedKey(w.Collection+keyPut, old.Change))
 	}
 	if w.Sealed != nil {
 		t.Cards++
-		err = errors.Join(err, b.Put(key, append(encode(stamp{t.Changes, at, w.From + 1}), w.Sealed...)), b.Put(numbered(w.Drawer+keyPut, t.Changes), []byte(w.ID)))
+		err = errors.Join(err, b.Put(key, append(encode(docMeta{t.Changes, at, w.From + 1}), w.Sealed...)), b.Put(numberedKey(w.Collection+keyPut, t.Changes), []byte(w.ID)))
 	} else {
 		t.Removed++
-		err = errors.Join(err, b.Delete(key), b.Put(numbered(w.Drawer+keyRemoved, t.Changes), []byte(w.ID)))
+		err = errors.Join(err, b.Delete(key), b.Put(numberedKey(w.Collection+keyRemoved, t.Changes), []byte(w.ID)))
 	}
 	if t.Removed > removedMax {
-		oldest, _ := b.Cursor().Seek(numbered(w.Drawer+keyRemoved, t.Floor+1))
+		oldest, _ := b.Cursor().Seek(numberedKey(w.Collection+keyRemoved, t.Floor+1))
 		t.Removed, t.Floor = removedMax, binary.BigEndian.Uint64(oldest[len(oldest)-8:])
 		err = errors.Join(err, b.Delete(bytes.Clone(oldest)))
 	}
-	return errors.Join(err, b.Put([]byte(w.Drawer+keyTally), encode(t)))
+	return errors.Join(err, b.Put([]byte(w.Collection+keyCounters), encode(t)))
 }
 
-// About says of a command what it concerns and does, for the audit.
-func About(body []byte) (object, what string) {
+// Describe says of a command what it concerns and does, for the audit.
+func Describe(body []byte) (object, action string) {
 	var c struct{ Object, What string }
 	_ = json.Unmarshal(body, &c) // the table has refused what cannot be read
 	return c.Object, c.What

@@ -13,43 +13,43 @@ import (
 
 // Difference is what has become of a collection since one of its changes.
 type Difference[T Document] struct {
-	Whole   bool     // Put is all there is: forget the rest
+	Full    bool     // Put is all there is: forget the rest
 	Removed []string // comes before Put, for a document may be back
 	Put     []T
 	Change  uint64 // the number of the latest
 }
 
 // Since returns what has changed after the change of that number.
-func (d *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
+func (co *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
 	type stored struct{ id, value []byte }
 	var found []stored
-	err = d.cabinet.Ledger.View(func(b *bbolt.Bucket) error {
-		t, _ := decode[tally](b.Get([]byte(d.name + keyTally)))
-		if diff.Change, diff.Whole = t.Changes, change < t.Floor || change > t.Changes; diff.Whole {
+	err = co.store.Ledger.View(func(b *bbolt.Bucket) error {
+		t, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
+		if diff.Change, diff.Full = t.Changes, change < t.Floor || change > t.Changes; diff.Full {
 			change = 0
 		}
-		for id := range after(b, d.name+keyRemoved, change) {
+		for id := range idsAfter(b, co.name+keyRemoved, change) {
 			diff.Removed = append(diff.Removed, string(id))
 		}
-		for id := range after(b, d.name+keyPut, change) {
-			found = append(found, stored{bytes.Clone(id), bytes.Clone(b.Get(append([]byte(d.name+keyCard), id...)))})
+		for id := range idsAfter(b, co.name+keyPut, change) {
+			found = append(found, stored{bytes.Clone(id), bytes.Clone(b.Get(append([]byte(co.name+keyDoc), id...)))})
 		}
 		return nil
 	})
 	for _, s := range found { // outside the transaction: opening may wait for a key
-		card, err := d.open(string(s.id), s.value)
+		doc, err := co.decrypt(string(s.id), s.value)
 		if err != nil {
-			return diff, fmt.Errorf("read %s of the %s: %w", s.id, d.name, err)
+			return diff, fmt.Errorf("read %s of the %s: %w", s.id, co.name, err)
 		}
-		diff.Put = append(diff.Put, card)
+		diff.Put = append(diff.Put, doc)
 	}
 	return diff, err
 }
 
-func after(b *bbolt.Bucket, prefix string, change uint64) iter.Seq[[]byte] {
+func idsAfter(b *bbolt.Bucket, prefix string, change uint64) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		c := b.Cursor()
-		for k, id := c.Seek(numbered(prefix, change+1)); bytes.HasPrefix(k, []byte(prefix)); k, id = c.Next() {
+		for k, id := c.Seek(numberedKey(prefix, change+1)); bytes.HasPrefix(k, []byte(prefix)); k, id = c.Next() {
 			if !yield(id) {
 				return
 			}
@@ -57,44 +57,44 @@ func after(b *bbolt.Bucket, prefix string, change uint64) iter.Seq[[]byte] {
 	}
 }
 
-func (d *Collection[T]) open(id string, value []byte) (card T, err error) {
-	s, sealed := decode[stamp](value)
-	plain, err := d.cabinet.Sealer.Open(nil, sealed, sealContext(d.name, id))
+func (co *Collection[T]) decrypt(id string, value []byte) (doc T, err error) {
+	s, sealed := decode[docMeta](value)
+	plain, err := co.store.Sealer.Open(nil, sealed, sealContext(co.name, id))
 	if err == nil {
-		err = json.Unmarshal(plain, &card)
+		err = json.Unmarshal(plain, &doc)
 	}
 	if err == nil {
-		*card.Heading() = Head{ID: id, Version: s.Version, Changed: time.Unix(0, s.At).UTC()}
+		*doc.Heading() = Head{ID: id, Version: s.Version, Changed: time.Unix(0, s.At).UTC()}
 	}
-	return card, err
+	return doc, err
 }
 
 // Read returns all documents by ID, and the number of the latest change. It opens only those that have changed since the last call; the map is never changed again.
-func (d *Collection[T]) Read() (map[string]T, uint64, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	diff, err := d.Since(d.change)
-	if err != nil || diff.Change == d.change {
-		return d.cards, d.change, err
+func (co *Collection[T]) Read() (map[string]T, uint64, error) {
+	co.mu.Lock()
+	defer co.mu.Unlock()
+	diff, err := co.Since(co.lastChange)
+	if err != nil || diff.Change == co.lastChange {
+		return co.docs, co.lastChange, err
 	}
-	cards := map[string]T{}
-	if !diff.Whole && d.cards != nil {
-		cards = maps.Clone(d.cards)
+	docs := map[string]T{}
+	if !diff.Full && co.docs != nil {
+		docs = maps.Clone(co.docs)
 	}
 	for _, id := range diff.Removed {
-		delete(cards, id)
+		delete(docs, id)
 	}
-	for _, card := range diff.Put {
-		cards[card.Heading().ID] = card
+	for _, doc := range diff.Put {
+		docs[doc.Heading().ID] = doc
 	}
-	d.cards, d.change = cards, diff.Change
-	return cards, d.change, nil
+	co.docs, co.lastChange = docs, diff.Change
+	return docs, co.lastChange, nil
 }
 
 // Len counts the documents without opening any. It is 0 while the ledger cannot be read.
-func (d *Collection[T]) Len() (n uint64) {
-	_ = d.cabinet.Ledger.View(func(b *bbolt.Bucket) error { // whoever reads the documents gets the error
-		t, _ := decode[tally](b.Get([]byte(d.name + keyTally)))
+func (co *Collection[T]) Len() (n uint64) {
+	_ = co.store.Ledger.View(func(b *bbolt.Bucket) error { // whoever reads the documents gets the error
+		t, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
 		n = t.Cards
 		return nil
 	})
@@ -102,17 +102,17 @@ func (d *Collection[T]) Len() (n uint64) {
 }
 
 // All is Read for who does not count changes.
-func (d *Collection[T]) All() (map[string]T, error) {
-	cards, _, err := d.Read()
-	return cards, err
+func (co *Collection[T]) All() (map[string]T, error) {
+	docs, _, err := co.Read()
+	return docs, err
 }
 
 // Get returns one document, or ErrUnknown.
-func (d *Collection[T]) Get(id string) (T, error) {
-	cards, err := d.All()
-	card, ok := cards[id]
+func (co *Collection[T]) Get(id string) (T, error) {
+	docs, err := co.All()
+	doc, ok := docs[id]
 	if err == nil && !ok {
-		err = fmt.Errorf("%w: %.80q among the %s", ErrUnknown, id, d.name)
+		err = fmt.Errorf("%w: %.80q among the %s", ErrUnknown, id, co.name)
 	}
-	return card, err
+	return doc, err
 }
