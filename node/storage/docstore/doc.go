@@ -1,9 +1,14 @@
-// Package docstore keeps small documents in the ledger: sealed, each with a version, and mirrored in the memory of every node that reads them.
+// Package docstore stores small documents in the ledger. Documents are encrypted and versioned, and each node that
+// reads them caches them in memory.
 //
-// A Drawer holds documents of one type. A change names the version it was made from, and is refused when that is no longer the newest: of two people who edit one
-// card, or two nodes that both believe they lead, one is told. The changes of one Commit take effect together or not at all.
+// A [Collection] holds documents of one type. Writes use optimistic locking: a change names the version that it is
+// based on, and fails with [ErrChanged] if that is no longer the newest. This covers two people who edit one document,
+// and two nodes that both act as leader. The changes of one Commit are atomic.
 //
-// The table cannot read what it keeps. What documents mean, and whether they fit each other, is judged before they are proposed. IDs lie in clear.
+// The ledger table cannot decrypt the documents, so callers must validate them, and their consistency with each other,
+// before proposing. IDs are stored in plaintext.
 //
-// Concurrency: everything may be used by any number of goroutines. Cards that were read are shared: change a copy.
+// # Concurrency
+//
+// Everything is safe for concurrent use. Documents that were read are shared, so modify only a copy.
 package docstore

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Errors after which nothing was changed. Those who keep documents wrap them.
+// These errors mean that nothing was changed. Services that store documents wrap them.
 var (
 	ErrChanged = errors.New("somebody has changed it meanwhile")
 	ErrFull    = errors.New("there is no more room")
@@ -23,7 +23,7 @@ var (
 	ErrInvalid = errors.New("that cannot be kept")
 )
 
-// Invalidf says what is wrong with a document.
+// Invalidf returns an error that wraps ErrInvalid with a formatted reason.
 func Invalidf(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrInvalid, fmt.Sprintf(format, args...))
 }
@@ -38,18 +38,18 @@ type Head struct {
 // Heading implements Document.
 func (h *Head) Heading() *Head { return h }
 
-// Document is a pointer to a struct that embeds Head. It is kept as JSON: fields are only ever added.
+// Document is a pointer to a struct that embeds Head. It is stored as JSON, so fields may only be added.
 type Document interface{ Heading() *Head }
 
-// NewID draws an ID.
+// NewID returns a random document ID.
 func NewID() string { return strings.ToLower(rand.Text()[:12]) }
 
-// Store is a site's documents.
+// Store holds a site's documents.
 type Store struct {
 	Ledger *ledger.Handle
 	Sealer *gmcrypto.Sealer
-	Settle func(context.Context) // waits until this node holds what was committed
-	// Clock decides when documents expire. The store itself expires none.
+	Settle func(context.Context) // blocks until this node has applied everything committed
+	// Clock is the clock by which callers expire documents. The store itself expires none.
 	Clock *clockguard.Guard
 }
 
@@ -64,7 +64,8 @@ type Collection[T Document] struct {
 	lastChange uint64
 }
 
-// Open returns the collection of a name, which is a file format and the plural in errors. It holds at most so many documents.
+// Open returns the named collection, which holds at most maxDocs documents. The name is part of the storage format, and
+// appears as a plural noun in errors.
 func Open[T Document](s *Store, name string, maxDocs int) *Collection[T] {
 	return &Collection[T]{store: s, name: name, maxDocs: maxDocs}
 }
@@ -72,20 +73,20 @@ func Open[T Document](s *Store, name string, maxDocs int) *Collection[T] {
 // Watch returns a channel that is closed at the collection's next change.
 func (co *Collection[T]) Watch() <-chan struct{} { return co.store.Ledger.WatchTopic(co.name) }
 
-// Change waits to be committed.
+// Change is a pending write, to be passed to Commit.
 type Change struct {
 	write
-	doc Document // nil: it is removed
+	doc Document // nil for a removal
 }
 
-// Put replaces the version that the document names.
+// Put returns a change that stores doc, replacing the version in its Head.
 func (co *Collection[T]) Put(doc T) Change {
 	c := co.Remove(doc)
 	c.doc = doc
 	return c
 }
 
-// Remove removes the version that the document names.
+// Remove returns a change that deletes doc at the version in its Head.
 func (co *Collection[T]) Remove(doc T) Change {
 	h := doc.Heading()
 	return Change{write: write{Collection: co.name, MaxDocs: uint64(co.maxDocs), ID: h.ID, From: h.Version}}
@@ -95,7 +96,8 @@ func sealContext(collection, id string) []byte {
 	return []byte("fengsui card v1 " + collection + keyDoc + id)
 }
 
-// Commit makes changes, all or none, in the name of the actor of ctx. object and what are for the audit, which keeps them in clear.
+// Commit applies changes atomically, on behalf of the actor of ctx. object and action go to the audit trail in
+// plaintext.
 func (s *Store) Commit(ctx context.Context, object, action string, changes ...Change) error {
 	if len(changes) == 0 {
 		return nil
@@ -113,7 +115,7 @@ func (s *Store) Commit(ctx context.Context, object, action string, changes ...Ch
 	case err != nil:
 		return err
 	}
-	s.Settle(ctx) // also for who was too late, and will read again
+	s.Settle(ctx) // also after a conflict, so that a retry reads the new version
 	return err
 }
 
@@ -132,7 +134,7 @@ func (s *Store) buildCommand(object, action string, changes []Change) (command, 
 	return all, nil
 }
 
-// Encode returns changes as the body of KindChange, for a site that does not run. It needs only the Sealer.
+// Encode returns changes as the body of a KindChange command, for a site that is not running. It needs only the Sealer.
 func (s *Store) Encode(object, action string, changes ...Change) ([]byte, error) {
 	all, err := s.buildCommand(object, action, changes)
 	if err != nil {
@@ -141,7 +143,7 @@ func (s *Store) Encode(object, action string, changes ...Change) ([]byte, error)
 	return json.Marshal(all)
 }
 
-// Retry runs f, which reads and commits, until nobody comes between the two.
+// Retry runs f, which reads and then commits, again while it fails with ErrChanged, up to 20 times in all.
 func Retry(f func() error) (err error) {
 	const tries = 20
 	for range tries {

@@ -12,16 +12,16 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// KindChange is the command that puts and removes documents. The number is a file format.
+// KindChange is the command that puts and removes documents. The number is part of the storage format.
 const KindChange uint16 = 630
 
 // Kinds lists the table's command kinds.
 func Kinds() []uint16 { return []uint16{KindChange} }
 
-// The keys of a collection are its name, one of these, and what stands beside it.
+// A key consists of the collection's name, one of these infixes, and the suffix shown before the arrow.
 const (
-	keyCounters = "/t" // → tally
-	keyDoc      = "/c" // ID → stamp, sealed document
+	keyCounters = "/t" // → counters
+	keyDoc      = "/c" // ID → docMeta, encrypted document
 	keyPut      = "/p" // number of a document's latest change → ID
 	keyRemoved  = "/r" // number of a removal → ID
 )
@@ -29,7 +29,7 @@ const (
 const (
 	idBytesMax  = 128
 	docBytesMax = 1 << 20
-	removedMax  = 2000 // removals that a collection remembers; a reader who has missed more begins anew
+	removedMax  = 2000 // removals remembered per collection; a reader that missed more reloads everything
 )
 
 // Refusal codes of the table.
@@ -44,33 +44,34 @@ type command struct {
 	Writes []write `json:"writes"`
 }
 
-// write puts a document; without Sealed it removes one.
+// write stores a document, or removes it if Sealed is nil.
 type write struct {
 	Collection string `json:"d"`
-	MaxDocs    uint64 `json:"most"` // cards in the collection: the proposer's word, so that replicas of two releases agree
+	MaxDocs    uint64 `json:"most"` // the collection's limit; set by the proposer so that replicas of different releases agree
 	ID         string `json:"id"`
-	From       uint32 `json:"from,omitempty"` // the version it replaces; 0: there is none
+	From       uint32 `json:"from,omitempty"` // the version that it replaces; 0 for a new document
 	Sealed     []byte `json:"sealed,omitempty"`
 }
 
-// counters counts for a collection. Removals up to the change Floor are forgotten.
+// counters holds the counts of a collection. Cards is the number of documents. Removals up to change number Floor have
+// been forgotten.
 type counters struct{ Changes, Cards, Removed, Floor uint64 }
 
-// docMeta is what the table knows of a document.
+// docMeta is the unencrypted metadata of a document.
 type docMeta struct {
 	Change  uint64
 	At      int64
 	Version uint32
 }
 
-// decode reads a tally or a stamp; of nothing it makes the zero value.
+// decode reads counters or a docMeta. Empty input yields the zero value.
 func decode[T counters | docMeta](b []byte) (v T, rest []byte) {
 	n, _ := binary.Decode(b, binary.BigEndian, &v)
 	return v, b[n:]
 }
 
 func encode[T counters | docMeta](v T) []byte {
-	b, _ := binary.Append(nil, binary.BigEndian, v) // both have a fixed size
+	b, _ := binary.Append(nil, binary.BigEndian, v) // cannot fail: both types have a fixed size
 	return b
 }
 
@@ -78,13 +79,13 @@ func numberedKey(prefix string, n uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte(prefix), n)
 }
 
-// Table keeps the documents. All its state lies in the bucket.
+// Table is the ledger table that stores the documents. All its state is in the bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply carries out one command.
+// Apply executes one command.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindChange || c.Version > 1 {
 		return nil, fmt.Errorf("command kind %d, version %d, does not belong to the cabinet: upgrade this node", c.Kind, c.Version)
@@ -154,9 +155,9 @@ func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 	return errors.Join(err, b.Put([]byte(w.Collection+keyCounters), encode(t)))
 }
 
-// Describe says of a command what it concerns and does, for the audit.
+// Describe returns the object and the action of a command, for the audit trail.
 func Describe(body []byte) (object, action string) {
 	var c struct{ Object, What string }
-	_ = json.Unmarshal(body, &c) // the table has refused what cannot be read
+	_ = json.Unmarshal(body, &c) // the table has already refused unreadable commands
 	return c.Object, c.What
 }

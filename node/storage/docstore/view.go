@@ -11,15 +11,15 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Difference is what has become of a collection since one of its changes.
+// Difference lists the changes to a collection after a given change number.
 type Difference[T Document] struct {
-	Full    bool     // Put is all there is: forget the rest
-	Removed []string // comes before Put, for a document may be back
+	Full    bool     // Put holds the whole collection; discard all other documents
+	Removed []string // apply before Put, because a document may have been created again
 	Put     []T
-	Change  uint64 // the number of the latest
+	Change  uint64 // number of the latest change
 }
 
-// Since returns what has changed after the change of that number.
+// Since returns the changes after the given change number.
 func (co *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
 	type stored struct{ id, value []byte }
 	var found []stored
@@ -36,7 +36,7 @@ func (co *Collection[T]) Since(change uint64) (diff Difference[T], err error) {
 		}
 		return nil
 	})
-	for _, s := range found { // outside the transaction: opening may wait for a key
+	for _, s := range found { // outside the transaction, because decrypting may wait for a key
 		doc, err := co.decrypt(string(s.id), s.value)
 		if err != nil {
 			return diff, fmt.Errorf("read %s of the %s: %w", s.id, co.name, err)
@@ -69,7 +69,8 @@ func (co *Collection[T]) decrypt(id string, value []byte) (doc T, err error) {
 	return doc, err
 }
 
-// Read returns all documents by ID, and the number of the latest change. It opens only those that have changed since the last call; the map is never changed again.
+// Read returns all documents by ID, and the number of the latest change. It decrypts only the documents that changed
+// since the last call. The returned map is never modified afterwards.
 func (co *Collection[T]) Read() (map[string]T, uint64, error) {
 	co.mu.Lock()
 	defer co.mu.Unlock()
@@ -91,9 +92,9 @@ func (co *Collection[T]) Read() (map[string]T, uint64, error) {
 	return docs, co.lastChange, nil
 }
 
-// Len counts the documents without opening any. It is 0 while the ledger cannot be read.
+// Len returns the number of documents without decrypting any. It returns 0 while the ledger cannot be read.
 func (co *Collection[T]) Len() (n uint64) {
-	_ = co.store.Ledger.View(func(b *bbolt.Bucket) error { // whoever reads the documents gets the error
+	_ = co.store.Ledger.View(func(b *bbolt.Bucket) error { // reading the documents reports the error
 		t, _ := decode[counters](b.Get([]byte(co.name + keyCounters)))
 		n = t.Cards
 		return nil
@@ -101,7 +102,7 @@ func (co *Collection[T]) Len() (n uint64) {
 	return n
 }
 
-// All is Read for who does not count changes.
+// All is like Read, without the change number.
 func (co *Collection[T]) All() (map[string]T, error) {
 	docs, _, err := co.Read()
 	return docs, err
