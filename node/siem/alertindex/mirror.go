@@ -44,7 +44,7 @@ type Store interface {
 	Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	Query(ctx context.Context, c event.Class, q victorialogs.Query, show func(victorialogs.Row) error) error
 	Flush(ctx context.Context, c event.Class) error
-	Life(c event.Class) uint64
+	Generation(c event.Class) uint64
 }
 
 // Mirror copies alerts from the ledger to the event store.
@@ -77,7 +77,7 @@ func New(from Ledger, to Store, node string, retention time.Duration, log *slog.
 // Run copies until ctx ends.
 func (m *Mirror) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		generation := m.store.Life(event.ClassAlert)
+		generation := m.store.Generation(event.ClassAlert)
 		if generation == 0 {
 			task.Sleep(ctx, livenessInterval)
 			continue
@@ -104,7 +104,7 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 		from = records.Place{1, 1}
 	}
 	var b, missing event.Batch
-	for m.store.Life(event.ClassAlert) == generation && m.rechecks.Load() == rechecks && ctx.Err() == nil {
+	for m.store.Generation(event.ClassAlert) == generation && m.rechecks.Load() == rechecks && ctx.Err() == nil {
 		changed := m.ledger.Watch()
 		next, end, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
 		if err != nil {
@@ -230,7 +230,7 @@ func (m *Mirror) Current(ctx context.Context) bool {
 		m.mu.Lock()
 		at, generation, moved := m.at, m.generation, m.advanced
 		m.mu.Unlock()
-		if generation != 0 && generation == m.store.Life(event.ClassAlert) && at[0] >= want[0] && at[1] >= want[1] {
+		if generation != 0 && generation == m.store.Generation(event.ClassAlert) && at[0] >= want[0] && at[1] >= want[1] {
 			return m.store.Flush(ctx, event.ClassAlert) == nil
 		}
 		select {

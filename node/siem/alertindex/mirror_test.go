@@ -74,7 +74,7 @@ func (s *store) die(lost int) {
 	s.rows = s.rows[:max(0, len(s.rows)-lost)]
 }
 
-func (s *store) Life(event.Class) uint64 {
+func (s *store) Generation(event.Class) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.life

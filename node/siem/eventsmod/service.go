@@ -49,7 +49,7 @@ func (m *Module) openEvents() (err error) {
 		mirror.Clock = m.Clock
 		m.Index.mirrors = append(m.Index.mirrors, mirror)
 	}
-	pump := eventstore.Config{Journal: m.Journal, Engine: &victorialogs.Ordered{Store: copies[0]}, Refused: isRefusal, Hold: victorialogs.Hold, Logger: log}
+	pump := eventstore.Config{Journal: m.Journal, Engine: &victorialogs.Ordered{Store: copies[0]}, IsRefused: isRefusal, Hold: victorialogs.Hold, Logger: log}
 	if m.nodes != nil {
 		m.pumpToStorageNodes(&pump)
 	}
@@ -113,8 +113,8 @@ func (m *Module) EventsStatus() api.EventsStatus {
 		row.Lost, row.Loss = m.lostEvents(event.Class(class))
 		row.Lost = min(row.Lost, row.Stored) // the store may have had events that did not come through this journal
 		row.Stored -= row.Lost
-		if a.Fault != nil {
-			row.Error = a.Fault.Error()
+		if a.Err != nil {
+			row.Error = a.Err.Error()
 		}
 		if i := slices.IndexFunc(states, func(s victorialogs.State) bool { return s.Class == a.Class }); i >= 0 {
 			row.Days, row.Starts = int(states[i].Kept/(24*time.Hour)), states[i].Starts

@@ -20,86 +20,86 @@ type Progress struct {
 
 // Progress returns how far a copy is. Copy 0 is Config.Engine, and 1 is Config.Mirror.
 func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
-	l := p.lanes[c]
+	l := p.primary[c]
 	if copyIndex > 0 {
 		l = l.peer
 	}
-	progress := Progress{Settled: l.from.SettledAt(), Delivered: l.delivered.Load()}
+	progress := Progress{Settled: l.reader.SettledAt(), Delivered: l.delivered.Load()}
 	if l.peer != nil {
 		// A copy that works normally may trail the other by a moment, but not after a fault.
 		goal := min(l.catchUpTo.Load(), l.peer.delivered.Load())
-		progress.Behind = progress.Delivered < max(goal, l.peer.from.SettledAt().Before[c])
+		progress.Behind = progress.Delivered < max(goal, l.peer.reader.SettledAt().Before[c])
 	}
 	return progress
 }
 
 // Offer inserts a batch into an engine as the pump does: events that the engine refuses for good are left out.
 func (p *Pump) Offer(ctx context.Context, engine Engine, c event.Class, b *event.Batch) error {
-	l := &lane{Config: p.cfg, class: c, name: p.lanes[c].name}
+	l := &feeder{Config: p.cfg, class: c, name: p.primary[c].name}
 	l.Engine = engine
 	_, err := l.offer(ctx, b)
 	return err
 }
 
-// leader returns the lane of the copy that has most of a class on its disks.
-func (l *lane) leader() *lane {
-	if l.peer != nil && l.peer.from.SettledAt().Before[l.class] > l.from.SettledAt().Before[l.class] {
-		return l.peer
+// mostAdvanced returns the lane of the copy that has most of a class on its disks.
+func (f *feeder) mostAdvanced() *feeder {
+	if f.peer != nil && f.peer.reader.SettledAt().Before[f.class] > f.reader.SettledAt().Before[f.class] {
+		return f.peer
 	}
-	return l
+	return f
 }
 
-// stall says why no copy takes events. It returns nil while one does.
-func (l *lane) stall() error {
-	if l.peer != nil && l.peer.currentFault() == nil {
+// stallError says why no copy takes events. It returns nil while one does.
+func (f *feeder) stallError() error {
+	if f.peer != nil && f.peer.currentError() == nil {
 		return nil
 	}
-	return l.currentFault()
+	return f.currentError()
 }
 
-func (l *lane) currentFault() error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.fault
+func (f *feeder) currentError() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.err
 }
 
 // noteDelivery records that the engine has taken everything before a position.
-func (l *lane) noteDelivery(at wal.Position) {
-	l.delivered.Store(max(l.delivered.Load(), at.Before[l.class]))
-	if l.peer != nil && l.catchUpTo.Load() == noGoalYet {
-		l.catchUpTo.Store(l.peer.delivered.Load())
+func (f *feeder) noteDelivery(at wal.Position) {
+	f.delivered.Store(max(f.delivered.Load(), at.Before[f.class]))
+	if f.peer != nil && f.catchUpTo.Load() == noGoalYet {
+		f.catchUpTo.Store(f.peer.delivered.Load())
 	}
 }
 
 // mustSkip reports whether the lane should leave its backlog to be filled from the other copy. It does so when it is new, when the journal has dropped its
 // backlog, and before that backlog fills the journal and holds up new events.
-func (l *lane) mustSkip() bool {
-	if l.peer == nil {
+func (f *feeder) mustSkip() bool {
+	if f.peer == nil {
 		return false
 	}
-	other, delivered := l.peer.from.SettledAt(), l.delivered.Load()
-	if other.Before[l.class] >= delivered && l.from.SettledAt().Missed > other.Missed {
+	other, delivered := f.peer.reader.SettledAt(), f.delivered.Load()
+	if other.Before[f.class] >= delivered && f.reader.SettledAt().Missed > other.Missed {
 		return true // the other copy has events that the journal could not give to this one
 	}
-	if other.Before[l.class] <= delivered {
+	if other.Before[f.class] <= delivered {
 		return false
 	}
-	if l.from.Reached() == 0 || l.from.Overrun() {
+	if f.reader.Reached() == 0 || f.reader.Overrun() {
 		return true
 	}
-	journal := l.Journal.Stats()
+	journal := f.Journal.Stats()
 	return journal.Fault != nil || 2*journal.Held > journal.BytesMax
 }
 
 // skip continues where the other copy has settled, and takes over its counts.
-func (l *lane) skip() error {
-	if err := l.Skipping(l.copyIndex, l.class); err != nil {
+func (f *feeder) skip() error {
+	if err := f.Skipping(f.copyIndex, f.class); err != nil {
 		return err
 	}
-	at := l.peer.from.SettledAt()
-	l.way = nil
-	l.unsure(l.from.Reached())
-	l.delivered.Store(at.Before[l.class])
-	l.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", l.name, "copy", l.copyIndex+1)
-	return l.from.SkipTo(at)
+	at := f.peer.reader.SettledAt()
+	f.unsettled = nil
+	f.markUncertain(f.reader.Reached())
+	f.delivered.Store(at.Before[f.class])
+	f.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", f.name, "copy", f.copyIndex+1)
+	return f.reader.SkipTo(at)
 }

@@ -44,7 +44,7 @@ func (e *engine) countLogs() int {
 // steadyLife keeps one life through an outage, as storage nodes do.
 type steadyLife struct{ *engine }
 
-func (steadyLife) Life(event.Class) uint64 { return 1 }
+func (steadyLife) Generation(event.Class) uint64 { return 1 }
 
 func startCopies(t *testing.T, cfg wal.Config, first, mirror Engine) *twoCopies {
 	journal, err := wal.Open(cfg)
@@ -105,7 +105,7 @@ func TestCopyThatWasDownCatchesUpFromTheJournal(t *testing.T) {
 		first.setDown(true)
 		c.addLogs(5)
 		account := c.Accounts()[event.ClassLog]
-		if account.Kept != 15 || account.Fault != nil || !account.Balanced() {
+		if account.Kept != 15 || account.Err != nil || !account.Balanced() {
 			t.Errorf("with one copy down: %+v", account)
 		}
 		if !c.Progress(0, event.ClassLog).Behind || c.Progress(1, event.ClassLog).Behind {

@@ -60,8 +60,8 @@ func (e *engine) die() {
 	})
 }
 
-// Life implements Engine.
-func (e *engine) Life(event.Class) uint64 {
+// Generation implements Engine.
+func (e *engine) Generation(event.Class) uint64 {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.dead {
@@ -147,7 +147,7 @@ func play(t *testing.T, seed uint64) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p, err := New(Config{Journal: j, Engine: eng, Refused: func(err error) bool { return errors.Is(err, errRefused) }})
+		p, err := New(Config{Journal: j, Engine: eng, IsRefused: func(err error) bool { return errors.Is(err, errRefused) }})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -210,7 +210,7 @@ func check(t *testing.T, seed uint64, p *Pump, eng *engine, want map[string]even
 	t.Helper()
 	var sum uint64
 	for c, a := range p.Accounts() {
-		if sum += a.Refused; !a.Balanced() || a.Waiting != 0 || a.Missed != 0 || a.Fault != nil || a.Taken != taken[c] {
+		if sum += a.Refused; !a.Balanced() || a.Waiting != 0 || a.Missed != 0 || a.Err != nil || a.Taken != taken[c] {
 			t.Errorf("seed %d: %+v of %d", seed, a, taken[c])
 		}
 	}

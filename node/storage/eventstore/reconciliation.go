@@ -10,7 +10,7 @@ type Account struct {
 	Class string
 	Taken uint64 // into the journal
 	wal.Reconciliation
-	Fault error // why nothing moves to the store; nil when it does
+	Err error // why nothing moves to the store; nil when it does
 }
 
 // Balanced tells whether every event is accounted for.
@@ -18,11 +18,11 @@ func (a Account) Balanced() bool { return a.Taken == a.Kept+a.Waiting+a.Refused+
 
 // Accounts returns the books of all classes. An event counts as kept when one copy has it.
 func (p *Pump) Accounts() []Account {
-	list := make([]Account, 0, len(p.lanes))
-	for _, l := range p.lanes {
+	list := make([]Account, 0, len(p.primary))
+	for _, l := range p.primary {
 		a := Account{Class: l.name}
-		a.Taken, a.Reconciliation = l.leader().from.Account()
-		a.Fault = l.stall()
+		a.Taken, a.Reconciliation = l.mostAdvanced().reader.Account()
+		a.Err = l.stallError()
 		list = append(list, a)
 	}
 	return list
@@ -30,7 +30,7 @@ func (p *Pump) Accounts() []Account {
 
 // Stuck returns how many events of a class wait for a store that does not take them; 0 while it does.
 func (p *Pump) Stuck(c event.Class) uint64 {
-	if a := p.Accounts()[c]; a.Fault != nil {
+	if a := p.Accounts()[c]; a.Err != nil {
 		return a.Waiting
 	}
 	return 0
@@ -38,6 +38,6 @@ func (p *Pump) Stuck(c event.Class) uint64 {
 
 // Settled tells how many events of a class the store has acknowledged of those before the sequence number next.
 func (p *Pump) Settled(c event.Class) (next, kept uint64) {
-	at := p.lanes[c].leader().from.SettledAt()
+	at := p.primary[c].mostAdvanced().reader.SettledAt()
 	return at.Next, at.Kept
 }

@@ -221,7 +221,9 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 		}
 	}
 	store := s.cfg.Store(s.cfg.Node)
-	lives := func() [2]uint64 { return [2]uint64{store.Life(event.ClassLog), store.Life(event.ClassAlert)} }
+	lives := func() [2]uint64 {
+		return [2]uint64{store.Generation(event.ClassLog), store.Generation(event.ClassAlert)}
+	}
 	for group := range slices.Chunk(marked, restoreGroup) {
 		before := lives()
 		var done []string

@@ -32,7 +32,7 @@ const (
 type Store interface {
 	Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error)
-	Life(c event.Class) uint64
+	Generation(c event.Class) uint64
 }
 
 // Config is what a Service needs.

@@ -286,7 +286,7 @@ func (v storeView) Has(_ context.Context, class event.Class, first, last uint64)
 	return held, nil
 }
 
-func (v storeView) Life(event.Class) uint64 {
+func (v storeView) Generation(event.Class) uint64 {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.deaths + 1

@@ -47,7 +47,7 @@ func TestKilledEngineComesBackWithWhatWasOnDisk(t *testing.T) {
 	if _, err := s.Has(t.Context(), event.ClassTraffic, 0, 1); err != nil {
 		t.Fatal(err)
 	}
-	before := s.Life(event.ClassTraffic)
+	before := s.Generation(event.ClassTraffic)
 	killed := pids(t, dir)
 	if len(killed) != 3 {
 		t.Fatalf("%d engines run, want 3", len(killed))
@@ -58,7 +58,7 @@ func TestKilledEngineComesBackWithWhatWasOnDisk(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for s.Life(event.ClassTraffic) == before {
+	for s.Generation(event.ClassTraffic) == before {
 		_, err := s.Count(t.Context(), event.ClassTraffic, victorialogs.Query{Query: "*"})
 		if err != nil && !errors.Is(err, victorialogs.ErrDown) {
 			t.Fatalf("while the engine is down a search says: %v", err)
@@ -68,7 +68,7 @@ func TestKilledEngineComesBackWithWhatWasOnDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Logf("back after %s", time.Since(began))
-	if s.Life(event.ClassTraffic) <= before {
+	if s.Generation(event.ClassTraffic) <= before {
 		t.Error("the new process has the old number")
 	}
 	if st := s.States()[0]; !st.Up || st.Starts != 2 || !strings.Contains(st.Last, "killed") {

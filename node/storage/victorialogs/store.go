@@ -151,9 +151,9 @@ func (s *Store) Ready(ctx context.Context) error {
 	return nil
 }
 
-// Life numbers the process that keeps a class: when it is the same before an Insert and later, that process has not died in between. 0 means that
+// Generation numbers the process that keeps a class: when it is the same before an Insert and later, that process has not died in between. 0 means that
 // none runs. A cluster at a URL has one life.
-func (s *Store) Life(c event.Class) uint64 {
+func (s *Store) Generation(c event.Class) uint64 {
 	if s.pools != nil {
 		return s.pools[c].Life()
 	}
