@@ -1,10 +1,14 @@
-// Package eventstore brings events from the node's journal to the store, and keeps the books of it.
+// Package eventstore delivers events from the node's journal to the storage engine, and accounts for every event.
 //
-// The store's engine says yes long before anything is on disk. So a batch is let go only when the engine has had it for long enough without dying; after a
-// death, or a restart of the node, the engine is asked what it has, and gets the rest. Nothing is lost, and nothing is there twice. DESIGN.md of the journal
-// tells what stands before this, package engine what comes after.
+// The engine acknowledges a write long before it is on disk. The journal therefore releases a batch only after the
+// engine has held it long enough without exiting. After the engine exits or the node restarts, the pump asks the engine
+// which events it has and sends the rest, so no event is lost or duplicated. The journal's DESIGN.md describes the
+// stage before this one, and package engine the stage after it.
 //
-// What it does not do: it starts no engine, and does not look into events.
+// The package does not start the engine and does not inspect events.
 //
-// Concurrency: a Pump runs one goroutine for each class of events, since each class has an engine of its own; their numbers may be asked for at any time.
+// # Concurrency
+//
+// A Pump runs one goroutine per class of events, because each class has its own engine. Its counters may be read at any
+// time.
 package eventstore

@@ -8,17 +8,17 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// errSkip ends the delivery of a batch that the lane is about to skip.
+// errSkip aborts the delivery of a batch that the feeder is about to skip.
 var errSkip = errors.New("the copy is too far behind the other")
 
-// Progress is how far one copy has got with one class.
+// Progress is the delivery progress of one copy for one class.
 type Progress struct {
 	Settled   wal.Position // everything before it is on the copy's disks
-	Delivered uint64       // how many events of the class it has taken; some may be in its memory only
+	Delivered uint64       // events of the class that it has accepted; some may be only in its memory
 	Behind    bool         // the other copy has events that this one has yet to get from the journal
 }
 
-// Progress returns how far a copy is. Copy 0 is Config.Engine, and 1 is Config.Mirror.
+// Progress returns the progress of a copy. Copy 0 is Config.Engine, and copy 1 is Config.Mirror.
 func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
 	l := p.primary[c]
 	if copyIndex > 0 {
@@ -26,14 +26,14 @@ func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
 	}
 	progress := Progress{Settled: l.reader.SettledAt(), Delivered: l.delivered.Load()}
 	if l.peer != nil {
-		// A copy that works normally may trail the other by a moment, but not after a fault.
+		// A healthy copy may briefly trail the other without counting as behind. After a fault it must catch up first.
 		goal := min(l.catchUpTo.Load(), l.peer.delivered.Load())
 		progress.Behind = progress.Delivered < max(goal, l.peer.reader.SettledAt().Before[c])
 	}
 	return progress
 }
 
-// Offer inserts a batch into an engine as the pump does: events that the engine refuses for good are left out.
+// Offer inserts a batch into an engine as the pump does, omitting events that the engine permanently refuses.
 func (p *Pump) Offer(ctx context.Context, engine Engine, c event.Class, b *event.Batch) error {
 	l := &feeder{Config: p.cfg, class: c, name: p.primary[c].name}
 	l.Engine = engine
@@ -41,7 +41,7 @@ func (p *Pump) Offer(ctx context.Context, engine Engine, c event.Class, b *event
 	return err
 }
 
-// mostAdvanced returns the lane of the copy that has most of a class on its disks.
+// mostAdvanced returns the feeder of the copy that has more of the class on disk.
 func (f *feeder) mostAdvanced() *feeder {
 	if f.peer != nil && f.peer.reader.SettledAt().Before[f.class] > f.reader.SettledAt().Before[f.class] {
 		return f.peer
@@ -49,7 +49,7 @@ func (f *feeder) mostAdvanced() *feeder {
 	return f
 }
 
-// stallError says why no copy takes events. It returns nil while one does.
+// stallError returns the reason why no copy accepts events, or nil while one does.
 func (f *feeder) stallError() error {
 	if f.peer != nil && f.peer.currentError() == nil {
 		return nil
@@ -63,7 +63,7 @@ func (f *feeder) currentError() error {
 	return f.err
 }
 
-// noteDelivery records that the engine has taken everything before a position.
+// noteDelivery records that the engine has accepted everything before a position.
 func (f *feeder) noteDelivery(at wal.Position) {
 	f.delivered.Store(max(f.delivered.Load(), at.Before[f.class]))
 	if f.peer != nil && f.catchUpTo.Load() == noGoalYet {
@@ -71,15 +71,16 @@ func (f *feeder) noteDelivery(at wal.Position) {
 	}
 }
 
-// mustSkip reports whether the lane should leave its backlog to be filled from the other copy. It does so when it is new, when the journal has dropped its
-// backlog, and before that backlog fills the journal and holds up new events.
+// mustSkip reports whether the feeder should skip its backlog and have it filled from the other copy. That is so when
+// its copy is new, when the journal has dropped the backlog, and before the backlog fills the journal and blocks new
+// events.
 func (f *feeder) mustSkip() bool {
 	if f.peer == nil {
 		return false
 	}
 	other, delivered := f.peer.reader.SettledAt(), f.delivered.Load()
 	if other.Before[f.class] >= delivered && f.reader.SettledAt().Missed > other.Missed {
-		return true // the other copy has events that the journal could not give to this one
+		return true // the other copy has events that the journal could not deliver to this one
 	}
 	if other.Before[f.class] <= delivered {
 		return false
@@ -91,7 +92,7 @@ func (f *feeder) mustSkip() bool {
 	return journal.Fault != nil || 2*journal.Held > journal.BytesMax
 }
 
-// skip continues where the other copy has settled, and takes over its counts.
+// skip jumps to the position that the other copy has settled, and adopts its counts.
 func (f *feeder) skip() error {
 	if err := f.Skipping(f.copyIndex, f.class); err != nil {
 		return err

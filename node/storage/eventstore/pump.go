@@ -15,34 +15,36 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// Times of the pump.
+// Intervals and delays of the pump.
 const (
-	// DefaultHold is how long an engine must have had a batch for it to be on disk.
+	// DefaultHold is how long an engine must have held a batch before the batch counts as being on disk.
 	DefaultHold      = 15 * time.Second
-	groupInterval    = 5 * time.Second // batches are let go together, and the position is written as seldom
-	livenessInterval = time.Second     // for the death of an engine that gets nothing now
+	groupInterval    = 5 * time.Second // batches within it are released together, with one write of the position
+	livenessInterval = time.Second     // how often to check for the exit of an idle engine
 	minRetryDelay    = 100 * time.Millisecond
 	maxRetryDelay    = 5 * time.Second
 )
 
-// maxLookupRange is how many numbers the engine is asked about at once.
+// maxLookupRange is the largest range of sequence numbers in one call of Engine.Has.
 const maxLookupRange = 1 << 16
 
-// Engine is what the pump needs of the store.
+// Engine is the storage engine as the pump uses it.
 type Engine interface {
-	// Insert gives a batch to the engine. After an error it may have taken all of it, some or none.
+	// Insert writes a batch. After an error the engine may hold all, some or none of it.
 	Insert(ctx context.Context, c event.Class, b *event.Batch) error
-	// Has returns which events from first to last the engine holds, in order, also those it took a moment ago.
+	// Has returns, in order, the sequence numbers from first to last that the engine holds, including those just
+	// inserted.
 	Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error)
-	// Generation numbers the engine's process: while it stays the same, nothing it took was lost. 0 means that none runs.
+	// Generation identifies the engine's process. While it stays the same, no accepted event has been lost. It is 0 if
+	// no process is running.
 	Generation(c event.Class) uint64
 }
 
-// Config is what a Pump needs.
+// Config configures a Pump.
 type Config struct {
 	Journal   *wal.Journal
 	Engine    Engine
-	IsRefused func(error) bool // the engine will never take that batch, whoever asks; nil = it takes everything in the end
+	IsRefused func(error) bool // reports whether the engine will never accept the batch; nil = all errors are retried
 	Hold      time.Duration    // 0 = DefaultHold
 	Logger    *slog.Logger
 
@@ -50,18 +52,19 @@ type Config struct {
 	Mirror Engine
 	// Skipping is called before one of two copies skips events that the other has. It is required with a Mirror.
 	Skipping func(copyIndex int, c event.Class) error
-	// Shared says that an engine may have got events by another way, such as having been the Mirror before. It is then asked about all of the backlog.
+	// Shared means that an engine may have received events in another way, for example as an earlier Mirror. The whole
+	// backlog is then checked against the engine.
 	Shared bool
 }
 
-// Pump brings events to the store.
+// Pump delivers events from the journal to the store.
 type Pump struct {
 	cfg     Config
-	primary []*feeder // of Config.Engine, by class
-	all     []*feeder // with those of Config.Mirror
+	primary []*feeder // feeders of Config.Engine, by class
+	all     []*feeder // also includes those of Config.Mirror
 }
 
-// New prepares a pump. From here on the journal keeps what the store has not got.
+// New returns a Pump. From then on the journal retains the events that the store does not have yet.
 func New(cfg Config) (*Pump, error) {
 	if cfg.Hold == 0 {
 		cfg.Hold = DefaultHold
@@ -88,7 +91,7 @@ func New(cfg Config) (*Pump, error) {
 		}
 		first.peer, second.peer, second.copyIndex = second, first, 1
 	}
-	// A new copy takes over the counts of the other before anybody reads them.
+	// A new copy adopts the other's counts before they can be read.
 	for _, l := range p.all {
 		if !l.mustSkip() {
 			continue
@@ -116,12 +119,12 @@ func (p *Pump) addFeeder(engine Engine, c event.Class, reader string) (*feeder, 
 	return l, nil
 }
 
-// classNames are what operators call the classes.
+// classNames returns the names of the classes as shown to operators.
 func classNames() [3]string {
 	return [3]string{event.ClassTraffic: "events", event.ClassLog: "logs", event.ClassAlert: "alerts"}
 }
 
-// Run brings events to the store until ctx ends. It may be called again after a panic.
+// Run delivers events to the store until ctx ends. It may be called again after a panic.
 func (p *Pump) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -133,7 +136,7 @@ func (p *Pump) Run(ctx context.Context) error {
 	return nil
 }
 
-// Close writes down how far the store is.
+// Close persists the delivery positions.
 func (p *Pump) Close() error {
 	var err error
 	for _, l := range p.all {
@@ -142,33 +145,33 @@ func (p *Pump) Close() error {
 	return err
 }
 
-// feeder brings the events of one class to their engine, one batch after the other.
+// feeder delivers the events of one class to one engine, a batch at a time.
 type feeder struct {
 	Config
 	class  event.Class
 	name   string
 	reader *wal.Reader
 
-	generation      uint64 // of the engine that has what is under way
+	generation      uint64 // of the engine that holds the unsettled batches
 	unsettled       []batchGroup
-	uncertainBefore uint64    // the engine may have events before this number: it is asked
-	present         []uint64  // what it has …
-	lookedUp        [2]uint64 // … from the first number to the second
+	uncertainBefore uint64    // the engine may already have events before this number, so it is asked first
+	present         []uint64  // the events that the engine has within lookedUp
+	lookedUp        [2]uint64 // first and last sequence number of the latest lookup
 	missing         event.Batch
 
-	peer      *feeder // of the other copy; nil if there is one copy
+	peer      *feeder // feeder of the other copy; nil if there is only one
 	copyIndex int
 	delivered atomic.Uint64 // see Progress
-	catchUpTo atomic.Uint64 // what the peer had delivered when this lane's last fault ended
+	catchUpTo atomic.Uint64 // the peer's delivered count when this feeder last recovered from a fault
 
 	mu  sync.Mutex
-	err error // why nothing moves; nil when it does
+	err error // why delivery is stalled; nil if it is not
 }
 
-// noGoalYet is the value of lane.catchUpTo from a start or a fault until the next delivery.
+// noGoalYet is the value of feeder.catchUpTo from a start or a fault until the next delivery.
 const noGoalYet = math.MaxUint64
 
-// batchGroup is some batches that went one after the other.
+// batchGroup is a sequence of delivered batches that are settled together.
 type batchGroup struct {
 	began           time.Time
 	last            time.Time
@@ -176,12 +179,12 @@ type batchGroup struct {
 	stored, refused uint64
 }
 
-// errEngineExited means that the engine is another than the one that took what is under way.
+// errEngineExited means that the engine process that accepted the unsettled batches is gone.
 var errEngineExited = errors.New("the engine has ended")
 
 func (f *feeder) run(ctx context.Context) {
 	var b event.Batch
-	f.generation, f.unsettled = 0, nil // should it have panicked before, then what was under way is brought again
+	f.generation, f.unsettled = 0, nil // after a panic, the unsettled batches are delivered again
 	for ctx.Err() == nil {
 		if generation := f.Engine.Generation(f.class); generation != f.generation || generation == 0 {
 			f.restart(generation)
@@ -214,7 +217,7 @@ func (f *feeder) run(ctx context.Context) {
 			if errors.Is(err, errSkip) { // if the skip does not happen after all, the batch must be read again
 				f.restart(f.generation)
 			}
-			continue // ctx has ended, or the engine has: then all that is under way is brought again
+			continue // ctx has ended, or the engine has exited and all unsettled batches are delivered again
 		}
 		f.setError(nil)
 		f.trackUnsettled(at, stored, refused)
@@ -222,7 +225,7 @@ func (f *feeder) run(ctx context.Context) {
 	}
 }
 
-// restart begins again where everything is safe. What went to the engine since is in doubt.
+// restart rewinds to the last settled position. The engine may or may not have the events sent after it.
 func (f *feeder) restart(generation uint64) {
 	if len(f.unsettled) > 0 {
 		f.Logger.Warn("the store's engine has ended: it is asked what it still has, and gets the rest again", "class", f.name)
@@ -232,12 +235,13 @@ func (f *feeder) restart(generation uint64) {
 	f.reader.Rewind()
 }
 
-// markUncertain says that the engine may have events before next.
+// markUncertain records that the engine may already have events before next.
 func (f *feeder) markUncertain(next uint64) {
 	f.uncertainBefore, f.present, f.lookedUp = max(f.uncertainBefore, next), nil, [2]uint64{1, 0}
 }
 
-// readBatch reads a batch. It looks up now and then while something is under way, since that can become safe, or lost.
+// readBatch reads the next batch. While batches are unsettled it times out periodically, because they may have become
+// durable or been lost.
 func (f *feeder) readBatch(ctx context.Context, b *event.Batch) (wal.Position, error) {
 	if len(f.unsettled) > 0 {
 		var cancel context.CancelFunc
@@ -247,7 +251,7 @@ func (f *feeder) readBatch(ctx context.Context, b *event.Batch) (wal.Position, e
 	return f.reader.Next(ctx, b)
 }
 
-// trackUnsettled remembers what the engine has taken, until it is safe there.
+// trackUnsettled remembers a batch that the engine has accepted, until it is durable.
 func (f *feeder) trackUnsettled(at wal.Position, stored, refused uint64) {
 	now := time.Now()
 	if n := len(f.unsettled); n == 0 || now.Sub(f.unsettled[n-1].began) >= groupInterval {
@@ -257,7 +261,8 @@ func (f *feeder) trackUnsettled(at wal.Position, stored, refused uint64) {
 	s.last, s.end, s.stored, s.refused = now, at, s.stored+stored, s.refused+refused
 }
 
-// settle lets go what the engine has had for long enough. That it lived all the time was looked at just now, after the clock was read.
+// settle releases the batches that the engine has held for long enough. It checks the generation after reading the
+// clock, which proves that the engine ran for the whole time.
 func (f *feeder) settle() error {
 	now := time.Now()
 	for len(f.unsettled) > 0 && now.Sub(f.unsettled[0].last) >= f.Hold && f.Engine.Generation(f.class) == f.generation {
@@ -270,7 +275,7 @@ func (f *feeder) settle() error {
 	return nil
 }
 
-// deliver gives a batch to the engine, again and again until it has all of it. It gives up when ctx ends, and when the engine does.
+// deliver retries a batch until the engine has all of it. It gives up when ctx ends or the engine exits.
 func (f *feeder) deliver(ctx context.Context, b *event.Batch) (stored, refused uint64, err error) {
 	var e event.Event
 	b.Event(b.Len()-1, &e)
@@ -300,7 +305,7 @@ func (f *feeder) deliver(ctx context.Context, b *event.Batch) (stored, refused u
 	}
 }
 
-// insertMissing gives the engine what it lacks of a batch.
+// insertMissing inserts the events of b that the engine does not have.
 func (f *feeder) insertMissing(ctx context.Context, b *event.Batch) (refused uint64, err error) {
 	if b, err = f.missingEvents(ctx, b); err != nil || b.Len() == 0 {
 		return 0, err
@@ -308,7 +313,7 @@ func (f *feeder) insertMissing(ctx context.Context, b *event.Batch) (refused uin
 	return f.offer(ctx, b)
 }
 
-// offer inserts a batch. One that is refused for good is halved until the event is found that is to blame.
+// offer inserts a batch. A permanently refused batch is bisected until the offending events are found.
 func (f *feeder) offer(ctx context.Context, b *event.Batch) (refused uint64, err error) {
 	err = f.Engine.Insert(ctx, f.class, b)
 	if err == nil || !f.IsRefused(err) {
@@ -334,7 +339,8 @@ func (f *feeder) offer(ctx context.Context, b *event.Batch) (refused uint64, err
 	return refused, nil
 }
 
-// missingEvents returns the events of b that the engine does not have: b itself when there is no doubt.
+// missingEvents returns the events of b that the engine does not have. It returns b itself if the engine cannot have
+// any of them.
 func (f *feeder) missingEvents(ctx context.Context, b *event.Batch) (*event.Batch, error) {
 	var e event.Event
 	b.Event(0, &e)
@@ -362,11 +368,11 @@ func (f *feeder) missingEvents(ctx context.Context, b *event.Batch) (*event.Batc
 	return &f.missing, nil
 }
 
-// setError keeps why nothing moves, for who asks.
+// setError records why delivery is stalled, or nil if it is not.
 func (f *feeder) setError(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if err != nil && f.err == nil && !errors.Is(err, errEngineExited) { // that is told where something was under way
+	if err != nil && f.err == nil && !errors.Is(err, errEngineExited) { // restart logs an exit if batches were unsettled
 		f.Logger.Warn("events wait for the store", "class", f.name, "error", err)
 	}
 	if err != nil {

@@ -5,18 +5,18 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 )
 
-// Account says what became of the events of one class, since the journal began: taken = kept + waiting + refused + missed.
+// Account reconciles the events of one class since the journal began: taken = kept + waiting + refused + missed.
 type Account struct {
 	Class string
-	Taken uint64 // into the journal
+	Taken uint64 // written to the journal
 	wal.Reconciliation
-	Err error // why nothing moves to the store; nil when it does
+	Err error // why delivery to the store is stalled; nil if it is not
 }
 
-// Balanced tells whether every event is accounted for.
+// Balanced reports whether every event is accounted for.
 func (a Account) Balanced() bool { return a.Taken == a.Kept+a.Waiting+a.Refused+a.Missed }
 
-// Accounts returns the books of all classes. An event counts as kept when one copy has it.
+// Accounts returns the reconciliation of all classes. An event counts as kept once one copy has it.
 func (p *Pump) Accounts() []Account {
 	list := make([]Account, 0, len(p.primary))
 	for _, l := range p.primary {
@@ -28,7 +28,7 @@ func (p *Pump) Accounts() []Account {
 	return list
 }
 
-// Stuck returns how many events of a class wait for a store that does not take them; 0 while it does.
+// Stuck returns how many events of a class are waiting for a stalled store, or 0 if the store accepts events.
 func (p *Pump) Stuck(c event.Class) uint64 {
 	if a := p.Accounts()[c]; a.Err != nil {
 		return a.Waiting
@@ -36,7 +36,7 @@ func (p *Pump) Stuck(c event.Class) uint64 {
 	return 0
 }
 
-// Settled tells how many events of a class the store has acknowledged of those before the sequence number next.
+// Settled returns a sequence number, and how many events of the class before it the store has acknowledged.
 func (p *Pump) Settled(c event.Class) (next, kept uint64) {
 	at := p.primary[c].mostAdvanced().reader.SettledAt()
 	return at.Next, at.Kept
