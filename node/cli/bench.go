@@ -144,13 +144,13 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 	if err := command.PrintPairs(e.Stdout,
 		"inserted", e.Sprintf("%.0f a second, %.2f × the bare engine", r.PerSecond, r.InsertRatio),
 		"processor time a row", e.Sprintf("%.1f µs here, %.1f µs in the engine", r.SenderMicros, r.EngineMicros),
-		"on disk", e.Sprintf("%.1f bytes a row", r.BytesARow),
+		"on disk", e.Sprintf("%.1f bytes a row", r.BytesPerRow),
 		"resident", fmt.Sprintf("%.0f MB", r.Resident/1e6),
 	); err != nil {
 		return err
 	}
 	t := terminal.NewTable("query", "seconds>", "processor>", "× the bare engine>", "found>")
-	for _, q := range r.Questions {
+	for _, q := range r.Queries {
 		t.Row(command.Word(q.Name), fmt.Sprintf("%.3f", q.Seconds), fmt.Sprintf("%.3f", q.CPU), fmt.Sprintf("%.2f", q.Ratio), q.Found)
 	}
 	return t.Print(e.Stdout)

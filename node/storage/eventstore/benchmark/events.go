@@ -25,7 +25,7 @@ type generator struct {
 	host        *rand.Zipf
 	start       time.Time
 	step        time.Duration
-	made        int
+	generated   int
 	communityID bool
 	e           event.Event
 }
@@ -41,11 +41,11 @@ func newGenerator(rows int, end time.Time, communityID bool) *generator {
 // fill adds n events to a batch.
 func (g *generator) fill(b *event.Batch, n int) {
 	b.Reset()
-	first := uint64(g.made) + 1
+	first := uint64(g.generated) + 1
 	for range n {
-		at := g.start.Add(time.Duration(g.made) * g.step)
+		at := g.start.Add(time.Duration(g.generated) * g.step)
 		client, server := address(10, g.client.Uint64()), address(100, g.server.Uint64())
-		switch g.made % 4 {
+		switch g.generated % 4 {
 		case 0, 2:
 			g.flow(at, client, server)
 		case 1:
@@ -54,7 +54,7 @@ func (g *generator) fill(b *event.Batch, n int) {
 			g.http(at, client, server)
 		}
 		b.Add(&g.e)
-		g.made++
+		g.generated++
 	}
 	b.Number(first)
 }
@@ -63,7 +63,7 @@ func address(net byte, n uint64) netip.Addr {
 	return netip.AddrFrom4([4]byte{net, byte(n >> 16), byte(n >> 8), byte(n)})
 }
 
-func (g *generator) ends(client, server netip.Addr, port uint64) {
+func (g *generator) setEndpoints(client, server netip.Addr, port uint64) {
 	g.e.Addr(event.SourceIP, client)
 	g.e.Addr(event.DestinationIP, server)
 	g.e.Uint(event.SourcePort, 32768+g.r.Uint64N(28000))
@@ -73,7 +73,7 @@ func (g *generator) ends(client, server netip.Addr, port uint64) {
 func (g *generator) flow(at time.Time, client, server netip.Addr) {
 	port := []uint64{443, 443, 443, 80, 53, 22, 3389, 445, 8080, 25}[g.r.IntN(10)]
 	g.e.Reset(event.KindFlow, at)
-	g.ends(client, server, port)
+	g.setEndpoints(client, server, port)
 	g.e.Str(event.NetworkTransport, "tcp")
 	g.e.Str(event.NetworkProtocol, map[uint64]string{443: "tls", 80: "http", 53: "dns", 22: "ssh"}[port])
 	packets := 2 + uint64(g.r.ExpFloat64()*20)
@@ -89,15 +89,15 @@ func (g *generator) flow(at time.Time, client, server netip.Addr) {
 	}
 }
 
-func (g *generator) name() string {
+func (g *generator) hostName() string {
 	return fmt.Sprintf("host%d.example%d.cn", g.host.Uint64(), g.r.IntN(50))
 }
 
 func (g *generator) dns(at time.Time, client netip.Addr) {
 	g.e.Reset(event.KindDNS, at)
-	g.ends(client, address(10, 53), 53)
+	g.setEndpoints(client, address(10, 53), 53)
 	g.e.Str(event.DNSType, "answer")
-	g.e.Str(event.DNSQuestionName, g.name())
+	g.e.Str(event.DNSQuestionName, g.hostName())
 	g.e.Str(event.DNSQuestionType, "A")
 	g.e.Str(event.DNSResponseCode, "NOERROR")
 	g.e.Strs(event.DNSAnswersData, []string{address(100, g.server.Uint64()).String()})
@@ -105,9 +105,9 @@ func (g *generator) dns(at time.Time, client netip.Addr) {
 
 func (g *generator) http(at time.Time, client, server netip.Addr) {
 	g.e.Reset(event.KindHTTP, at)
-	g.ends(client, server, 80)
+	g.setEndpoints(client, server, 80)
 	g.e.Str(event.HTTPRequestMethod, []string{"GET", "GET", "GET", "POST"}[g.r.IntN(4)])
-	g.e.Str(event.URLDomain, g.name())
+	g.e.Str(event.URLDomain, g.hostName())
 	word := "index"
 	if g.r.IntN(100_000) == 0 {
 		word = "needle"

@@ -35,9 +35,9 @@ type Result struct {
 	InsertRatio  float64 `json:"insert_ratio"`
 	SenderMicros float64 `json:"sender_cpu_us_a_row"` // making, copying and encoding an event
 	EngineMicros float64 `json:"engine_cpu_us_a_row"`
-	BytesARow    float64 `json:"bytes_a_row"`
+	BytesPerRow  float64 `json:"bytes_a_row"`
 	Resident     float64 `json:"engine_resident_bytes"`
-	Questions    []Query `json:"questions"`
+	Queries      []Query `json:"questions"`
 }
 
 // Query is one search, warm: the median of at least five.
@@ -50,14 +50,14 @@ type Query struct {
 }
 
 const (
-	batchRows = 4096
-	rounds    = 5
-	roundsMax = 50 // of quick questions
-	enough    = time.Second
-	spare     = event.ClassLog // whose storage takes the prepared requests
+	batchRows    = 4096
+	minRounds    = 5
+	roundsMax    = 50 // of quick questions
+	repeatBudget = time.Second
+	spareClass   = event.ClassLog // whose storage takes the prepared requests
 
-	engineCPU  = "engine_cpu_seconds_total"
-	metricsAge = 1100 * time.Millisecond // the engine repeats its other metrics for a second
+	engineCPU       = "engine_cpu_seconds_total"
+	metricsCacheTTL = 1100 * time.Millisecond // the engine repeats its other metrics for a second
 )
 
 // Run measures.
@@ -77,7 +77,7 @@ func Run(ctx context.Context, b Config) (r *Result, err error) {
 		return nil, err
 	}
 	m := &measurement{Config: b, store: s, end: time.Now(), result: Result{Rows: b.Rows}}
-	for _, step := range []func(context.Context) error{m.insert, m.size, m.ask} {
+	for _, step := range []func(context.Context) error{m.measureInserts, m.measureSize, m.measureQueries} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -92,71 +92,71 @@ type measurement struct {
 	result Result
 }
 
-// insert sends all rows, and then the same rows as prepared requests to the spare storage. With fewer rows that one would merge less, and
+// measureInserts sends all rows, and then the same rows as prepared requests to the spare storage. With fewer rows that one would merge less, and
 // write shorter blocks.
-func (m *measurement) insert(ctx context.Context) error {
-	r, began, cpu := &m.result, time.Now(), processorTime()
-	if err := m.batches(func(b *event.Batch) error { return m.store.Insert(ctx, event.ClassTraffic, b) }); err != nil {
+func (m *measurement) measureInserts(ctx context.Context) error {
+	r, began, cpu := &m.result, time.Now(), cpuTime()
+	if err := m.forEachBatch(func(b *event.Batch) error { return m.store.Insert(ctx, event.ClassTraffic, b) }); err != nil {
 		return err
 	}
 	r.PerSecond = float64(m.Rows) / time.Since(began).Seconds()
-	r.SenderMicros = (processorTime() - cpu).Seconds() * 1e6 / float64(m.Rows)
+	r.SenderMicros = (cpuTime() - cpu).Seconds() * 1e6 / float64(m.Rows)
 	m.Progress("merging")
-	if err := m.settle(ctx, event.ClassTraffic); err != nil {
+	if err := m.waitForMerges(ctx, event.ClassTraffic); err != nil {
 		return err
 	}
 	var encoding time.Duration
-	if err := m.batches(func(b *event.Batch) error {
-		before := processorTime()
-		body := m.store.Prepare(spare, b)
-		encoding += processorTime() - before
-		return m.store.Bare(ctx, spare, "/internal/insert", nil, body)
+	if err := m.forEachBatch(func(b *event.Batch) error {
+		before := cpuTime()
+		body := m.store.Prepare(spareClass, b)
+		encoding += cpuTime() - before
+		return m.store.Bare(ctx, spareClass, "/internal/insert", nil, body)
 	}); err != nil {
 		return err
 	}
 	m.Progress("merging")
-	if err := m.settle(ctx, spare); err != nil {
+	if err := m.waitForMerges(ctx, spareClass); err != nil {
 		return err
 	}
 	used, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 	if err != nil {
 		return err
 	}
-	alone, err := m.store.Metric(ctx, spare, engineCPU)
+	alone, err := m.store.Metric(ctx, spareClass, engineCPU)
 	r.EngineMicros = used * 1e6 / float64(m.Rows)
 	r.InsertRatio = (used + encoding.Seconds()) / alone
 	return err
 }
 
-// batches makes all rows, the same ones at each call.
-func (m *measurement) batches(send func(*event.Batch) error) error {
+// forEachBatch makes all rows, the same ones at each call.
+func (m *measurement) forEachBatch(send func(*event.Batch) error) error {
 	g := newGenerator(m.Rows, m.end, m.CommunityID)
 	var b event.Batch
-	for n := 0; g.made < m.Rows; n++ {
-		g.fill(&b, min(batchRows, m.Rows-g.made))
+	for n := 0; g.generated < m.Rows; n++ {
+		g.fill(&b, min(batchRows, m.Rows-g.generated))
 		if err := send(&b); err != nil {
 			return err
 		}
 		if n%256 == 255 {
-			m.Progress(fmt.Sprintf("%d rows", g.made))
+			m.Progress(fmt.Sprintf("%d rows", g.generated))
 		}
 	}
 	return nil
 }
 
-func processorTime() time.Duration {
+func cpuTime() time.Duration {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // cannot fail for oneself
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// settle waits until a storage has written all its rows to disk and has ended the merges that it starts by itself. During a merge, rows are on disk twice.
-func (m *measurement) settle(ctx context.Context, c event.Class) error {
+// waitForMerges waits until a storage has written all its rows to disk and has ended the merges that it starts by itself. During a merge, rows are on disk twice.
+func (m *measurement) waitForMerges(ctx context.Context, c event.Class) error {
 	if err := m.store.Flush(ctx, c); err != nil {
 		return err
 	}
 	for quiet := 0; quiet < 2; {
-		if !task.Sleep(ctx, metricsAge) {
+		if !task.Sleep(ctx, metricsCacheTTL) {
 			return context.Cause(ctx)
 		}
 		quiet++
@@ -175,8 +175,8 @@ func (m *measurement) settle(ctx context.Context, c event.Class) error {
 	return nil
 }
 
-// size counts the bytes on disk as the engine leaves them: a node forces no merge.
-func (m *measurement) size(ctx context.Context) (err error) {
+// measureSize counts the bytes on disk as the engine leaves them: a node forces no merge.
+func (m *measurement) measureSize(ctx context.Context) (err error) {
 	var bytes int64
 	err = filepath.WalkDir(filepath.Join(m.Dir, "events", "data"), func(_ string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -188,7 +188,7 @@ func (m *measurement) size(ctx context.Context) (err error) {
 		}
 		return err
 	})
-	m.result.BytesARow = float64(bytes) / float64(m.Rows)
+	m.result.BytesPerRow = float64(bytes) / float64(m.Rows)
 	if err != nil {
 		return fmt.Errorf("measure the store's size: %w", err)
 	}
@@ -198,26 +198,26 @@ func (m *measurement) size(ctx context.Context) (err error) {
 
 // search is a question our way, and the request the bare engine gets for it.
 type search struct {
-	name string
-	ours func(ctx context.Context) (uint64, error)
-	path string
-	form url.Values
+	name      string
+	viaClient func(ctx context.Context) (uint64, error)
+	path      string
+	form      url.Values
 }
 
-// ask puts each question to both, in turns: quick ones more often.
-func (m *measurement) ask(ctx context.Context) error {
+// measureQueries puts each question to both, in turns: quick ones more often.
+func (m *measurement) measureQueries(ctx context.Context) error {
 	for _, q := range m.searches() {
 		m.Progress(q.name)
 		var ours, bare []time.Duration
 		var found uint64
 		var cpu float64
-		for first := time.Now(); len(ours) <= rounds || len(ours) <= roundsMax && time.Since(first) < enough; {
+		for first := time.Now(); len(ours) <= minRounds || len(ours) <= roundsMax && time.Since(first) < repeatBudget; {
 			before, err := m.store.Metric(ctx, event.ClassTraffic, engineCPU)
 			if err != nil {
 				return err
 			}
 			began := time.Now()
-			n, err := q.ours(ctx)
+			n, err := q.viaClient(ctx)
 			if err != nil {
 				return fmt.Errorf("%s: %w", q.name, err)
 			}
@@ -234,7 +234,7 @@ func (m *measurement) ask(ctx context.Context) error {
 			bare = append(bare, time.Since(began))
 		}
 		slices.Sort(ours[1:]) // the first of each warms the caches
-		m.result.Questions = append(m.result.Questions, Query{q.name, ours[len(ours)/2].Seconds(), cpu / float64(len(ours)), ours[1].Seconds() / slices.Min(bare[1:]).Seconds(), found})
+		m.result.Queries = append(m.result.Queries, Query{q.name, ours[len(ours)/2].Seconds(), cpu / float64(len(ours)), ours[1].Seconds() / slices.Min(bare[1:]).Seconds(), found})
 	}
 	return nil
 }
