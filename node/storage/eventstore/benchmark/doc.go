@@ -1,5 +1,6 @@
-// Package benchmark measures the event store: how fast events go in, how much room they take, how soon questions are answered, and what our client
-// adds to the bare engine, each in the same run.
+// Package benchmark measures the event store in one run: insert rate, disk usage, query latency, and the overhead of
+// our client over the bare engine.
 //
-// The events are made up, but shaped like a county's: half flows, a quarter DNS, a quarter HTTP; few busy clients, very many servers.
+// The events are synthetic but resemble a county's traffic: half flows, a quarter DNS and a quarter HTTP, with few busy
+// clients and very many servers.
 package benchmark

@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// How many different values there are.
+// These constants set the number of distinct values and the time span of the events.
 const (
 	clients = 4_000
 	servers = 400_000
@@ -17,7 +17,7 @@ const (
 	span    = 20 * time.Hour
 )
 
-// generator makes events, the same for the same seed.
+// generator produces a deterministic sequence of events.
 type generator struct {
 	r           *rand.Rand
 	client      *rand.Zipf
@@ -38,7 +38,7 @@ func newGenerator(rows int, end time.Time, communityID bool) *generator {
 	}
 }
 
-// fill adds n events to a batch.
+// fill resets b and adds n events to it.
 func (g *generator) fill(b *event.Batch, n int) {
 	b.Reset()
 	first := uint64(g.generated) + 1
@@ -85,7 +85,7 @@ func (g *generator) flow(at time.Time, client, server netip.Addr) {
 	g.e.Str(event.FlowState, "closed")
 	g.e.Str(event.FlowEndReason, []string{"fin", "fin", "fin", "rst", "timeout"}[g.r.IntN(5)])
 	if g.communityID {
-		g.e.Str(event.NetworkCommunityID, fmt.Sprintf("1:%016x%08x", g.r.Uint64(), g.r.Uint32())) // as random and as long
+		g.e.Str(event.NetworkCommunityID, fmt.Sprintf("1:%016x%08x", g.r.Uint64(), g.r.Uint32())) // as random and as long as a real ID
 	}
 }
 

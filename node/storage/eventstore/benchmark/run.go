@@ -18,33 +18,34 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Config says what to measure.
+// Config configures a benchmark run.
 type Config struct {
 	Rows        int
-	Dir         string   // for the storages; emptied by nobody
-	Command     []string // starts this program as an engine
-	CommunityID bool     // flows carry one
+	Dir         string   // holds the storages; not cleaned up afterwards
+	Command     []string // command that starts this program as an engine
+	CommunityID bool     // give each flow a community ID
 	Progress    func(string)
 }
 
-// Result is what was measured. Ratios compare with the bare engine in the same run, which gets prepared requests and whose answers are thrown away: of
-// inserts by processor time, of questions by the fastest of each, because other programs disturb both.
+// Result holds the measurements. Ratios are relative to the bare engine in the same run, which receives prepared
+// requests and whose responses are discarded. Because other programs disturb timings, inserts are compared by CPU time
+// and queries by their fastest round.
 type Result struct {
 	Rows         int     `json:"rows"`
 	PerSecond    float64 `json:"inserted_per_second"`
 	InsertRatio  float64 `json:"insert_ratio"`
-	SenderMicros float64 `json:"sender_cpu_us_a_row"` // making, copying and encoding an event
+	SenderMicros float64 `json:"sender_cpu_us_a_row"` // generating, copying and encoding an event
 	EngineMicros float64 `json:"engine_cpu_us_a_row"`
 	BytesPerRow  float64 `json:"bytes_a_row"`
 	Resident     float64 `json:"engine_resident_bytes"`
 	Queries      []Query `json:"questions"`
 }
 
-// Query is one search, warm: the median of at least five.
+// Query is the result of one search with warm caches: the median of at least five rounds.
 type Query struct {
 	Name    string  `json:"name"`
 	Seconds float64 `json:"seconds"`
-	CPU     float64 `json:"engine_cpu_seconds"` // on idle cores it takes this by their number
+	CPU     float64 `json:"engine_cpu_seconds"` // on idle cores, the elapsed time is this divided by their number
 	Ratio   float64 `json:"ratio"`
 	Found   uint64  `json:"found"`
 }
@@ -52,15 +53,15 @@ type Query struct {
 const (
 	batchRows    = 4096
 	minRounds    = 5
-	roundsMax    = 50 // of quick questions
+	roundsMax    = 50 // for fast queries
 	repeatBudget = time.Second
-	spareClass   = event.ClassLog // whose storage takes the prepared requests
+	spareClass   = event.ClassLog // its storage receives the prepared requests
 
 	engineCPU       = "engine_cpu_seconds_total"
-	metricsCacheTTL = 1100 * time.Millisecond // the engine repeats its other metrics for a second
+	metricsCacheTTL = 1100 * time.Millisecond // the engine caches its other metrics for a second
 )
 
-// Run measures.
+// Run runs the benchmark.
 func Run(ctx context.Context, b Config) (r *Result, err error) {
 	s, err := victorialogs.New(victorialogs.Config{Node: "000000/bench", Dir: b.Dir, Command: b.Command, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -92,8 +93,8 @@ type measurement struct {
 	result Result
 }
 
-// measureInserts sends all rows, and then the same rows as prepared requests to the spare storage. With fewer rows that one would merge less, and
-// write shorter blocks.
+// measureInserts inserts all rows, and then sends the same rows as prepared requests to the spare storage. With fewer
+// rows, that storage would merge less and write shorter blocks.
 func (m *measurement) measureInserts(ctx context.Context) error {
 	r, began, cpu := &m.result, time.Now(), cpuTime()
 	if err := m.forEachBatch(func(b *event.Batch) error { return m.store.Insert(ctx, event.ClassTraffic, b) }); err != nil {
@@ -128,7 +129,7 @@ func (m *measurement) measureInserts(ctx context.Context) error {
 	return err
 }
 
-// forEachBatch makes all rows, the same ones at each call.
+// forEachBatch generates all rows and passes them to send. Every call generates the same rows.
 func (m *measurement) forEachBatch(send func(*event.Batch) error) error {
 	g := newGenerator(m.Rows, m.end, m.CommunityID)
 	var b event.Batch
@@ -146,11 +147,12 @@ func (m *measurement) forEachBatch(send func(*event.Batch) error) error {
 
 func cpuTime() time.Duration {
 	var u syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // cannot fail for oneself
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // cannot fail for the own process
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// waitForMerges waits until a storage has written all its rows to disk and has ended the merges that it starts by itself. During a merge, rows are on disk twice.
+// waitForMerges waits until a storage has flushed all rows and finished its automatic merges. During a merge, rows are
+// on disk twice.
 func (m *measurement) waitForMerges(ctx context.Context, c event.Class) error {
 	if err := m.store.Flush(ctx, c); err != nil {
 		return err
@@ -175,7 +177,7 @@ func (m *measurement) waitForMerges(ctx context.Context, c event.Class) error {
 	return nil
 }
 
-// measureSize counts the bytes on disk as the engine leaves them: a node forces no merge.
+// measureSize counts the bytes on disk without forcing a merge, because a node forces none either.
 func (m *measurement) measureSize(ctx context.Context) (err error) {
 	var bytes int64
 	err = filepath.WalkDir(filepath.Join(m.Dir, "events", "data"), func(_ string, d fs.DirEntry, err error) error {
@@ -196,7 +198,7 @@ func (m *measurement) measureSize(ctx context.Context) (err error) {
 	return err
 }
 
-// search is a question our way, and the request the bare engine gets for it.
+// search is a query through our client, with the equivalent request to the bare engine.
 type search struct {
 	name      string
 	viaClient func(ctx context.Context) (uint64, error)
@@ -204,7 +206,7 @@ type search struct {
 	form      url.Values
 }
 
-// measureQueries puts each question to both, in turns: quick ones more often.
+// measureQueries runs each query alternately through our client and on the bare engine. Fast queries get more rounds.
 func (m *measurement) measureQueries(ctx context.Context) error {
 	for _, q := range m.searches() {
 		m.Progress(q.name)
@@ -233,7 +235,7 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 			}
 			bare = append(bare, time.Since(began))
 		}
-		slices.Sort(ours[1:]) // the first of each warms the caches
+		slices.Sort(ours[1:]) // the first round only warms the caches
 		m.result.Queries = append(m.result.Queries, Query{q.name, ours[len(ours)/2].Seconds(), cpu / float64(len(ours)), ours[1].Seconds() / slices.Min(bare[1:]).Seconds(), found})
 	}
 	return nil
