@@ -81,14 +81,14 @@ type Gap struct {
 // Load reads the record of the storage in dir. Without one it returns an empty record.
 func Load(dir string) (Record, error) {
 	var r Record
-	if err := read(filepath.Join(dir, recordFile), &r); err != nil {
+	if err := readJSON(filepath.Join(dir, recordFile), &r); err != nil {
 		return Record{}, err
 	}
 	return r, nil
 }
 
 // Save writes the record.
-func (r *Record) Save(dir string) error { return write(filepath.Join(dir, recordFile), r) }
+func (r *Record) Save(dir string) error { return writeJSON(filepath.Join(dir, recordFile), r) }
 
 // Advance counts what was stored between the record's mark and to. After an error the record is as it was.
 func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
@@ -98,11 +98,11 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	}
 	if days == nil { // what is older than the record, such as the days of an earlier release, counts as it is found
 		days = map[string]Day{}
-		if _, err := r.add(ctx, c, days, 0, from.Next); err != nil {
+		if _, err := r.addCounts(ctx, c, days, 0, from.Next); err != nil {
 			return err
 		}
 	}
-	found, err := r.add(ctx, c, days, from.Next, to.Next)
+	found, err := r.addCounts(ctx, c, days, from.Next, to.Next)
 	if err != nil {
 		return err
 	}
@@ -124,7 +124,7 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	return nil
 }
 
-func (r *Record) add(ctx context.Context, c Counter, days map[string]Day, first, next uint64) (sum uint64, err error) {
+func (r *Record) addCounts(ctx context.Context, c Counter, days map[string]Day, first, next uint64) (sum uint64, err error) {
 	found, err := c.Count(ctx, r.Node, first, next)
 	if err != nil {
 		return 0, fmt.Errorf("count new events: %w", err)
@@ -167,7 +167,7 @@ func (r *Record) Recount(ctx context.Context, c Counter, now time.Time) error {
 // Gaps lists the days that lack events, oldest first, without losses that were accepted.
 func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
 	var accepted map[string]uint64
-	err := read(filepath.Join(dir, acceptFile), &accepted)
+	err := readJSON(filepath.Join(dir, acceptFile), &accepted)
 	var gaps []Gap
 	for _, name := range slices.Sorted(maps.Keys(r.Days)) {
 		if d := r.Days[name]; d.Found+accepted[name] < d.Acknowledged && !r.Expired(name, now) {
@@ -185,10 +185,10 @@ func (r *Record) Accept(dir string) error {
 			accepted[name] = d.Acknowledged - d.Found
 		}
 	}
-	return write(filepath.Join(dir, acceptFile), accepted)
+	return writeJSON(filepath.Join(dir, acceptFile), accepted)
 }
 
-func read(path string, into any) error {
+func readJSON(path string, into any) error {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -202,7 +202,7 @@ func read(path string, into any) error {
 	return nil
 }
 
-func write(path string, v any) error {
+func writeJSON(path string, v any) error {
 	text, err := json.Marshal(v)
 	if err != nil {
 		return err
