@@ -1,7 +1,9 @@
-// Package counts compares how many events a storage holds with how many it has acknowledged.
+// Package counts detects lost events by comparing how many a storage holds with how many it has acknowledged.
 //
-// The journal knows only a total, and the store expires whole days. So each stretch of sequence numbers is counted soon after it was stored: the sum is
-// compared with the journal's, and the count of each day is recorded. Later a day must hold no fewer until it expires. More is no loss: a restore adds events.
+// The journal knows only a total, and the store expires whole days. Each range of sequence numbers is therefore counted
+// soon after it was stored: the sum is compared with the journal's, and each day's count is recorded. From then on a
+// day must hold at least that many events until it expires. A higher count is not an error, because a restore adds
+// events.
 package counts
 
 import (
@@ -27,19 +29,19 @@ const (
 	acceptFile = "counts/accepted.json" // written by store verify --mend
 )
 
-// Counter counts a node's events from sequence number first to before next, by day.
+// Counter counts a node's events with sequence numbers in [first, next), by day.
 type Counter interface {
 	Count(ctx context.Context, node string, first, next uint64) (map[string]uint64, error)
 }
 
-// Mark says that the store had acknowledged Stored of the events before the sequence number Next.
+// Mark records that the store had acknowledged Stored events before the sequence number Next.
 type Mark struct {
 	Next   uint64    `json:"next"`
 	Stored uint64    `json:"stored"`
 	At     time.Time `json:"at"`
 }
 
-// Day is what a day should hold, and what it held when it was last counted.
+// Day holds the expected number of events of a day, and the number found at the last count.
 type Day struct {
 	Acknowledged uint64 `json:"acknowledged"`
 	Found        uint64 `json:"found"`
@@ -53,9 +55,10 @@ type Record struct {
 	Recounted time.Time      `json:"recounted"`
 	Days      map[string]Day `json:"days"` // nil before the first count
 
-	// Hourly says that the keys of Days, and of the Counter's results, are hours (2006010215).
+	// Hourly means that the keys of Days, and of the Counter's results, are hours (2006010215).
 	Hourly bool `json:"hourly,omitempty"`
-	// ExpiredBefore is a day before which the store has deleted on purpose, whatever this machine's clock says.
+	// ExpiredBefore is the day before which the store has deliberately deleted events, regardless of this machine's
+	// clock.
 	ExpiredBefore string `json:"expired_before,omitempty"`
 	// LostEarlier counts the events that were missing from days which have since expired.
 	LostEarlier uint64 `json:"lost_earlier,omitempty"`
@@ -70,7 +73,8 @@ func (r *Record) Lost() uint64 {
 	return lost
 }
 
-// Gap is a day that lacks events. Events that were gone before their first count belong to the day of that count.
+// Gap is a day that lacks events. Events that were lost before their first count are attributed to the day of that
+// count.
 type Gap struct {
 	Day string `json:"day"`
 	// Acknowledged leaves out losses that an operator has accepted.
@@ -90,13 +94,13 @@ func Load(dir string) (Record, error) {
 // Save writes the record.
 func (r *Record) Save(dir string) error { return writeJSON(filepath.Join(dir, recordFile), r) }
 
-// Advance counts what was stored between the record's mark and to. After an error the record is as it was.
+// Advance counts the events stored between the record's mark and to. On error the record is unchanged.
 func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	from, days := r.Mark, maps.Clone(r.Days)
-	if to.Next < from.Next || to.Stored < from.Stored { // a new journal numbers its events anew
+	if to.Next < from.Next || to.Stored < from.Stored { // a new journal restarts its numbering
 		from, days = to, nil
 	}
-	if days == nil { // what is older than the record, such as the days of an earlier release, counts as it is found
+	if days == nil { // events older than the record, such as those of an earlier release, are accepted as found
 		days = map[string]Day{}
 		if _, err := r.addCounts(ctx, c, days, 0, from.Next); err != nil {
 			return err
@@ -106,7 +110,8 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	if err != nil {
 		return err
 	}
-	// An event with an old time may expire a day after it was stored, so an older stretch can be short without a loss if it has events of that age.
+	// An event with an old timestamp may expire a day after it was stored. A range older than that can therefore be
+	// short without any loss.
 	if want := to.Stored - from.Stored; found < want && to.At.Sub(from.At) < day {
 		today := to.At.UTC().Format(dayLayout)
 		if r.Hourly {
@@ -136,7 +141,7 @@ func (r *Record) addCounts(ctx context.Context, c Counter, days map[string]Day, 
 	return sum, nil
 }
 
-// Expired tells whether the engine may delete a day within the next hour, or has.
+// Expired reports whether the engine has deleted a day or may do so within the next hour.
 func (r *Record) Expired(name string, now time.Time) bool {
 	return name < r.ExpiredBefore || name < now.Add(time.Hour-r.Retention).UTC().Format(dayLayout)
 }
@@ -177,7 +182,7 @@ func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
 	return gaps, err
 }
 
-// Accept notes that the events which are missing now will not come back. A further loss is reported again.
+// Accept marks the currently missing events as accepted losses. Any further loss is reported again.
 func (r *Record) Accept(dir string) error {
 	accepted := map[string]uint64{}
 	for name, d := range r.Days {
