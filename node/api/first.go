@@ -138,7 +138,7 @@ func convertLegacyExpr(source string) (string, error) {
 	if err != nil {
 		return "", Problemf(CodeBadRequest, "see: fengsui help query", "%v", err)
 	}
-	if e.All() {
+	if e.MatchesAll() {
 		return "*", nil
 	}
 	return fieldquery.Mark(source), nil

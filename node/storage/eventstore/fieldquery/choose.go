@@ -14,8 +14,8 @@ func Mark(source string) string { return marker + source }
 
 var (
 	quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'`)
-	// ownSigns finds what only LogsQL has: a pipe, a stream filter, or a name with a colon.
-	ownSigns = regexp.MustCompile(`[|{]|(?:^|[\s(!-])[\pL_@*][\pL\pN_.*]*\s*:`)
+	// logsQLSyntax finds what only LogsQL has: a pipe, a stream filter, or a name with a colon.
+	logsQLSyntax = regexp.MustCompile(`[|{]|(?:^|[\s(!-])[\pL_@*][\pL\pN_.*]*\s*:`)
 )
 
 // Choose returns the expression if source is meant in this language, and nil if it is to be read as LogsQL. isLogsQL says whether LogsQL accepts it.
@@ -28,11 +28,11 @@ func Choose(source string, now time.Time, isLogsQL bool) (*Expr, error) {
 	bare := quoted.ReplaceAllString(source, `""`)
 	e, err := Parse(source, now)
 	switch {
-	case err == nil && e.compares && !e.foreign:
+	case err == nil && e.hasComparison && !e.hasLogsQLWord:
 		return e, nil
-	case isLogsQL || ownSigns.MatchString(bare):
+	case isLogsQL || logsQLSyntax.MatchString(bare):
 		return nil, nil
-	case err == nil && !e.foreign:
+	case err == nil && !e.hasLogsQLWord:
 		return e, nil
 	case err != nil && strings.ContainsAny(bare, "=<>~"):
 		return nil, err
@@ -40,5 +40,5 @@ func Choose(source string, now time.Time, isLogsQL bool) (*Expr, error) {
 	return nil, nil
 }
 
-// foreignWord tells a bare word that is a piece of LogsQL. Read as a word to look for, it would silently match nothing.
-func foreignWord(text string) bool { return ownSigns.MatchString(text) }
+// looksLikeLogsQL tells a bare word that is a piece of LogsQL. Read as a word to look for, it would silently match nothing.
+func looksLikeLogsQL(text string) bool { return logsQLSyntax.MatchString(text) }

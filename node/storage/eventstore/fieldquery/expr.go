@@ -11,8 +11,8 @@ type Expr struct {
 	source string
 	root   node
 
-	compares bool // it has a comparison
-	foreign  bool // it has a bare word that looks like LogsQL
+	hasComparison bool // it has a comparison
+	hasLogsQLWord bool // it has a bare word that looks like LogsQL
 }
 
 // Match says whether the row is chosen.
@@ -20,8 +20,8 @@ func (e *Expr) Match(r *Row) bool {
 	return e.root == nil || e.root.match(r)
 }
 
-// All says whether the expression chooses everything.
-func (e *Expr) All() bool { return e.root == nil }
+// MatchesAll says whether the expression chooses everything.
+func (e *Expr) MatchesAll() bool { return e.root == nil }
 
 // String returns the expression as it was written.
 func (e *Expr) String() string { return e.source }
@@ -30,19 +30,19 @@ func (e *Expr) String() string { return e.source }
 type node interface{ match(r *Row) bool }
 
 type (
-	both   struct{ a, b node }
-	either struct{ a, b node }
-	negate struct{ a node }
-	word   struct{ lower string }
+	andNode struct{ a, b node }
+	orNode  struct{ a, b node }
+	notNode struct{ a node }
+	word    struct{ lower string }
 )
 
-func (n both) match(r *Row) bool   { return n.a.match(r) && n.b.match(r) }
-func (n either) match(r *Row) bool { return n.a.match(r) || n.b.match(r) }
-func (n negate) match(r *Row) bool { return !n.a.match(r) }
+func (n andNode) match(r *Row) bool { return n.a.match(r) && n.b.match(r) }
+func (n orNode) match(r *Row) bool  { return n.a.match(r) || n.b.match(r) }
+func (n notNode) match(r *Row) bool { return !n.a.match(r) }
 
-func (n word) match(r *Row) bool {
+func (w word) match(r *Row) bool {
 	for _, h := range haystack(r) {
-		if strings.Contains(strings.ToLower(h), n.lower) {
+		if strings.Contains(strings.ToLower(h), w.lower) {
 			return true
 		}
 	}
@@ -52,8 +52,8 @@ func (n word) match(r *Row) bool {
 // anyOf is field in (a, b, …).
 type anyOf []node
 
-func (n anyOf) match(r *Row) bool {
-	for _, m := range n {
+func (o anyOf) match(r *Row) bool {
+	for _, m := range o {
 		if m.match(r) {
 			return true
 		}
@@ -79,23 +79,23 @@ type textMatch struct {
 	lower string
 }
 
-func (n textMatch) match(r *Row) bool {
-	have := strings.ToLower(n.get(r))
-	switch n.op {
+func (m textMatch) match(r *Row) bool {
+	have := strings.ToLower(m.get(r))
+	switch m.op {
 	case opEqual:
-		return glob(n.lower, have)
+		return glob(m.lower, have)
 	case opNotEqual:
-		return !glob(n.lower, have)
+		return !glob(m.lower, have)
 	case opContains:
-		return strings.Contains(have, n.lower)
+		return strings.Contains(have, m.lower)
 	case opGreater:
-		return have > n.lower
+		return have > m.lower
 	case opGreaterEqual:
-		return have >= n.lower
+		return have >= m.lower
 	case opLess:
-		return have < n.lower
+		return have < m.lower
 	default:
-		return have <= n.lower
+		return have <= m.lower
 	}
 }
 
@@ -153,9 +153,9 @@ type addrMatch struct {
 	want netip.Prefix
 }
 
-func (n addrMatch) match(r *Row) bool {
-	a, b := n.get(r)
-	return (n.want.Contains(a) || n.want.Contains(b)) != n.not
+func (m addrMatch) match(r *Row) bool {
+	a, b := m.get(r)
+	return (m.want.Contains(a) || m.want.Contains(b)) != m.not
 }
 
 type timeMatch struct {
@@ -164,9 +164,9 @@ type timeMatch struct {
 	want time.Time
 }
 
-func (n timeMatch) match(r *Row) bool {
-	c := n.get(r).Compare(n.want)
-	switch n.op {
+func (m timeMatch) match(r *Row) bool {
+	c := m.get(r).Compare(m.want)
+	switch m.op {
 	case opEqual:
 		return c == 0
 	case opNotEqual:

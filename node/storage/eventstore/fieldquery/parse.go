@@ -41,17 +41,17 @@ func Parse(source string, now time.Time) (*Expr, error) {
 	if p.tok.kind == tokEnd {
 		return &Expr{source: source}, nil
 	}
-	root, err := p.or(0)
+	root, err := p.parseOr(0)
 	if err != nil {
 		return nil, err
 	}
 	if p.tok.kind != tokEnd {
-		return nil, p.fail(p.tok.pos, "%s does not belong here", p.tok)
+		return nil, p.errorAt(p.tok.pos, "%s does not belong here", p.tok)
 	}
 	if _, all := root.(everything); all {
 		root = nil
 	}
-	return &Expr{source: source, root: root, compares: p.compares, foreign: p.foreign}, nil
+	return &Expr{source: source, root: root, hasComparison: p.hasComparison, hasLogsQLWord: p.hasLogsQLWord}, nil
 }
 
 // everything is a lone "*".
@@ -96,10 +96,10 @@ type parser struct {
 	terms int
 	now   time.Time
 
-	compares, foreign bool // see Expr
+	hasComparison, hasLogsQLWord bool // see Expr
 }
 
-func (p *parser) fail(pos int, format string, args ...any) error {
+func (p *parser) errorAt(pos int, format string, args ...any) error {
 	return &Error{utf8.RuneCountInString(p.src[:pos]) + 1, fmt.Sprintf(format, args...)}
 }
 
@@ -122,13 +122,13 @@ func (p *parser) next() error {
 	case ',':
 		kind = tokComma
 	case '"':
-		return p.quoted()
+		return p.scanQuoted()
 	case '=', '~':
 	case '!', '>', '<':
 		if strings.HasPrefix(p.src[start+1:], "=") {
 			n = 2
 		} else if c == '!' {
-			return p.fail(start, "write != or not")
+			return p.errorAt(start, "write != or not")
 		}
 	default:
 		kind = tokWord
@@ -141,8 +141,8 @@ func (p *parser) next() error {
 	return nil
 }
 
-// quoted reads text in double quotes; \" and \\ stand for themselves.
-func (p *parser) quoted() error {
+// scanQuoted reads text in double quotes; \" and \\ stand for themselves.
+func (p *parser) scanQuoted() error {
 	var b strings.Builder
 	start := p.pos
 	for i := start + 1; i < len(p.src); i++ {
@@ -158,28 +158,28 @@ func (p *parser) quoted() error {
 			b.WriteByte(c)
 		}
 	}
-	return p.fail(start, "the quote is not closed")
+	return p.errorAt(start, "the quote is not closed")
 }
 
-func (p *parser) or(depth int) (node, error) {
+func (p *parser) parseOr(depth int) (node, error) {
 	if depth > depthMax {
-		return nil, p.fail(p.tok.pos, "nested deeper than %d", depthMax)
+		return nil, p.errorAt(p.tok.pos, "nested deeper than %d", depthMax)
 	}
-	left, err := p.and(depth)
+	left, err := p.parseAnd(depth)
 	for err == nil && p.tok.is("or") {
 		if err = p.next(); err != nil {
 			break
 		}
 		var right node
-		if right, err = p.and(depth); err == nil {
-			left = either{left, right}
+		if right, err = p.parseAnd(depth); err == nil {
+			left = orNode{left, right}
 		}
 	}
 	return left, err
 }
 
-func (p *parser) and(depth int) (node, error) {
-	left, err := p.not(depth)
+func (p *parser) parseAnd(depth int) (node, error) {
+	left, err := p.parseNot(depth)
 	for err == nil && p.tok.kind != tokEnd && p.tok.kind != tokClose && !p.tok.is("or") {
 		if p.tok.is("and") {
 			if err = p.next(); err != nil {
@@ -187,19 +187,19 @@ func (p *parser) and(depth int) (node, error) {
 			}
 		}
 		var right node
-		if right, err = p.not(depth); err == nil {
-			left = both{left, right}
+		if right, err = p.parseNot(depth); err == nil {
+			left = andNode{left, right}
 		}
 	}
 	return left, err
 }
 
-func (p *parser) not(depth int) (node, error) {
+func (p *parser) parseNot(depth int) (node, error) {
 	if depth > depthMax {
-		return nil, p.fail(p.tok.pos, "nested deeper than %d", depthMax)
+		return nil, p.errorAt(p.tok.pos, "nested deeper than %d", depthMax)
 	}
 	if p.terms++; p.terms > termsMax {
-		return nil, p.fail(p.tok.pos, "more than %d terms", termsMax)
+		return nil, p.errorAt(p.tok.pos, "more than %d terms", termsMax)
 	}
 	t := p.tok
 	if err := p.next(); err != nil {
@@ -207,48 +207,48 @@ func (p *parser) not(depth int) (node, error) {
 	}
 	switch {
 	case t.is("not"):
-		n, err := p.not(depth + 1)
-		return negate{n}, err
+		n, err := p.parseNot(depth + 1)
+		return notNode{n}, err
 	case t.is("and"), t.is("or"):
-		return nil, p.fail(t.pos, "%s has nothing on its left", t)
+		return nil, p.errorAt(t.pos, "%s has nothing on its left", t)
 	case t.kind == tokOpen:
-		n, err := p.or(depth + 1)
+		n, err := p.parseOr(depth + 1)
 		if err != nil {
 			return nil, err
 		}
 		if p.tok.kind != tokClose {
-			return nil, p.fail(t.pos, "the bracket is not closed")
+			return nil, p.errorAt(t.pos, "the bracket is not closed")
 		}
 		return n, p.next()
 	case t.kind == tokQuoted:
 		return word{strings.ToLower(t.text)}, nil
 	case t.kind != tokWord:
-		return nil, p.fail(t.pos, "a field or a word must stand here, not %s", t)
+		return nil, p.errorAt(t.pos, "a field or a word must stand here, not %s", t)
 	case p.tok.kind == tokOp || p.tok.is("in"):
-		return p.comparison(t)
+		return p.parseComparison(t)
 	case t.text == "*":
 		return everything{}, nil
 	default:
-		p.foreign = p.foreign || foreignWord(t.text)
+		p.hasLogsQLWord = p.hasLogsQLWord || looksLikeLogsQL(t.text)
 		return word{strings.ToLower(t.text)}, nil
 	}
 }
 
-func (p *parser) comparison(name token) (node, error) {
+func (p *parser) parseComparison(name token) (node, error) {
 	f, ok := fields[strings.ToLower(name.text)]
 	if !ok {
-		return nil, p.fail(name.pos, "no field %q; there are %s", name.text, strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
+		return nil, p.errorAt(name.pos, "no field %q; there are %s", name.text, strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
 	}
 	operator := p.tok
-	p.compares = true
+	p.hasComparison = true
 	if err := p.next(); err != nil {
 		return nil, err
 	}
 	if operator.kind == tokOp {
-		return p.value(f, name, operator)
+		return p.parseValue(f, name, operator)
 	}
 	if p.tok.kind != tokOpen {
-		return nil, p.fail(p.tok.pos, "in wants a list in brackets")
+		return nil, p.errorAt(p.tok.pos, "in wants a list in brackets")
 	}
 	var list anyOf
 	for {
@@ -256,9 +256,9 @@ func (p *parser) comparison(name token) (node, error) {
 			return nil, err
 		}
 		if p.terms++; p.terms > termsMax {
-			return nil, p.fail(p.tok.pos, "more than %d terms", termsMax)
+			return nil, p.errorAt(p.tok.pos, "more than %d terms", termsMax)
 		}
-		n, err := p.value(f, name, token{tokOp, "=", operator.pos})
+		n, err := p.parseValue(f, name, token{tokOp, "=", operator.pos})
 		if err != nil {
 			return nil, err
 		}
@@ -268,7 +268,7 @@ func (p *parser) comparison(name token) (node, error) {
 		case tokClose:
 			return list, p.next()
 		default:
-			return nil, p.fail(p.tok.pos, "a comma or a closing bracket must stand here, not %s", p.tok)
+			return nil, p.errorAt(p.tok.pos, "a comma or a closing bracket must stand here, not %s", p.tok)
 		}
 	}
 }
@@ -278,15 +278,15 @@ var operators = map[string]op{
 	"=": opEqual, "!=": opNotEqual, ">": opGreater, ">=": opGreaterEqual, "<": opLess, "<=": opLessEqual, "~": opContains,
 }
 
-// value reads the right side of a comparison and builds its matcher.
-func (p *parser) value(f field, name, operator token) (node, error) {
+// parseValue reads the right side of a comparison and builds its matcher.
+func (p *parser) parseValue(f field, name, operator token) (node, error) {
 	v := p.tok
 	if v.kind != tokWord && v.kind != tokQuoted {
-		return nil, p.fail(v.pos, "a value must stand here, not %s", v)
+		return nil, p.errorAt(v.pos, "a value must stand here, not %s", v)
 	}
 	o := operators[operator.text]
 	if o == opContains && f.kind != kindText {
-		return nil, p.fail(operator.pos, "~ is for text, and %s is not", name.text)
+		return nil, p.errorAt(operator.pos, "~ is for text, and %s is not", name.text)
 	}
 	var n node
 	switch f.kind {
@@ -295,22 +295,22 @@ func (p *parser) value(f field, name, operator token) (node, error) {
 	case kindNumber:
 		want, err := strconv.ParseUint(v.text, 10, 64)
 		if err != nil {
-			return nil, p.fail(v.pos, "%s is a number, and %q is not", name.text, v.text)
+			return nil, p.errorAt(v.pos, "%s is a number, and %q is not", name.text, v.text)
 		}
 		n = numberMatch{f.number, o, want}
 	case kindAddr:
 		want, ok := parsePrefix(v.text)
 		if !ok {
-			return nil, p.fail(v.pos, "%s is an address or a prefix, and %q is not", name.text, v.text)
+			return nil, p.errorAt(v.pos, "%s is an address or a prefix, and %q is not", name.text, v.text)
 		}
 		if o != opEqual && o != opNotEqual {
-			return nil, p.fail(operator.pos, "%s takes = and != only", name.text)
+			return nil, p.errorAt(operator.pos, "%s takes = and != only", name.text)
 		}
 		n = addrMatch{f.addr, o == opNotEqual, want}
 	default:
-		want, ok := parseInstant(v.text, p.now)
+		want, ok := parseTime(v.text, p.now)
 		if !ok {
-			return nil, p.fail(v.pos, "%s is a time (2026-11-21T08:00:00+08:00, now-15m), and %q is not", name.text, v.text)
+			return nil, p.errorAt(v.pos, "%s is a time (2026-11-21T08:00:00+08:00, now-15m), and %q is not", name.text, v.text)
 		}
 		n = timeMatch{f.time, o, want}
 	}

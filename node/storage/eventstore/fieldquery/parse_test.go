@@ -133,7 +133,7 @@ func FuzzParse(f *testing.F) {
 		if err != nil || again.Match(&row) != got {
 			t.Fatalf("%q does not mean the same twice: %v", s, err)
 		}
-		if not, err := Parse("not ("+s+")", now); err == nil && !e.All() && not.Match(&row) == got {
+		if not, err := Parse("not ("+s+")", now); err == nil && !e.MatchesAll() && not.Match(&row) == got {
 			t.Fatalf("%q and its negation agree", s)
 		}
 	})

@@ -87,8 +87,8 @@ func haystack(r *Row) [5]string {
 	return [5]string{r.Msg, r.Category, r.Indicator, r.Site, r.Sensor}
 }
 
-// parseInstant reads RFC 3339, a date, or now with an optional offset.
-func parseInstant(v string, now time.Time) (time.Time, bool) {
+// parseTime reads RFC 3339, a date, or now with an optional offset.
+func parseTime(v string, now time.Time) (time.Time, bool) {
 	if len(v) >= 3 && v[:3] == "now" {
 		rest := v[3:]
 		if rest == "" {
@@ -97,7 +97,7 @@ func parseInstant(v string, now time.Time) (time.Time, bool) {
 		if rest[0] != '-' && rest[0] != '+' {
 			return time.Time{}, false
 		}
-		d, ok := parseSpan(rest[1:])
+		d, ok := parseDuration(rest[1:])
 		if !ok {
 			return time.Time{}, false
 		}
@@ -114,8 +114,8 @@ func parseInstant(v string, now time.Time) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// parseSpan reads a duration as Go writes it, and whole days as 7d.
-func parseSpan(v string) (time.Duration, bool) {
+// parseDuration reads a duration as Go writes it, and whole days as 7d.
+func parseDuration(v string) (time.Duration, bool) {
 	if n := len(v); n > 1 && v[n-1] == 'd' {
 		days, err := strconv.ParseUint(v[:n-1], 10, 16)
 		return time.Duration(days) * 24 * time.Hour, err == nil
