@@ -6,21 +6,24 @@ import (
 	"time"
 )
 
-// marker before an expression says that it is in this language. To LogsQL it is a comment.
+// marker is a prefix that declares an expression to be in this language. LogsQL reads it as a comment.
 const marker = "#v1\n"
 
-// Mark makes sure that an expression is read in this language, also where LogsQL would read it otherwise: a lone word is a part of a text here.
+// Mark forces an expression to be read in this language even if it is also valid LogsQL. The meanings can differ: here
+// a lone word matches a substring.
 func Mark(source string) string { return marker + source }
 
 var (
 	quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'`)
-	// logsQLSyntax finds what only LogsQL has: a pipe, a stream filter, or a name with a colon.
+	// logsQLSyntax matches syntax that only LogsQL has: a pipe, a stream filter, or a name with a colon.
 	logsQLSyntax = regexp.MustCompile(`[|{]|(?:^|[\s(!-])[\pL_@*][\pL\pN_.*]*\s*:`)
 )
 
-// Choose returns the expression if source is meant in this language, and nil if it is to be read as LogsQL. isLogsQL says whether LogsQL accepts it.
+// Choose returns the parsed expression if source is in this language, and nil if it should be read as LogsQL. isLogsQL
+// indicates whether LogsQL accepts source.
 //
-// What compares a field of this language is meant in it. Anything else is LogsQL if that accepts it, or if it has LogsQL's own signs.
+// An expression that compares a field of this language is in this language. Any other is LogsQL if LogsQL accepts it,
+// or if it contains syntax that only LogsQL has.
 func Choose(source string, now time.Time, isLogsQL bool) (*Expr, error) {
 	if text, marked := strings.CutPrefix(source, marker); marked {
 		return Parse(text, now)
@@ -40,5 +43,6 @@ func Choose(source string, now time.Time, isLogsQL bool) (*Expr, error) {
 	return nil, nil
 }
 
-// looksLikeLogsQL tells a bare word that is a piece of LogsQL. Read as a word to look for, it would silently match nothing.
+// looksLikeLogsQL reports whether a bare word is a fragment of LogsQL. As a search word it would silently match
+// nothing.
 func looksLikeLogsQL(text string) bool { return logsQLSyntax.MatchString(text) }

@@ -1,7 +1,8 @@
-// Package fieldquery is the field=value language for choosing alerts. It came before LogsQL and is accepted beside it; [Choose] tells the two apart.
+// Package fieldquery implements the field=value language for selecting alerts. It is accepted alongside LogsQL, and
+// [Choose] distinguishes the two.
 //
-// It owns the grammar, the field list, and matching. It reads no store and knows no network: a caller walks its own records, converts each to
-// a Row, and asks Match.
+// The package defines the grammar, the fields and the matching. It uses no store or network: a caller iterates over its
+// own records, converts each to a Row, and calls Match.
 //
 //	expr       = and { "or" and }
 //	and        = not { [ "and" ] not }                     two terms side by side mean and
@@ -9,9 +10,12 @@
 //	comparison = field op value | field "in" "(" value { "," value } ")"
 //	op         = "=" | "!=" | ">" | ">=" | "<" | "<=" | "~"
 //
-// An empty expression, or "*", matches everything. A lone word or "quoted text" is looked for in the message, category, indicator and the
-// names of site and sensor, without regard to case. Text values may hold "*" for any run of characters with = and !=; "~" asks for a part of the text. Address fields take
-// an address or a prefix (src_ip=10.0.0.0/8); ip and port mean either side. Times are RFC 3339, or now, now-15m, now-2h, now-7d.
+// An empty expression, or "*", matches everything. A lone word or "quoted text" is searched case-insensitively in the
+// message, category, indicator, site and sensor. With = and !=, "*" in a text value matches any sequence of characters;
+// "~" matches a substring. Address fields take an address or a prefix (src_ip=10.0.0.0/8); ip and port match either
+// side. Times are RFC 3339, or now, now-15m, now-2h, now-7d.
 //
-// Concurrency: an Expr is immutable and may be used by any number of goroutines.
+// # Concurrency
+//
+// An Expr is immutable and safe for concurrent use.
 package fieldquery

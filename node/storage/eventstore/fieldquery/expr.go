@@ -11,22 +11,22 @@ type Expr struct {
 	source string
 	root   node
 
-	hasComparison bool // it has a comparison
-	hasLogsQLWord bool // it has a bare word that looks like LogsQL
+	hasComparison bool
+	hasLogsQLWord bool // a bare word looks like LogsQL
 }
 
-// Match says whether the row is chosen.
+// Match reports whether the expression matches r.
 func (e *Expr) Match(r *Row) bool {
 	return e.root == nil || e.root.match(r)
 }
 
-// MatchesAll says whether the expression chooses everything.
+// MatchesAll reports whether the expression matches every row.
 func (e *Expr) MatchesAll() bool { return e.root == nil }
 
 // String returns the expression as it was written.
 func (e *Expr) String() string { return e.source }
 
-// node is one piece of the tree.
+// node is a node of the syntax tree.
 type node interface{ match(r *Row) bool }
 
 type (
@@ -128,7 +128,7 @@ type numberMatch struct {
 	want uint64
 }
 
-// match is true when either value fits; != is true when neither is equal.
+// match reports whether either of the field's values satisfies the comparison. != requires that neither is equal.
 func (n numberMatch) match(r *Row) bool {
 	a, b := n.get(r)
 	switch n.op {

@@ -17,16 +17,16 @@ const (
 	termsMax       = 500
 )
 
-// Error is a mistake in an expression.
+// Error is a syntax error in an expression.
 type Error struct {
 	Column int // in characters, from 1
 	Reason string
 }
 
-// Error says where and what.
+// Error returns the column and the reason.
 func (e *Error) Error() string { return fmt.Sprintf("expression, column %d: %s", e.Column, e.Reason) }
 
-// Parse reads an expression; now is what relative times count from. The error is an *Error.
+// Parse parses an expression. Relative times are resolved against now. Any error is an *Error.
 func Parse(source string, now time.Time) (*Expr, error) {
 	p := &parser{src: source, now: now}
 	if len(source) > sourceBytesMax {
@@ -84,7 +84,7 @@ func (t token) String() string {
 	return strconv.Quote(t.text)
 }
 
-// is says whether the token is a bare keyword.
+// is reports whether the token is the given unquoted keyword.
 func (t token) is(keyword string) bool {
 	return t.kind == tokWord && strings.EqualFold(t.text, keyword)
 }
@@ -141,7 +141,7 @@ func (p *parser) next() error {
 	return nil
 }
 
-// scanQuoted reads text in double quotes; \" and \\ stand for themselves.
+// scanQuoted reads text in double quotes, with \" and \\ as escapes.
 func (p *parser) scanQuoted() error {
 	var b strings.Builder
 	start := p.pos
@@ -273,7 +273,7 @@ func (p *parser) parseComparison(name token) (node, error) {
 	}
 }
 
-// operators by how they are written. Never written after the package is loaded.
+// operators maps each operator's text to its op. It is read-only.
 var operators = map[string]op{
 	"=": opEqual, "!=": opNotEqual, ">": opGreater, ">=": opGreaterEqual, "<": opLess, "<=": opLessEqual, "~": opContains,
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Row is what an expression can ask about one alert.
+// Row holds the fields of one alert that an expression can refer to.
 type Row struct {
 	Site, Sensor    string
 	Class           string
@@ -33,7 +33,8 @@ const (
 	kindTime
 )
 
-// field is one name an expression may use. Exactly one getter is set, by kind; a field may have two values (ip, port).
+// field is a field that an expression may use. Exactly one getter is set, according to kind. A field may have two
+// values (ip, port).
 type field struct {
 	kind   fieldKind
 	text   func(*Row) string
@@ -51,7 +52,7 @@ func addr(get func(*Row) netip.Addr) field {
 	return field{kind: kindAddr, addr: func(r *Row) (netip.Addr, netip.Addr) { v := get(r); return v, v }}
 }
 
-// fields maps every name to how it is read. Never written after the package is loaded.
+// fields maps every field name to its getter. It is read-only.
 var fields = map[string]field{
 	"site":      text(func(r *Row) string { return r.Site }),
 	"sensor":    text(func(r *Row) string { return r.Sensor }),
@@ -82,12 +83,12 @@ var fields = map[string]field{
 	"detected": {kind: kindTime, time: func(r *Row) time.Time { return r.Detected }},
 }
 
-// haystack lists the texts a lone word is looked for in.
+// haystack returns the texts in which a lone word is searched.
 func haystack(r *Row) [5]string {
 	return [5]string{r.Msg, r.Category, r.Indicator, r.Site, r.Sensor}
 }
 
-// parseTime reads RFC 3339, a date, or now with an optional offset.
+// parseTime parses RFC 3339, a date, or "now" with an optional offset.
 func parseTime(v string, now time.Time) (time.Time, bool) {
 	if len(v) >= 3 && v[:3] == "now" {
 		rest := v[3:]
@@ -114,7 +115,7 @@ func parseTime(v string, now time.Time) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// parseDuration reads a duration as Go writes it, and whole days as 7d.
+// parseDuration parses a Go duration, or whole days such as 7d.
 func parseDuration(v string) (time.Duration, bool) {
 	if n := len(v); n > 1 && v[n-1] == 'd' {
 		days, err := strconv.ParseUint(v[:n-1], 10, 16)
