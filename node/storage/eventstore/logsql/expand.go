@@ -10,8 +10,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// typedMark begins the comment in which an expanded query keeps what was typed. It also prevents a second expansion.
-const typedMark = "#typed: "
+// typedPrefix begins the comment in which an expanded query keeps what was typed. It also prevents a second expansion.
+const typedPrefix = "#typed: "
 
 // Expansion is a query as people type it, written in the plain LogsQL that Parse and every release understand.
 type Expansion struct {
@@ -28,7 +28,7 @@ type Expansion struct {
 // terms are not widened.
 func Expand(text string) Expansion {
 	x := Expansion{Text: text, Signs: text}
-	if strings.HasPrefix(text, typedMark) {
+	if strings.HasPrefix(text, typedPrefix) {
 		return x
 	}
 	_, x.Err = Parse(text, time.Now(), nil)
@@ -37,9 +37,9 @@ func Expand(text string) Expansion {
 	}
 	valid, signs := x.Err == nil, &rewriter{src: text}
 	if !valid {
-		signs = asciiSigns(text)
+		signs = normalizePunctuation(text)
 		x.Signs = signs.out.String()
-		x.Err = mistake(x.Signs, valid, signs)
+		x.Err = remainingError(x.Signs, valid, signs)
 	}
 	if x.Err != nil {
 		return x
@@ -47,7 +47,7 @@ func Expand(text string) Expansion {
 	e := expand(x.Signs, valid, true)
 	x.Unknown, x.Narrow, x.valid = e.unknown, e.narrow, valid
 	if plain := e.out.String(); plain != text {
-		x.Text = typedMark + strconv.Quote(text) + "\n" + plain
+		x.Text = typedPrefix + strconv.Quote(text) + "\n" + plain
 		if _, err := Parse(x.Text, time.Now(), nil); err != nil { // it has grown too long or too deep
 			x.Text = text
 			if !valid {
@@ -58,23 +58,23 @@ func Expand(text string) Expansion {
 	return x
 }
 
-// mistake returns what is still wrong with a query when its signs and comparisons are put right.
-func mistake(text string, valid bool, signs *rewriter) error {
+// remainingError returns what is still wrong with a query when its signs and comparisons are put right.
+func remainingError(text string, valid bool, signs *rewriter) error {
 	e := expand(text, valid, false)
 	plain := e.out.String()
 	_, err := Parse(plain, time.Now(), nil)
-	var wrong *Error
-	if !errors.As(err, &wrong) {
+	var queryErr *Error
+	if !errors.As(err, &queryErr) {
 		return err
 	}
 	runes := []rune(plain)
-	at := len(string(runes[:min(wrong.Column-1, len(runes))]))
-	return &Error{column(signs.src, signs.origin(e.origin(at))), wrong.Reason}
+	at := len(string(runes[:min(queryErr.Column-1, len(runes))]))
+	return &Error{column(signs.src, signs.sourceOffset(e.sourceOffset(at))), queryErr.Reason}
 }
 
 // Typed returns what was typed for the Text of an Expansion, and any other query as it is.
 func Typed(text string) string {
-	if rest, ok := strings.CutPrefix(text, typedMark); ok {
+	if rest, ok := strings.CutPrefix(text, typedPrefix); ok {
 		line, _, _ := strings.Cut(rest, "\n")
 		if typed, err := strconv.Unquote(line); err == nil {
 			return typed
@@ -99,62 +99,62 @@ type expander struct {
 }
 
 func expand(src string, valid, widen bool) *expander {
-	e := &expander{rewriter: rewriter{src: src, tok: tokens(src)}, valid: valid, widen: widen}
-	e.filters()
+	e := &expander{rewriter: rewriter{src: src, tok: tokenize(src)}, valid: valid, widen: widen}
+	e.expandFilters()
 	return e
 }
 
-func (e *expander) filters() {
-	if e.next().is("options") && e.look(1).is("(") {
-		e.at++
-		e.balanced()
+func (e *expander) expandFilters() {
+	if e.current().is("options") && e.peek(1).is("(") {
+		e.pos++
+		e.skipBrackets()
 	}
-	e.terms("", false, "|", ";")
+	e.expandTerms("", false, "|", ";")
 	e.replace(len(e.src), len(e.src), "")
 }
 
-// terms passes over filters up to one of the signs. name is their field, "" any.
-func (e *expander) terms(name string, negated bool, until ...string) {
-	for e.at < len(e.tok) && !e.next().is(until...) {
-		before := e.at
-		if !e.next().is("and", "or", ")") {
-			e.term(name, negated)
+// expandTerms passes over filters up to one of the signs. name is their field, "" any.
+func (e *expander) expandTerms(name string, negated bool, until ...string) {
+	for e.pos < len(e.tok) && !e.current().is(until...) {
+		before := e.pos
+		if !e.current().is("and", "or", ")") {
+			e.expandTerm(name, negated)
 		}
-		if e.at == before {
-			e.at++
+		if e.pos == before {
+			e.pos++
 		}
 	}
 }
 
-func (e *expander) term(name string, negated bool) {
+func (e *expander) expandTerm(name string, negated bool) {
 	if e.depth >= depthMax { // Parse refuses it
-		e.at = len(e.tok)
+		e.pos = len(e.tok)
 		return
 	}
 	e.depth++
 	defer func() { e.depth-- }()
-	switch first := e.next(); {
+	switch first := e.current(); {
 	case first.is("not", "!", "-"):
-		e.at++
-		e.term(name, !negated)
+		e.pos++
+		e.expandTerm(name, !negated)
 	case first.is("{"):
-		e.balanced()
+		e.skipBrackets()
 	case first.is("("):
-		e.at++
-		e.terms(name, negated, ")")
-		e.at++
-	case e.address(name, negated):
-	case name != "" || !e.named(negated):
-		e.word(name, negated)
+		e.pos++
+		e.expandTerms(name, negated, ")")
+		e.pos++
+	case e.expandIPv6(name, negated):
+	case name != "" || !e.expandFieldFilter(negated):
+		e.expandValue(name, negated)
 	}
 }
 
-// address takes an IPv6 address or network without quotes, in which LogsQL sees a field name or a mistake.
-func (e *expander) address(name string, negated bool) bool {
-	begin, start := e.at, e.next().start
-	text := e.run()
+// expandIPv6 takes an IPv6 address or network without quotes, in which LogsQL sees a field name or a mistake.
+func (e *expander) expandIPv6(name string, negated bool) bool {
+	begin, start := e.pos, e.current().start
+	text := e.readAddress()
 	if !isIPv6(text) {
-		e.at = begin
+		e.pos = begin
 		return false
 	}
 	own := strconv.Quote(text)
@@ -169,77 +169,77 @@ func (e *expander) address(name string, negated bool) bool {
 		own = text + " or " + own
 	}
 	if e.widen || network {
-		own = either(own, e.wider(name, text, false))
+		own = joinOr(own, e.widenedFilter(name, text, false))
 	}
-	e.replace(start, e.look(-1).end, own)
+	e.replace(start, e.peek(-1).end, own)
 	return true
 }
 
-// run passes over words and the signs of addresses that touch each other.
-func (e *expander) run() string {
-	begin := e.at
-	for e.at < len(e.tok) && (e.at == begin || !e.next().space) && (e.next().word() || e.next().is(":", ".", "/")) {
-		e.at++
+// readAddress passes over words and the signs of addresses that touch each other.
+func (e *expander) readAddress() string {
+	begin := e.pos
+	for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) && (e.current().isWord() || e.current().is(":", ".", "/")) {
+		e.pos++
 	}
-	if e.at == begin {
+	if e.pos == begin {
 		return ""
 	}
-	return e.src[e.tok[begin].start:e.look(-1).end]
+	return e.src[e.tok[begin].start:e.peek(-1).end]
 }
 
-// named takes a filter that begins with a field, and reports whether there is one.
-func (e *expander) named(negated bool) bool {
-	begin := e.at
-	name := e.compound(true)
-	if e.next().is("*") && (name == "" || !e.next().space) {
-		e.at++
+// expandFieldFilter takes a filter that begins with a field, and reports whether there is one.
+func (e *expander) expandFieldFilter(negated bool) bool {
+	begin := e.pos
+	name := e.readCompound(true)
+	if e.current().is("*") && (name == "" || !e.current().spaceBefore) {
+		e.pos++
 		name += "*"
 	}
-	sign := e.next()
+	sign := e.current()
 	switch {
-	case e.at == begin:
+	case e.pos == begin:
 	case sign.is(":"):
-		e.at++
+		e.pos++
 		e.noteField(name)
 		e.anyValue = e.anyValue || strings.HasSuffix(name, "*")
 		if name == "_time" {
-			e.time()
+			e.skipTimeRange()
 		} else {
-			e.term(Column(name), negated)
+			e.expandTerm(Column(name), negated)
 		}
 		return true
 	case !sign.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*"):
-	case !e.valid && (!sign.space || e.look(1).space || standard(name)),
-		e.valid && !negated && standard(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")): // in LogsQL, "not a = b" negates a alone
-		e.comparison(name, e.tok[begin].start)
+	case !e.valid && (!sign.spaceBefore || e.peek(1).spaceBefore || isStandardField(name)),
+		e.valid && !negated && isStandardField(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")): // in LogsQL, "not a = b" negates a alone
+		e.expandComparison(name, e.tok[begin].start)
 		return true
 	}
-	e.at = begin
+	e.pos = begin
 	return false
 }
 
-// comparison writes field=value, field!=value and field>value as LogsQL. start is where the field begins.
-func (e *expander) comparison(name string, start int) {
+// expandComparison writes field=value, field!=value and field>value as LogsQL. start is where the field begins.
+func (e *expander) expandComparison(name string, start int) {
 	e.noteField(name)
-	field, sign := e.src[start:e.look(-1).end], e.next().text
-	if e.at++; e.next().is("=") && !e.next().space {
-		if e.at++; sign == ">" || sign == "<" {
+	field, sign := e.src[start:e.peek(-1).end], e.current().text
+	if e.pos++; e.current().is("=") && !e.current().spaceBefore {
+		if e.pos++; sign == ">" || sign == "<" {
 			sign += "="
 		}
 	}
-	begin := e.at
-	if e.next().quoted() {
-		e.at++
+	begin := e.pos
+	if e.current().isQuoted() {
+		e.pos++
 	} else {
-		for e.at < len(e.tok) && (e.at == begin || !e.next().space) && !e.next().is("(", ")", "|", ";") && !e.next().quoted() {
-			e.at++
+		for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) && !e.current().is("(", ")", "|", ";") && !e.current().isQuoted() {
+			e.pos++
 		}
 	}
-	if e.at == begin { // no value: Parse says so
+	if e.pos == begin { // no value: Parse says so
 		return
 	}
-	end := e.look(-1).end
-	text, quoted := e.src[e.tok[begin].start:end], e.tok[begin].quoted()
+	end := e.peek(-1).end
+	text, quoted := e.src[e.tok[begin].start:end], e.tok[begin].isQuoted()
 	if quoted {
 		text = e.tok[begin].value()
 	}
@@ -249,7 +249,7 @@ func (e *expander) comparison(name string, start int) {
 	case sign != "=" && sign != "!=":
 		filter = sign + e.src[e.tok[begin].start:end]
 	case quoted || !strings.HasSuffix(text, "*"):
-		filter = either("="+strconv.Quote(text), e.inNetwork(name, text, true))
+		filter = joinOr("="+strconv.Quote(text), e.inNetwork(name, text, true))
 	case inner == "":
 		filter = "*"
 	case strings.HasPrefix(text, "*"):
@@ -262,35 +262,35 @@ func (e *expander) comparison(name string, start int) {
 	}
 	if e.valid { // "a = b" also is the word a and the value b
 		e.anyValue = true
-		filter = either(e.src[start:end], filter)
+		filter = joinOr(e.src[start:end], filter)
 	}
 	e.replace(start, end, filter)
 }
 
-// word passes over what is asked of a field, and widens it if it is a word, a phrase, a prefix or a network.
-func (e *expander) word(name string, negated bool) {
-	if e.look(1).is("(", "[") && e.next().is(functions()...) { // also with a space between them
+// expandValue passes over what is asked of a field, and widens it if it is a word, a phrase, a prefix or a network.
+func (e *expander) expandValue(name string, negated bool) {
+	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) { // also with a space between them
 		e.anyValue = e.anyValue || name == ""
-		e.at++
-		e.balanced()
+		e.pos++
+		e.skipBrackets()
 		return
 	}
-	begin, start := e.at, e.next().start
-	e.value()
-	end := e.at
-	e.at = begin
-	exact := e.next().is("=")
+	begin, start := e.pos, e.current().start
+	e.rewriteValue()
+	end := e.pos
+	e.pos = begin
+	exact := e.current().is("=")
 	if exact {
-		e.at++
+		e.pos++
 	}
-	text := e.compound(false)
-	prefix := e.at == end-1 && e.next().is("*")
-	whole := e.at == end || prefix
-	e.anyValue = e.anyValue || name == "" && (!whole || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
-	if e.at = end; !whole || text == "" || !e.widen {
+	text := e.readCompound(false)
+	prefix := e.pos == end-1 && e.current().is("*")
+	isPlainText := e.pos == end || prefix
+	e.anyValue = e.anyValue || name == "" && (!isPlainText || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
+	if e.pos = end; !isPlainText || text == "" || !e.widen {
 		return
 	}
-	more := e.wider(name, text, prefix)
+	more := e.widenedFilter(name, text, prefix)
 	if exact {
 		if more = ""; !prefix {
 			more = e.inNetwork(name, text, true)
@@ -306,12 +306,12 @@ func (e *expander) word(name string, negated bool) {
 				more, e.indexed = first+" "+more, true
 			}
 		}
-		e.replace(start, e.look(-1).end, either(e.src[start:e.look(-1).end], more))
+		e.replace(start, e.peek(-1).end, joinOr(e.src[start:e.peek(-1).end], more))
 	}
 }
 
-// functions are the engine's filters that take arguments.
-func functions() []string {
+// filterFunctions are the engine's filters that take arguments.
+func filterFunctions() []string {
 	return strings.Fields(`contains_all contains_any contains_common_case eq_field equals_common_case exact i in ipv4_range ipv6_range json_array_contains_any
 		le_field len_range lt_field pattern_match pattern_match_full pattern_match_prefix pattern_match_suffix range re seq string_range value_type`)
 }
@@ -324,18 +324,18 @@ func (e *expander) noteNarrow(text string) {
 
 func (e *expander) noteField(name string) {
 	// Most logs have no message, only their line.
-	if (!standard(name) || name == "message") && !strings.HasSuffix(name, "*") && !slices.Contains(e.unknown, name) {
+	if (!isStandardField(name) || name == "message") && !strings.HasSuffix(name, "*") && !slices.Contains(e.unknown, name) {
 		e.unknown = append(e.unknown, name)
 	}
 }
 
-// standard reports whether a field is one of the field list or of the engine.
-func standard(name string) bool {
+// isStandardField reports whether a field is one of the field list or of the engine.
+func isStandardField(name string) bool {
 	_, known := event.Lookup(name)
 	return known || slices.Contains([]string{"_time", "_msg", "_stream", "_stream_id", "event.id", "event.dataset", "event.sequence", "event.severity"}, name)
 }
 
-func either(own, more string) string {
+func joinOr(own, more string) string {
 	if more == "" {
 		return own
 	}

@@ -19,13 +19,13 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	if typed == text || x.Text != text { // nothing was widened, or another release did it differently
 		return "", false
 	}
-	e := &expander{rewriter: rewriter{src: x.Signs, tok: tokens(x.Signs)}, valid: x.valid, widen: true, index: true}
-	e.filters()
-	if !e.indexed || e.anyValue || slices.ContainsFunc(e.tok, reachesWords) || !plainPipes(e.tok) {
+	e := &expander{rewriter: rewriter{src: x.Signs, tok: tokenize(x.Signs)}, valid: x.valid, widen: true, index: true}
+	e.expandFilters()
+	if !e.indexed || e.anyValue || slices.ContainsFunc(e.tok, mayAccessWordsField) || !hasOnlyPlainPipes(e.tok) {
 		return "", false
 	}
 	plain := e.out.String()
-	at := len(plain) - len(x.Signs) + e.next().start // where the filters end
+	at := len(plain) - len(x.Signs) + e.current().start // where the filters end
 	q, err := Parse(plain[:at]+"\n| delete "+WordsField+" "+plain[at:], now, sealed)
 	if err != nil { // it has grown too long or too deep
 		return "", false
@@ -33,12 +33,12 @@ func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) 
 	return q.Text, true
 }
 
-func reachesWords(t token) bool {
+func mayAccessWordsField(t token) bool {
 	return t.is("options") || strings.Contains(t.value(), "_stream") || hasHashLetter(t.value())
 }
 
-// plainPipes reports that every pipe works on nothing but the rows that it is given: subqueries and some pipes read the store themselves.
-func plainPipes(list []token) bool {
+// hasOnlyPlainPipes reports that every pipe works on nothing but the rows that it is given: subqueries and some pipes read the store themselves.
+func hasOnlyPlainPipes(list []token) bool {
 	open := 0
 	for i, t := range list {
 		switch {
@@ -64,10 +64,10 @@ func candidates(text string, prefix bool) string {
 		return ""
 	}
 	words := strings.FieldsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || !isWordRune(r) })
-	if len(words) > 0 && hasHan(text) && asciiWord(text[0]) { // it may be the end of a longer word
+	if len(words) > 0 && hasHan(text) && isASCIIWordByte(text[0]) { // it may be the end of a longer word
 		words = words[1:]
 	}
-	if len(words) > 0 && (prefix || hasHan(text)) && asciiWord(text[len(text)-1]) {
+	if len(words) > 0 && (prefix || hasHan(text)) && isASCIIWordByte(text[len(text)-1]) {
 		words = words[:len(words)-1]
 	}
 	var all []string
@@ -79,5 +79,5 @@ func candidates(text string, prefix bool) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, unlisted, strings.Join(all, " "))
+	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, scanMarker, strings.Join(all, " "))
 }

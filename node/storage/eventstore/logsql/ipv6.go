@@ -46,12 +46,12 @@ func ipv6InText(p netip.Prefix) string {
 			forms = append(forms, joinGroups(groups[:head])+"::(?:"+strings.Join(tails, "|")+")")
 		}
 	}
-	gate := substring(":")
+	prefilter := substring(":")
 	if p.Bits() >= 16 && !zero[0] {
 		first, _, _ := strings.Cut(p.Addr().String(), ":")
-		gate = gateOf(first + ":")
+		prefilter = caseInsensitivePrefilter(first + ":")
 	}
-	return "(" + gate + " ~" + strconv.Quote(beforeIPv6+"(?:"+strings.Join(forms, "|")+")"+afterIPv6) + ")"
+	return "(" + prefilter + " ~" + strconv.Quote(beforeIPv6+"(?:"+strings.Join(forms, "|")+")"+afterIPv6) + ")"
 }
 
 // groupPattern matches the groups whose first bits are those of value, with or without leading zeros.

@@ -45,11 +45,11 @@ func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 	if err != nil {
 		return nil, err
 	}
-	q := &Query{Text: addChinaZone(w.out.String()), Piped: w.next().is("|"), Selective: w.selective, Names: w.names, Parts: w.parts}
+	q := &Query{Text: addChinaZone(w.out.String()), Piped: w.current().is("|"), Selective: w.selective, Names: w.names, Parts: w.matchesSubstring}
 	q.Anywhere = w.anywhere || slices.ContainsFunc(w.tok, func(t token) bool { return t.is("|", "options", "eq_field", "le_field", "lt_field") })
 	parsed, err := logstorage.ParseQueryAtTimestamp(q.Text, now.UnixNano())
 	if err != nil {
-		return nil, w.explain(q.Text, err)
+		return nil, w.locateError(q.Text, err)
 	}
 	if err := checkTimeRanges(w.src, now); err != nil {
 		return nil, err
@@ -69,21 +69,21 @@ func prepare(text string, sealed Sealed) (*rewriter, error) {
 		text = "*"
 	}
 	w := rewrite(text, false, sealed)
-	if w.bad != nil {
-		return nil, w.bad
+	if w.syntaxErr != nil {
+		return nil, w.syntaxErr
 	}
 	return w, nil
 }
 
-// explain finds where the engine's parser stopped: it quotes what it had read, at most 50 bytes of it.
-func (w *rewriter) explain(text string, err error) error {
-	if text != w.src { // the message must not quote signs that the rewriting added
-		if _, own := logstorage.ParseQuery(w.src); own != nil {
-			return (&rewriter{src: w.src}).explain(w.src, own)
+// locateError finds where the engine's parser stopped: it quotes what it had read, at most 50 bytes of it.
+func (r *rewriter) locateError(text string, err error) error {
+	if text != r.src { // the message must not quote signs that the rewriting added
+		if _, srcErr := logstorage.ParseQuery(r.src); srcErr != nil {
+			return (&rewriter{src: r.src}).locateError(r.src, srcErr)
 		}
 	}
 	reason := err.Error()
-	said, rest, found := strings.Cut(reason, "; context: [")
+	message, rest, found := strings.Cut(reason, "; context: [")
 	read := strings.TrimSuffix(rest, "]")
 	if i := strings.LastIndex(reason, "context: ["); found && i >= 0 {
 		read = reason[i+len("context: ["):]
@@ -96,16 +96,16 @@ func (w *rewriter) explain(text string, err error) error {
 	if i := strings.Index(text, read); i > 0 {
 		at += i
 	}
-	for _, t := range tokens(text) { // what it stumbled over is the last token it had read
+	for _, t := range tokenize(text) { // what it stumbled over is the last token it had read
 		if t.end >= at {
 			at = t.start
 			break
 		}
 	}
-	if before, _, long := strings.Cut(said, "; see https://"); long {
-		said = before
+	if before, _, long := strings.Cut(message, "; see https://"); long {
+		message = before
 	}
-	return &Error{column(w.src, w.origin(min(at, len(text)))), said}
+	return &Error{column(r.src, r.sourceOffset(min(at, len(text)))), message}
 }
 
 // Filter judges events in memory.
@@ -126,21 +126,21 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 	if err != nil {
 		return nil, err
 	}
-	if pipe := w.next(); pipe.is("|") {
+	if pipe := w.current(); pipe.is("|") {
 		return nil, &Error{column(w.src, pipe.start), errPiped.Error()}
 	}
 	f, err := logstorage.ParseFilterAtTimestamp(addChinaZone(w.out.String()), now.UnixNano())
 	if err != nil {
-		return nil, w.explain(w.out.String(), err)
+		return nil, w.locateError(w.out.String(), err)
 	}
 	if err := checkTimeRanges(w.src, now); err != nil {
 		return nil, err
 	}
-	out := &Filter{source: text, filter: f, timed: w.timed, id: w.id()}
-	if split := rewrite(w.src, true, nil); !w.either && split.times != "" {
+	out := &Filter{source: text, filter: f, timed: w.timed, id: w.requiredEventID()}
+	if split := rewrite(w.src, true, nil); !w.hasTopLevelOr && split.timeFilters != "" {
 		// The engine finds no words in a time, which is no column there. In memory it is, so it is judged apart.
 		if out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano()); err == nil {
-			out.time, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.times), now.UnixNano())
+			out.time, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.timeFilters), now.UnixNano())
 		}
 	}
 	return out, err

@@ -14,25 +14,25 @@ const depthMax = 100
 // rewriter walks over the filters of a query the way the engine's parser does, and writes them anew. What it does not understand it copies: the
 // parser will complain about it.
 type rewriter struct {
-	src       string
-	tok       []token
-	at        int
-	out       strings.Builder
-	copied    int    // of src
-	edits     []edit // where out and src part
-	depth     int
-	only      string // event.id asked for outside of brackets and negations
-	either    bool   // "or" stands outside of brackets
-	split     bool   // times that every match must have are taken out …
-	times     string // … and stand here
-	timed     bool   // a time is asked for
-	selective bool   // something besides time and "*" is asked for
-	sealed    Sealed // nil: the store has everything in clear
-	name      string // of the field that is asked for now, "" any
-	names     []string
-	parts     bool // a part of a value is asked for, or its order
-	anywhere  bool // a filter names no field
-	bad       *Error
+	src              string
+	tok              []token
+	pos              int
+	out              strings.Builder
+	copied           int    // of src
+	edits            []edit // where out and src part
+	depth            int
+	requiredID       string // event.id asked for outside of brackets and negations
+	hasTopLevelOr    bool   // "or" stands outside of brackets
+	splitTimes       bool   // times that every match must have are taken out …
+	timeFilters      string // … and stand here
+	timed            bool   // a time is asked for
+	selective        bool   // something besides time and "*" is asked for
+	sealed           Sealed // nil: the store has everything in clear
+	fieldName        string // of the field that is asked for now, "" any
+	names            []string
+	matchesSubstring bool // a part of a value is asked for, or its order
+	anywhere         bool // a filter names no field
+	syntaxErr        *Error
 }
 
 // edit is a place of the source, and how many bytes longer the result is from there on.
@@ -40,297 +40,297 @@ type edit struct{ source, shift int }
 
 // rewrite returns a query as the engine wants it.
 func rewrite(src string, split bool, sealed Sealed) *rewriter {
-	w := &rewriter{src: src, tok: tokens(src), split: split, sealed: sealed}
-	if w.next().is("options") && w.look(1).is("(") {
-		w.at++
-		w.balanced()
+	w := &rewriter{src: src, tok: tokenize(src), splitTimes: split, sealed: sealed}
+	if w.current().is("options") && w.peek(1).is("(") {
+		w.pos++
+		w.skipBrackets()
 	}
-	for w.at < len(w.tok) && !w.next().is("|", ";") {
-		before := w.at
+	for w.pos < len(w.tok) && !w.current().is("|", ";") {
+		before := w.pos
 		operator := w.atOperator()
-		w.either = w.either || operator && w.next().is("or")
-		if !operator && !w.next().is(")") {
-			w.filter(false)
+		w.hasTopLevelOr = w.hasTopLevelOr || operator && w.current().is("or")
+		if !operator && !w.current().is(")") {
+			w.rewriteFilter(false)
 		}
-		if w.at == before {
-			w.at++
+		if w.pos == before {
+			w.pos++
 		}
 	}
 	w.replace(len(src), len(src), "")
 	return w
 }
 
-func (w *rewriter) look(n int) token {
-	if w.at+n < len(w.tok) {
-		return w.tok[w.at+n]
+func (r *rewriter) peek(n int) token {
+	if r.pos+n < len(r.tok) {
+		return r.tok[r.pos+n]
 	}
-	return token{start: len(w.src), end: len(w.src), space: true}
+	return token{start: len(r.src), end: len(r.src), spaceBefore: true}
 }
 
-func (w *rewriter) next() token { return w.look(0) }
+func (r *rewriter) current() token { return r.peek(0) }
 
 // atOperator reports whether the next token joins two filters. "and" and "or" can also begin a name, as in or.code:5.
-func (w *rewriter) atOperator() bool {
-	if !w.next().is("and", "or") {
+func (r *rewriter) atOperator() bool {
+	if !r.current().is("and", "or") {
 		return false
 	}
-	after := w.look(1)
-	beginsName := after.is(":") || !after.space && after.is("+", "-", "/", ".", "$")
-	expectsFilter := w.at == 0 || w.look(-1).is("(", "and", "or")
+	after := r.peek(1)
+	beginsName := after.is(":") || !after.spaceBefore && after.is("+", "-", "/", ".", "$")
+	expectsFilter := r.pos == 0 || r.peek(-1).is("(", "and", "or")
 	return !beginsName || !expectsFilter
 }
 
 // replace writes the source up to start, then text in the place of what stands up to end.
-func (w *rewriter) replace(start, end int, text string) {
-	w.out.WriteString(w.src[w.copied:start])
-	w.out.WriteString(text)
-	w.copied = end
-	w.edits = append(w.edits, edit{end, w.out.Len() - end})
+func (r *rewriter) replace(start, end int, text string) {
+	r.out.WriteString(r.src[r.copied:start])
+	r.out.WriteString(text)
+	r.copied = end
+	r.edits = append(r.edits, edit{end, r.out.Len() - end})
 }
 
-// origin tells which place of the source a place of the result comes from.
-func (w *rewriter) origin(at int) int {
+// sourceOffset tells which place of the source a place of the result comes from.
+func (r *rewriter) sourceOffset(at int) int {
 	shift := 0
-	for _, e := range w.edits {
+	for _, e := range r.edits {
 		if at < e.source+e.shift {
 			break
 		}
 		shift = e.shift
 	}
-	return max(0, min(at-shift, len(w.src)))
+	return max(0, min(at-shift, len(r.src)))
 }
 
-// balanced passes over brackets and all they hold.
-func (w *rewriter) balanced() {
+// skipBrackets passes over brackets and all they hold.
+func (r *rewriter) skipBrackets() {
 	open := 0
-	for ; w.at < len(w.tok); w.at++ {
-		if w.next().is("(", "[", "{") {
+	for ; r.pos < len(r.tok); r.pos++ {
+		if r.current().is("(", "[", "{") {
 			open++
-		} else if w.next().is(")", "]", "}") {
+		} else if r.current().is(")", "]", "}") {
 			if open--; open <= 0 {
-				w.at++
+				r.pos++
 				return
 			}
 		}
 	}
 }
 
-// filter passes over one filter; named tells that its field stands before it.
-func (w *rewriter) filter(named bool) {
-	if w.depth++; w.depth > depthMax {
-		w.bad = &Error{Column: column(w.src, w.next().start), Reason: fmt.Sprintf("brackets within more than %d brackets", depthMax)}
-		w.at = len(w.tok)
+// rewriteFilter passes over one filter; named tells that its field stands before it.
+func (r *rewriter) rewriteFilter(named bool) {
+	if r.depth++; r.depth > depthMax {
+		r.syntaxErr = &Error{Column: column(r.src, r.current().start), Reason: fmt.Sprintf("brackets within more than %d brackets", depthMax)}
+		r.pos = len(r.tok)
 		return
 	}
-	defer func() { w.depth-- }()
-	first := w.next()
+	defer func() { r.depth-- }()
+	first := r.current()
 	switch {
 	case first.is("not", "!", "-"):
-		w.at++
-		w.filter(named)
+		r.pos++
+		r.rewriteFilter(named)
 	case first.is("{"):
-		w.balanced()
-		w.selective = true
+		r.skipBrackets()
+		r.selective = true
 	case first.is("("):
-		w.at++
-		for w.at < len(w.tok) && !w.next().is(")") {
-			before := w.at
-			if !w.atOperator() {
-				w.filter(named)
+		r.pos++
+		for r.pos < len(r.tok) && !r.current().is(")") {
+			before := r.pos
+			if !r.atOperator() {
+				r.rewriteFilter(named)
 			}
-			if w.at == before {
-				w.at++
+			if r.pos == before {
+				r.pos++
 			}
 		}
-		w.at++
-	case named && (w.name != "" || !w.atFieldName()): // after an empty name, the engine accepts another
-		w.value()
+		r.pos++
+	case named && (r.fieldName != "" || !r.atFieldName()): // after an empty name, the engine accepts another
+		r.rewriteValue()
 	default:
-		w.unnamed(first)
+		r.rewriteFieldOrWord(first)
 	}
 }
 
 // atFieldName reports whether a name and a colon come next.
-func (w *rewriter) atFieldName() bool {
-	start := w.at
-	w.compound(true)
-	found := w.at > start && w.next().is(":")
-	w.at = start
+func (r *rewriter) atFieldName() bool {
+	start := r.pos
+	r.readCompound(true)
+	found := r.pos > start && r.current().is(":")
+	r.pos = start
 	return found
 }
 
-// unnamed is a filter without a field so far: it names one, or is a lone word.
-func (w *rewriter) unnamed(first token) {
-	name := w.at
-	text := w.compound(true)
-	star := w.next().is("*") && (text == "" || !w.next().space)
+// rewriteFieldOrWord is a filter without a field so far: it names one, or is a lone word.
+func (r *rewriter) rewriteFieldOrWord(first token) {
+	name := r.pos
+	text := r.readCompound(true)
+	star := r.current().is("*") && (text == "" || !r.current().spaceBefore)
 	if star {
-		w.at++
+		r.pos++
 	}
-	if w.next().is(":") && w.at > name {
-		w.at++
+	if r.current().is(":") && r.pos > name {
+		r.pos++
 		if star {
 			text += "*"
 		}
-		w.field(text, first.start)
+		r.rewriteField(text, first.start)
 		return
 	}
-	w.at = name
-	if star && text == "" && (w.look(1).space || w.look(1).is(")", "|", ";", "")) { // everything
-		w.at++
+	r.pos = name
+	if star && text == "" && (r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")) { // everything
+		r.pos++
 		return
 	}
-	w.selective, w.anywhere = true, true
-	w.replace(first.start, first.start, "*:")
-	w.value()
+	r.selective, r.anywhere = true, true
+	r.replace(first.start, first.start, "*:")
+	r.rewriteValue()
 }
 
-// compound passes over a word with what is glued to it, and returns it without quotes.
-func (w *rewriter) compound(name bool) string {
-	if w.next().quoted() {
-		w.at++
-		return w.look(-1).value()
+// readCompound passes over a word with what is glued to it, and returns it without quotes.
+func (r *rewriter) readCompound(name bool) string {
+	if r.current().isQuoted() {
+		r.pos++
+		return r.peek(-1).value()
 	}
-	begin := w.at
-	for w.at < len(w.tok) && (w.at == begin || !w.next().space) && (w.next().word() || w.next().is("+", "-", "/", ".", "$") || !name && w.next().is(":")) {
-		w.at++
+	begin := r.pos
+	for r.pos < len(r.tok) && (r.pos == begin || !r.current().spaceBefore) && (r.current().isWord() || r.current().is("+", "-", "/", ".", "$") || !name && r.current().is(":")) {
+		r.pos++
 	}
-	if w.at == begin {
+	if r.pos == begin {
 		return ""
 	}
-	return w.src[w.tok[begin].start:w.tok[w.at-1].end]
+	return r.src[r.tok[begin].start:r.tok[r.pos-1].end]
 }
 
-// value passes over what is asked of a field.
-func (w *rewriter) value() {
-	start, operator := w.next().start, ""
-	switch t := w.next(); {
+// rewriteValue passes over what is asked of a field.
+func (r *rewriter) rewriteValue() {
+	start, operator := r.current().start, ""
+	switch t := r.current(); {
 	case t.is("(", "{"):
-		w.filter(true)
+		r.rewriteFilter(true)
 		return
 	case t.is("[", "*"):
 		if t.is("[") {
-			w.balanced()
+			r.skipBrackets()
 			return
 		}
-		w.at++
-		if w.next().space || w.next().is(")", "|", ";", "") {
+		r.pos++
+		if r.current().spaceBefore || r.current().is(")", "|", ";", "") {
 			return
 		}
 		operator = "*"
 	case t.is(">", "<", "=", "~", "!=", "!~", "=~"):
 		operator = t.text
-		w.at++
-		if w.next().is("=") {
+		r.pos++
+		if r.current().is("=") {
 			operator += "="
-			w.at++
+			r.pos++
 		}
 	}
-	before := w.at
-	text := w.compound(false)
-	if w.at == before {
+	before := r.pos
+	text := r.readCompound(false)
+	if r.pos == before {
 		return
 	}
 	switch {
-	case w.next().is("(", "[") && !w.next().space && w.look(-1).word(): // a function
-		if w.look(-1).is("in", "contains_any") {
-			w.members()
+	case r.current().is("(", "[") && !r.current().spaceBefore && r.peek(-1).isWord(): // a function
+		if r.peek(-1).is("in", "contains_any") {
+			r.rewriteValueList()
 			return
 		}
-		w.parts = true
-		w.balanced()
-	case w.next().is("*") && !w.next().space:
-		w.parts = true
-		w.at++
+		r.matchesSubstring = true
+		r.skipBrackets()
+	case r.current().is("*") && !r.current().spaceBefore:
+		r.matchesSubstring = true
+		r.pos++
 	case operator == "" || operator == "=" || operator == "!=":
-		w.alike(start, operator, text)
+		r.addEncryptedAlternatives(start, operator, text)
 	default:
-		w.parts = true
+		r.matchesSubstring = true
 	}
 }
 
-// field is a filter on a named field: names of ours become the engine's. start is where the name begins.
-func (w *rewriter) field(name string, start int) {
-	outer := w.name
-	w.name, w.names = name, append(w.names, name)
-	defer func() { w.name = outer }()
-	value := w.next()
+// rewriteField is a filter on a named field: names of ours become the engine's. start is where the name begins.
+func (r *rewriter) rewriteField(name string, start int) {
+	outer := r.fieldName
+	r.fieldName, r.names = name, append(r.names, name)
+	defer func() { r.fieldName = outer }()
+	value := r.current()
 	if name != "_time" {
-		w.selective = w.selective || !value.is("*")
+		r.selective = r.selective || !value.is("*")
 	}
 	known, _ := event.Lookup(name)
-	_, many := known.Type()
+	_, isList := known.Type()
 	switch {
 	case name == "_time":
-		w.timed = true
-		if w.time(); w.split && w.depth == 1 {
-			end := w.look(-1).end
-			w.times += " " + w.src[start:end]
-			w.replace(start, end, "*")
+		r.timed = true
+		if r.skipTimeRange(); r.splitTimes && r.depth == 1 {
+			end := r.peek(-1).end
+			r.timeFilters += " " + r.src[start:end]
+			r.replace(start, end, "*")
 		}
 	case name == "message":
-		w.replace(start, value.start, "_msg:")
-		w.filter(true)
+		r.replace(start, value.start, "_msg:")
+		r.rewriteFilter(true)
 	case name == "event.id":
-		w.event(start)
+		r.rewriteEventID(start)
 	case name == "event.severity":
-		w.severity()
-	case many && value.is("=", "in"):
-		w.list()
+		r.rewriteSeverity()
+	case isList && value.is("=", "in"):
+		r.rewriteListFilter()
 	default:
-		w.filter(true)
+		r.rewriteFilter(true)
 	}
 }
 
-// time passes over a range of time, whose brackets need not match.
-func (w *rewriter) time() {
-	sealed, parts := w.sealed, w.parts
-	w.sealed = nil
-	defer func() { w.sealed, w.parts = sealed, parts }()
-	if w.next().is("[", "(") {
-		for w.at < len(w.tok) && !w.next().is("]", ")") {
-			w.at++
+// skipTimeRange passes over a range of time, whose brackets need not match.
+func (r *rewriter) skipTimeRange() {
+	sealed, parts := r.sealed, r.matchesSubstring
+	r.sealed = nil
+	defer func() { r.sealed, r.matchesSubstring = sealed, parts }()
+	if r.current().is("[", "(") {
+		for r.pos < len(r.tok) && !r.current().is("]", ")") {
+			r.pos++
 		}
-		w.at++
+		r.pos++
 	} else {
-		w.value()
+		r.rewriteValue()
 	}
-	if w.next().is("offset") {
-		w.at++
-		w.compound(false)
+	if r.current().is("offset") {
+		r.pos++
+		r.readCompound(false)
 	}
 }
 
-// event asks for one event by what people see of it: an alert's id is a column, that of others is their node and number.
-func (w *rewriter) event(start int) {
-	begin := w.at
-	if w.next().is("=") {
-		w.at++
+// rewriteEventID asks for one event by what people see of it: an alert's id is a column, that of others is their node and number.
+func (r *rewriter) rewriteEventID(start int) {
+	begin := r.pos
+	if r.current().is("=") {
+		r.pos++
 	}
-	text := w.compound(false)
+	text := r.readCompound(false)
 	cut := strings.LastIndexByte(text, '/')
 	n, err := strconv.ParseUint(text[cut+1:], 10, 64)
 	if cut < 1 || err != nil {
-		if w.depth == 1 && begin > 0 {
-			w.only = text
+		if r.depth == 1 && begin > 0 {
+			r.requiredID = text
 		}
-		w.at = begin
-		w.filter(true)
+		r.pos = begin
+		r.rewriteFilter(true)
 		return
 	}
-	w.replace(start, w.look(-1).end, fmt.Sprintf("(%s:=%q event.sequence:=%d)", event.Node, text[:cut], n))
+	r.replace(start, r.peek(-1).end, fmt.Sprintf("(%s:=%q event.sequence:=%d)", event.Node, text[:cut], n))
 }
 
-// id is the event.id every match must have: one is asked for, and nothing else would do.
-func (w *rewriter) id() string {
-	if w.either {
+// requiredEventID is the event.id every match must have: one is asked for, and nothing else would do.
+func (r *rewriter) requiredEventID() string {
+	if r.hasTopLevelOr {
 		return ""
 	}
-	return w.only
+	return r.requiredID
 }
 
 // grades are the severities by what people call them.
-func grade(word string) (event.Severity, bool) {
+func parseSeverity(word string) (event.Severity, bool) {
 	for i, names := range [...][3]string{{"低危", "low"}, {"中危", "medium"}, {"高危", "high"}, {"危急", "critical"}} {
 		if strings.EqualFold(word, names[0]) || strings.EqualFold(word, names[1]) {
 			return event.Severity(i + 1), true
@@ -339,31 +339,31 @@ func grade(word string) (event.Severity, bool) {
 	return 0, false
 }
 
-// severity passes over a filter and puts numbers in the place of grades.
-func (w *rewriter) severity() {
-	begin := w.at
-	w.filter(true)
-	for _, t := range w.tok[begin:min(w.at, len(w.tok))] {
-		if g, ok := grade(t.value()); ok {
-			w.replace(t.start, t.end, strconv.Itoa(int(g)))
+// rewriteSeverity passes over a filter and puts numbers in the place of grades.
+func (r *rewriter) rewriteSeverity() {
+	begin := r.pos
+	r.rewriteFilter(true)
+	for _, t := range r.tok[begin:min(r.pos, len(r.tok))] {
+		if g, ok := parseSeverity(t.value()); ok {
+			r.replace(t.start, t.end, strconv.Itoa(int(g)))
 		}
 	}
 }
 
-// list asks for an item, where the engine has the whole list as one text.
-func (w *rewriter) list() {
-	operator := w.next()
-	w.at++
+// rewriteListFilter asks for an item, where the engine has the whole list as one text.
+func (r *rewriter) rewriteListFilter() {
+	operator := r.current()
+	r.pos++
 	if operator.is("in") {
-		w.replace(operator.start, operator.end, "json_array_contains_any")
-		w.members()
+		r.replace(operator.start, operator.end, "json_array_contains_any")
+		r.rewriteValueList()
 		return
 	}
-	text := w.compound(false)
-	if w.next().is("*") && !w.next().space || text == "" { // begins with: the engine's own meaning stays
-		w.parts = true
-		w.at++
+	text := r.readCompound(false)
+	if r.current().is("*") && !r.current().spaceBefore || text == "" { // begins with: the engine's own meaning stays
+		r.matchesSubstring = true
+		r.pos++
 		return
 	}
-	w.replace(operator.start, w.look(-1).end, "json_array_contains_any("+strconv.Quote(text)+w.further(text)+")")
+	r.replace(operator.start, r.peek(-1).end, "json_array_contains_any("+strconv.Quote(text)+r.encryptedListItems(text)+")")
 }

@@ -21,18 +21,18 @@ type Row struct {
 // Set makes the row that of an event which a node (site/node) took. The row is good until e or the row changes.
 func (r *Row) Set(e *event.Event, node string) {
 	r.fields, r.text, r.ends = r.fields[:0], r.text[:0], r.ends[:0]
-	r.made("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) }) // the first: see Match
+	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) }) // the first: see Match
 	r.add("event.dataset", e.Kind)
 	r.add(event.Node.String(), node)
-	r.made("_stream", func(b []byte) []byte {
+	r.addFormatted("_stream", func(b []byte) []byte {
 		b = strconv.AppendQuote(append(b, `{event.dataset=`...), e.Kind)
 		return append(strconv.AppendQuote(append(b, `,fengsui.node=`...), node), '}')
 	})
 	if e.Sequence != 0 {
-		r.made("event.sequence", func(b []byte) []byte { return strconv.AppendUint(b, e.Sequence, 10) })
+		r.addFormatted("event.sequence", func(b []byte) []byte { return strconv.AppendUint(b, e.Sequence, 10) })
 	}
 	if e.Severity != 0 {
-		r.made("event.severity", func(b []byte) []byte { return strconv.AppendUint(b, uint64(e.Severity), 10) })
+		r.addFormatted("event.severity", func(b []byte) []byte { return strconv.AppendUint(b, uint64(e.Severity), 10) })
 	}
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
@@ -44,7 +44,7 @@ func (r *Row) Set(e *event.Event, node string) {
 		switch raw := e.Raw(f); {
 		case r.has(name):
 		case f.InList():
-			r.made(name, func(b []byte) []byte {
+			r.addFormatted(name, func(b []byte) []byte {
 				b = append(b, '[')
 				for j := i; j < end; j++ {
 					if j > i {
@@ -57,11 +57,11 @@ func (r *Row) Set(e *event.Event, node string) {
 		case raw != nil:
 			r.add(name, unsafe.String(unsafe.SliceData(raw), len(raw)))
 		default:
-			r.made(name, func(b []byte) []byte { return e.AppendValue(b, f) })
+			r.addFormatted(name, func(b []byte) []byte { return e.AppendValue(b, f) })
 		}
 		i = end
 	}
-	r.point()
+	r.resolveFormatted()
 }
 
 func (r *Row) has(name string) bool {
@@ -77,15 +77,15 @@ func (r *Row) add(name, value string) {
 	r.fields = append(r.fields, logstorage.Field{Name: name, Value: value})
 }
 
-// made adds a value that has to be written first; where it lies is known when all are.
-func (r *Row) made(name string, write func([]byte) []byte) {
+// addFormatted adds a value that has to be written first; where it lies is known when all are.
+func (r *Row) addFormatted(name string, write func([]byte) []byte) {
 	r.text = write(r.text)
 	r.ends = append(r.ends, len(r.fields), len(r.text))
 	r.add(name, "")
 }
 
-// point gives made values their text, which no longer moves.
-func (r *Row) point() {
+// resolveFormatted gives made values their text, which no longer moves.
+func (r *Row) resolveFormatted() {
 	begin := 0
 	for i := 0; i < len(r.ends); i += 2 {
 		piece := r.text[begin:r.ends[i+1]]

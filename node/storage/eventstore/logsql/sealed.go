@@ -11,16 +11,16 @@ type Sealed interface {
 	Forms(name, text string) []string
 }
 
-func (w *rewriter) forms(text string) []string {
-	if w.sealed == nil {
+func (r *rewriter) encryptedForms(text string) []string {
+	if r.sealed == nil {
 		return nil
 	}
-	return w.sealed.Forms(w.name, text)
+	return r.sealed.Forms(r.fieldName, text)
 }
 
-// alike asks for each form of a text that stands between start and here.
-func (w *rewriter) alike(start int, operator, text string) {
-	forms := w.forms(text)
+// addEncryptedAlternatives asks for each form of a text that stands between start and here.
+func (r *rewriter) addEncryptedAlternatives(start int, operator, text string) {
+	forms := r.encryptedForms(text)
 	if len(forms) == 0 {
 		return
 	}
@@ -28,37 +28,37 @@ func (w *rewriter) alike(start int, operator, text string) {
 	if operator == "!=" {
 		or = " and "
 	}
-	w.replace(start, start, "(")
-	end := w.look(-1).end
+	r.replace(start, start, "(")
+	end := r.peek(-1).end
 	var more strings.Builder
 	for _, f := range forms {
 		more.WriteString(or + operator + strconv.Quote(f))
 	}
-	w.replace(end, end, more.String()+")")
+	r.replace(end, end, more.String()+")")
 }
 
-// further writes the forms of a text as more members of a list.
-func (w *rewriter) further(text string) string {
+// encryptedListItems writes the forms of a text as more members of a list.
+func (r *rewriter) encryptedListItems(text string) string {
 	var more strings.Builder
-	for _, f := range w.forms(text) {
+	for _, f := range r.encryptedForms(text) {
 		more.WriteString("," + strconv.Quote(f))
 	}
 	return more.String()
 }
 
-// members passes over a list of values in brackets, and adds their forms. What a query computes there stays as it is.
-func (w *rewriter) members() {
-	first := w.at + 1
-	w.balanced()
-	last := w.at - 1
-	if w.sealed == nil || last < first || !w.tok[last].is(")") {
+// rewriteValueList passes over a list of values in brackets, and adds their forms. What a query computes there stays as it is.
+func (r *rewriter) rewriteValueList() {
+	first := r.pos + 1
+	r.skipBrackets()
+	last := r.pos - 1
+	if r.sealed == nil || last < first || !r.tok[last].is(")") {
 		return
 	}
 	var more strings.Builder
 	for i := first; i < last; i++ {
 		begin := i
-		for i < last && !w.tok[i].is(",") {
-			if w.tok[i].is("|", "(") || i > begin && w.tok[i].space {
+		for i < last && !r.tok[i].is(",") {
+			if r.tok[i].is("|", "(") || i > begin && r.tok[i].spaceBefore {
 				return
 			}
 			i++
@@ -66,10 +66,10 @@ func (w *rewriter) members() {
 		switch {
 		case i == begin:
 		case i == begin+1:
-			more.WriteString(w.further(w.tok[begin].value()))
+			more.WriteString(r.encryptedListItems(r.tok[begin].value()))
 		default:
-			more.WriteString(w.further(w.src[w.tok[begin].start:w.tok[i-1].end]))
+			more.WriteString(r.encryptedListItems(r.src[r.tok[begin].start:r.tok[i-1].end]))
 		}
 	}
-	w.replace(w.tok[last].start, w.tok[last].start, more.String())
+	r.replace(r.tok[last].start, r.tok[last].start, more.String())
 }

@@ -32,15 +32,15 @@ func findTimeFilters(query string) []timeFilter {
 		return nil
 	}
 	var filters []timeFilter
-	w := &rewriter{src: query, tok: tokens(query)}
-	for w.at < len(w.tok) {
-		name := w.next()
-		startsFilter := w.at == 0 || name.space || w.look(-1).is("(", ")", "!", "-", "|")
-		w.at++
-		if name.value() != "_time" || !startsFilter || !w.next().is(":") {
+	w := &rewriter{src: query, tok: tokenize(query)}
+	for w.pos < len(w.tok) {
+		name := w.current()
+		startsFilter := w.pos == 0 || name.spaceBefore || w.peek(-1).is("(", ")", "!", "-", "|")
+		w.pos++
+		if name.value() != "_time" || !startsFilter || !w.current().is(":") {
 			continue
 		}
-		w.at++
+		w.pos++
 		if filter, ok := w.readTimeFilter(name.start); ok {
 			filters = append(filters, filter)
 		}
@@ -49,35 +49,35 @@ func findTimeFilters(query string) []timeFilter {
 }
 
 // readTimeFilter reads the part of a filter that follows "_time:".
-func (w *rewriter) readTimeFilter(start int) (timeFilter, bool) {
-	filter := timeFilter{start: start, repeats: w.next().is("day_range", "week_range")}
+func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
+	filter := timeFilter{start: start, repeats: r.current().is("day_range", "week_range")}
 	if filter.repeats {
-		w.at++
+		r.pos++
 	}
-	for w.next().is(">", "<", "=") {
-		w.at++
+	for r.current().is(">", "<", "=") {
+		r.pos++
 	}
-	if !w.next().is("[", "(") {
-		filter.values = []span{w.readTimeValue()}
+	if !r.current().is("[", "(") {
+		filter.values = []span{r.readTimeValue()}
 		return filter, !filter.repeats
 	}
 	for _, separators := range [][]string{{","}, {"]", ")"}} {
-		w.at++
-		filter.values = append(filter.values, w.readTimeValue())
-		if !w.next().is(separators...) {
+		r.pos++
+		filter.values = append(filter.values, r.readTimeValue())
+		if !r.current().is(separators...) {
 			return filter, false
 		}
 	}
-	filter.end = w.next().end
-	filter.hasOffset = w.look(1).is("offset")
+	filter.end = r.current().end
+	filter.hasOffset = r.peek(1).is("offset")
 	return filter, true
 }
 
 // readTimeValue returns the place of the next value, without its quotes.
-func (w *rewriter) readTimeValue() span {
-	first := w.next()
-	text := w.compound(false)
-	if first.quoted() && len(first.text) > 1 {
+func (r *rewriter) readTimeValue() span {
+	first := r.current()
+	text := r.readCompound(false)
+	if first.isQuoted() && len(first.text) > 1 {
 		return span{first.start + 1, first.end - 1}
 	}
 	return span{first.start, first.start + len(text)}

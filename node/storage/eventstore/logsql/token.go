@@ -9,9 +9,9 @@ import (
 
 // token is a piece of a query as the engine's lexer cuts it.
 type token struct {
-	text       string // as written
-	start, end int
-	space      bool // stands before it
+	text        string // as written
+	start, end  int
+	spaceBefore bool // stands before it
 }
 
 // is tells whether the token is one of some words or signs, not in quotes.
@@ -24,9 +24,9 @@ func (t token) is(words ...string) bool {
 	return false
 }
 
-func (t token) quoted() bool { return t.text != "" && strings.IndexByte("\"'`", t.text[0]) >= 0 }
+func (t token) isQuoted() bool { return t.text != "" && strings.IndexByte("\"'`", t.text[0]) >= 0 }
 
-func (t token) word() bool {
+func (t token) isWord() bool {
 	r, _ := utf8.DecodeRuneInString(t.text)
 	return isWordRune(r) && t.text != ""
 }
@@ -45,7 +45,7 @@ func (t token) value() string {
 		}
 		return b.String()
 	}
-	if s, err := strconv.Unquote(t.text); err == nil && t.quoted() {
+	if s, err := strconv.Unquote(t.text); err == nil && t.isQuoted() {
 		return s
 	}
 	return t.text
@@ -55,8 +55,8 @@ func isWordRune(r rune) bool {
 	return r == '_' || r < utf8.RuneSelf && (r >= '0' && r <= '9' || r|0x20 >= 'a' && r|0x20 <= 'z') || r >= utf8.RuneSelf && r != utf8.RuneError && (unicode.IsLetter(r) || unicode.IsDigit(r))
 }
 
-// tokens cuts a query.
-func tokens(s string) []token {
+// tokenize cuts a query.
+func tokenize(s string) []token {
 	var list []token
 	space := false
 	for i := 0; i < len(s); {

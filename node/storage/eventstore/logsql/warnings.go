@@ -19,11 +19,11 @@ type Warning struct {
 func HasField(name string) string { return "!" + strconv.Quote(name) + `:""` }
 
 // Warnings lists the unknown fields and narrow negations of a query. lacks reports that no stored record has a field; it is nil for records yet to come.
-func (x Expansion) Warnings(lacks func(name string) bool) []Warning {
+func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 	var list []Warning
-	for _, name := range x.Unknown[:min(len(x.Unknown), warningsMax)] {
+	for _, name := range e.Unknown[:min(len(e.Unknown), warningsMax)] {
 		w := Warning{Code: "unknown_field", Term: name, Text: fmt.Sprintf("no stored record has the field %q", name)}
-		if lacks == nil && standard(name) {
+		if lacks == nil && isStandardField(name) {
 			continue
 		} else if lacks == nil {
 			w.Text = fmt.Sprintf("%q is not a standard field", name)
@@ -35,7 +35,7 @@ func (x Expansion) Warnings(lacks func(name string) bool) []Warning {
 		}
 		list = append(list, w)
 	}
-	for _, term := range x.Narrow[:min(len(x.Narrow), warningsMax)] {
+	for _, term := range e.Narrow[:min(len(e.Narrow), warningsMax)] {
 		wide := substring(term)
 		if p, ok := networkOf(term); ok && p.Addr().Is4() {
 			wide = "ipv4_range(" + strconv.Quote(term) + ")"

@@ -11,16 +11,16 @@ import (
 	"fengsui/capture/event"
 )
 
-// gateLetters is how many letters of a word are looked for in every mix of cases before a regular expression reads the row.
-const gateLetters = 3
+// maxPrefilterLetters is how many letters of a word are looked for in every mix of cases before a regular expression reads the row.
+const maxPrefilterLetters = 3
 
 func hasHan(text string) bool {
 	return strings.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Han, r) })
 }
 
-func cased(r rune) bool { return unicode.ToLower(r) != unicode.ToUpper(r) }
+func hasCase(r rune) bool { return unicode.ToLower(r) != unicode.ToUpper(r) }
 
-func asciiWord(b byte) bool { return b < 0x80 && isWordRune(rune(b)) }
+func isASCIIWordByte(b byte) bool { return b < 0x80 && isWordRune(rune(b)) }
 
 // holdsText reports whether a field ("" is any) may hold running text.
 func holdsText(name string) bool {
@@ -32,8 +32,8 @@ func holdsText(name string) bool {
 	return !known || typ == event.TypeText
 }
 
-// wider returns a filter for what a word should find besides itself, "" if nothing.
-func (e *expander) wider(name, text string, prefix bool) string {
+// widenedFilter returns a filter for what a word should find besides itself, "" if nothing.
+func (e *expander) widenedFilter(name, text string, prefix bool) string {
 	if _, network := networkOf(text); network && !prefix {
 		return e.inNetwork(name, text, false)
 	}
@@ -42,7 +42,7 @@ func (e *expander) wider(name, text string, prefix bool) string {
 		if more != "" {
 			more += " or "
 		}
-		more += either(strconv.Quote(stored), inText(name, stored, false))
+		more += joinOr(strconv.Quote(stored), inText(name, stored, false))
 	}
 	return more
 }
@@ -53,43 +53,43 @@ func inText(name, text string, prefix bool) string {
 	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) {
 		return ""
 	}
-	anyCase := name == "" && strings.ContainsFunc(text, cased)
-	pattern, gate := regexp.QuoteMeta(text), substring(text)
+	anyCase := name == "" && strings.ContainsFunc(text, hasCase)
+	pattern, prefilter := regexp.QuoteMeta(text), substring(text)
 	if anyCase {
-		pattern, gate = "(?i:"+pattern+")", gateOf(text)
+		pattern, prefilter = "(?i:"+pattern+")", caseInsensitivePrefilter(text)
 	}
 	switch {
 	case !hasHan(text):
-		if asciiWord(text[0]) {
+		if isASCIIWordByte(text[0]) {
 			pattern = `\b` + pattern
 		}
-		if asciiWord(text[len(text)-1]) && !prefix {
+		if isASCIIWordByte(text[len(text)-1]) && !prefix {
 			pattern += `(?:\W|$)` // not \b: the engine matches what follows a literal prefix on its own
 		}
 	case !anyCase:
-		return gate
+		return prefilter
 	}
-	return "(" + gate + " ~" + strconv.Quote(pattern) + ")"
+	return "(" + prefilter + " ~" + strconv.Quote(pattern) + ")"
 }
 
 func substring(text string) string { return "*" + strconv.Quote(text) + "*" }
 
-// gateOf returns substring filters, one of which matches the text in whichever case it is written.
-func gateOf(text string) string {
+// caseInsensitivePrefilter returns substring filters, one of which matches the text in whichever case it is written.
+func caseInsensitivePrefilter(text string) string {
 	runes := []rune(text)
 	var best []rune
 	score := 0
 	for i := range runes {
 		letters, size := 0, 0
 		for j := i; j < len(runes) && j < i+16; j++ {
-			if cased(runes[j]) {
-				if letters++; letters > gateLetters {
+			if hasCase(runes[j]) {
+				if letters++; letters > maxPrefilterLetters {
 					break
 				}
 			}
 			size += len(string(runes[j]))
 			// Five bytes are rare enough; beyond them, fewer letters mean fewer passes.
-			if s := min(size, 5)*(gateLetters+1) - letters; s > score {
+			if s := min(size, 5)*(maxPrefilterLetters+1) - letters; s > score {
 				best, score = runes[i:j+1], s
 			}
 		}
@@ -131,7 +131,7 @@ func storedIPv6(text string) string {
 
 // inNetwork returns a filter for the addresses of a network, or for an address in another spelling; "" if the text is neither. Unless whole,
 // addresses inside text count too.
-func (e *expander) inNetwork(name, text string, whole bool) string {
+func (e *expander) inNetwork(name, text string, wholeValue bool) string {
 	if stored := storedIPv6(text); stored != "" {
 		return "=" + strconv.Quote(stored)
 	}
@@ -144,7 +144,7 @@ func (e *expander) inNetwork(name, text string, whole bool) string {
 		filter = "ipv6_range(" + strconv.Quote(p.String()) + ")"
 	}
 	n, _ := event.Lookup(name)
-	if _, list := n.Type(); !list && (whole || !holdsText(name)) {
+	if _, list := n.Type(); !list && (wholeValue || !holdsText(name)) {
 		return filter
 	}
 	if p.Addr().Is6() {
@@ -187,18 +187,18 @@ func Nearest(name string) string {
 	if len(name) > 64 {
 		return ""
 	}
-	best, least := "", len(name)/3+1
+	best, minDistance := "", len(name)/3+1
 	for i := 1; i < event.Names(); i++ {
 		known := event.Name(i).String()
-		if d := distance(strings.ToLower(name), known); d < least {
-			best, least = known, d
+		if d := editDistance(strings.ToLower(name), known); d < minDistance {
+			best, minDistance = known, d
 		}
 	}
 	return best
 }
 
-// distance counts the bytes to insert, delete or replace to make b of a.
-func distance(a, b string) int {
+// editDistance counts the bytes to insert, delete or replace to make b of a.
+func editDistance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j

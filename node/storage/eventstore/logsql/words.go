@@ -18,9 +18,9 @@ const (
 	wordsMax = 128 // of a row; one with more is always scanned
 
 	// A hash is two of 4 096 Tangut letters: the engine takes them for a word, and a search for ordinary text in every field cannot match them.
-	hashFirst = 0x17000
-	hashBits  = 12
-	unlisted  = string(rune(hashFirst)) // in place of the list of a row that must be scanned
+	hashFirst  = 0x17000
+	hashBits   = 12
+	scanMarker = string(rune(hashFirst)) // in place of the list of a row that must be scanned
 
 	// Regular expressions take these two for k and s when they ignore case.
 	kelvin, longS = "\u212a", "\u017f"
@@ -28,12 +28,12 @@ const (
 
 // Words collects the value of WordsField for one row after another.
 type Words struct {
-	hashes []uint32
-	scan   bool
+	hashes   []uint32
+	mustScan bool
 }
 
 // Reset begins a row.
-func (w *Words) Reset() { w.hashes, w.scan = w.hashes[:0], false }
+func (w *Words) Reset() { w.hashes, w.mustScan = w.hashes[:0], false }
 
 // What a byte is to a word.
 const (
@@ -53,7 +53,7 @@ var byteKinds = func() (kinds [256]uint8) {
 			kinds[c] = inWord | lowerCase
 		case c >= 'A' && c <= 'Z':
 			kinds[c] = inWord | upperCase
-		case asciiWord(byte(c)):
+		case isASCIIWordByte(byte(c)):
 			kinds[c] = inWord
 		}
 	}
@@ -69,10 +69,10 @@ func (w *Words) Add(value []byte) {
 	if all&notASCII == 0 && all&(lowerCase|upperCase) != lowerCase|upperCase {
 		return
 	}
-	for i := 0; i < len(value) && !w.scan; {
+	for i := 0; i < len(value) && !w.mustScan; {
 		first := byteKinds[value[i]]
 		if first&inWord == 0 {
-			w.scan = first == notASCII && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
+			w.mustScan = first == notASCII && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
 			i++
 			continue
 		}
@@ -85,7 +85,7 @@ func (w *Words) Add(value []byte) {
 		if letters&lowerCase != 0 && later&upperCase != 0 || joined && letters != 0 {
 			if sum := wordHash(value[begin:i]); !slices.Contains(w.hashes, sum) {
 				w.hashes = append(w.hashes, sum)
-				w.scan = len(w.hashes) > wordsMax
+				w.mustScan = len(w.hashes) > wordsMax
 			}
 		}
 	}
@@ -94,12 +94,12 @@ func (w *Words) Add(value []byte) {
 func startsWith(b []byte, s string) bool { return len(b) >= len(s) && string(b[:len(s)]) == s }
 
 // Empty reports that the row needs no WordsField.
-func (w *Words) Empty() bool { return len(w.hashes) == 0 && !w.scan }
+func (w *Words) Empty() bool { return len(w.hashes) == 0 && !w.mustScan }
 
 // Append appends the value of WordsField.
 func (w *Words) Append(b []byte) []byte {
-	if w.scan {
-		return append(b, unlisted...)
+	if w.mustScan {
+		return append(b, scanMarker...)
 	}
 	for i, sum := range w.hashes {
 		if i > 0 {
