@@ -1,18 +1,21 @@
-// Package logsql is the search language: that of the event store's engine, LogsQL, read by the engine's own parser, also where no engine runs.
+// Package logsql implements the search language. It is LogsQL, the language of the event store's engine (VictoriaLogs),
+// and is parsed by the engine's own parser, even on nodes where no engine runs.
 //
-// Parse checks a query and writes it as the engine wants it; ParseFilter makes of its first part, which may be all there is, a Filter that judges
-// events in memory. Both understand the same four things that the engine does not:
+// Parse validates a query and rewrites it for the engine. ParseFilter compiles a query without pipes into a Filter,
+// which evaluates events in memory. Both support these extensions to LogsQL:
 //
-//	word                       is looked for in every field, not in the message alone
+//	word                       is searched in every field, not only in the message
 //	message:…                  is the engine's _msg
-//	event.id:=440106/n1/17     is the event that this node numbered so; alerts have an event.id of their own
+//	event.id:=440106/n1/17     selects the event with that node and sequence number; alerts have their own event.id
 //	event.severity:>=高危       is 3; 低危 中危 高危 危急, or low medium high critical
-//	tags:=x, tags:in(x, y)     of a list: one of its items is enough
+//	tags:=x, tags:in(x, y)     on a list field, matches if any item does
 //
-// This works on tokens before the first "|"; what comes after is the engine's alone. An Error says at which character the engine stopped.
+// The rewriting works on the tokens before the first "|"; the rest goes to the engine unchanged. An Error gives the
+// character at which the parser stopped.
 //
-// Expand comes before both for what people type: it writes Chinese words, words in any case, networks, field=value and full-width signs as plain LogsQL.
-// Indexed writes such a query once more for this node's engine, so that words in any case use its bloom filters.
+// User input goes through Expand first. It translates Chinese words, case-insensitive words, networks, field=value and
+// full-width punctuation into plain LogsQL. Indexed rewrites an expanded query again for this node's engine, so that
+// case-insensitive words can use its bloom filters.
 //
-// Concurrency: Query and Filter are immutable. A Row belongs to one goroutine.
+// Concurrency: Query and Filter are immutable. A Row must be used by one goroutine at a time.
 package logsql

@@ -10,22 +10,23 @@ import (
 	"fengsui/capture/event"
 )
 
-// typedPrefix begins the comment in which an expanded query keeps what was typed. It also prevents a second expansion.
+// typedPrefix begins the comment in which an expanded query keeps the user's original input. It also prevents a second
+// expansion.
 const typedPrefix = "#typed: "
 
-// Expansion is a query as people type it, written in the plain LogsQL that Parse and every release understand.
+// Expansion is a user's query translated into the plain LogsQL that Parse and every release understand.
 type Expansion struct {
-	Text    string   // for Parse and ParseFilter; what was typed, if that needs no change or has a mistake
-	Signs   string   // what was typed, with ASCII signs for full-width ones
-	Unknown []string // fields it names that are not standard
+	Text    string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
+	Signs   string   // the input with full-width punctuation replaced by ASCII
+	Unknown []string // non-standard fields that the query names
 	Narrow  []string // Chinese words and networks after a negation, which exclude whole words only
-	Err     error    // an *Error, with its column in what was typed
+	Err     error    // an *Error, whose column refers to the original input
 
-	valid bool // what was typed is LogsQL as it stands
+	valid bool // the input is valid LogsQL without changes
 }
 
-// Expand makes a query find what people expect. It finds at least what Parse makes of the same text: every term stays as one alternative, and negated
-// terms are not widened.
+// Expand rewrites a query so that it matches as users expect. The result matches at least the events that the original
+// text does: every term stays as one alternative, and negated terms are not widened.
 func Expand(text string) Expansion {
 	x := Expansion{Text: text, Signs: text}
 	if strings.HasPrefix(text, typedPrefix) {
@@ -58,7 +59,7 @@ func Expand(text string) Expansion {
 	return x
 }
 
-// remainingError returns what is still wrong with a query when its signs and comparisons are put right.
+// remainingError returns the error that a query still has after its punctuation and comparisons are corrected.
 func remainingError(text string, valid bool, signs *rewriter) error {
 	e := expand(text, valid, false)
 	plain := e.out.String()
@@ -72,7 +73,7 @@ func remainingError(text string, valid bool, signs *rewriter) error {
 	return &Error{column(signs.src, signs.sourceOffset(e.sourceOffset(at))), queryErr.Reason}
 }
 
-// Typed returns what was typed for the Text of an Expansion, and any other query as it is.
+// Typed returns the user's original input if text is the Text of an Expansion, and otherwise text itself.
 func Typed(text string) string {
 	if rest, ok := strings.CutPrefix(text, typedPrefix); ok {
 		line, _, _ := strings.Cut(rest, "\n")
@@ -83,19 +84,19 @@ func Typed(text string) string {
 	return text
 }
 
-// expander walks over the filters before the first "|".
+// expander rewrites the filters before the first "|" for Expand.
 type expander struct {
 	rewriter
-	valid   bool // the source is LogsQL as it stands, so its meaning must be kept
-	widen   bool // false: only put right what is not LogsQL
+	valid   bool // the source is already valid LogsQL, so its meaning must be kept
+	widen   bool // if false, only invalid syntax is corrected
 	unknown []string
 	narrow  []string
 
-	ipv6Texts int // IPv6 networks so far that apply to text
+	ipv6Texts int // number of IPv6 networks so far that are also matched inside text
 
-	index    bool // put candidates before each word that is searched in any case
-	indexed  bool // that was done at least once
-	anyValue bool // a filter on several fields is more than a text, so it might match WordsField
+	index    bool // put a bloom filter lookup (see candidates) before each case-insensitive word
+	indexed  bool // at least one such lookup was added
+	anyValue bool // a filter on several fields is not plain text, so it might match WordsField
 }
 
 func expand(src string, valid, widen bool) *expander {
@@ -113,7 +114,7 @@ func (e *expander) expandFilters() {
 	e.replace(len(e.src), len(e.src), "")
 }
 
-// expandTerms passes over filters up to one of the signs. name is their field, "" any.
+// expandTerms expands filters until it reaches one of the tokens in until. name is their field, or "" for any field.
 func (e *expander) expandTerms(name string, negated bool, until ...string) {
 	for e.pos < len(e.tok) && !e.current().is(until...) {
 		before := e.pos
@@ -149,7 +150,8 @@ func (e *expander) expandTerm(name string, negated bool) {
 	}
 }
 
-// expandIPv6 takes an IPv6 address or network without quotes, in which LogsQL sees a field name or a mistake.
+// expandIPv6 rewrites an unquoted IPv6 address or network, which LogsQL would read as a field name or reject. It
+// reports whether it found one.
 func (e *expander) expandIPv6(name string, negated bool) bool {
 	begin, start := e.pos, e.current().start
 	text := e.readAddress()
@@ -175,7 +177,7 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 	return true
 }
 
-// readAddress passes over words and the signs of addresses that touch each other.
+// readAddress consumes and returns a run of words and address punctuation without spaces between them.
 func (e *expander) readAddress() string {
 	begin := e.pos
 	for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) && (e.current().isWord() || e.current().is(":", ".", "/")) {
@@ -187,7 +189,7 @@ func (e *expander) readAddress() string {
 	return e.src[e.tok[begin].start:e.peek(-1).end]
 }
 
-// expandFieldFilter takes a filter that begins with a field, and reports whether there is one.
+// expandFieldFilter expands a filter that begins with a field name, and reports whether it found one.
 func (e *expander) expandFieldFilter(negated bool) bool {
 	begin := e.pos
 	name := e.readCompound(true)
@@ -218,7 +220,7 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 	return false
 }
 
-// expandComparison writes field=value, field!=value and field>value as LogsQL. start is where the field begins.
+// expandComparison rewrites field=value, field!=value and field>value as LogsQL. start is the offset of the field name.
 func (e *expander) expandComparison(name string, start int) {
 	e.noteField(name)
 	field, sign := e.src[start:e.peek(-1).end], e.current().text
@@ -235,7 +237,7 @@ func (e *expander) expandComparison(name string, start int) {
 			e.pos++
 		}
 	}
-	if e.pos == begin { // no value: Parse says so
+	if e.pos == begin { // no value: Parse reports the error
 		return
 	}
 	end := e.peek(-1).end
@@ -260,14 +262,14 @@ func (e *expander) expandComparison(name string, start int) {
 	if filter = field + ":" + filter; sign == "!=" {
 		filter = "!(" + filter + ")"
 	}
-	if e.valid { // "a = b" also is the word a and the value b
+	if e.valid { // in LogsQL, "a = b" also means the word a and the value b
 		e.anyValue = true
 		filter = joinOr(e.src[start:end], filter)
 	}
 	e.replace(start, end, filter)
 }
 
-// expandValue passes over what is asked of a field, and widens it if it is a word, a phrase, a prefix or a network.
+// expandValue consumes the condition on a field, and widens it if it is a word, a phrase, a prefix or a network.
 func (e *expander) expandValue(name string, negated bool) {
 	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) { // also with a space between them
 		e.anyValue = e.anyValue || name == ""
@@ -310,7 +312,7 @@ func (e *expander) expandValue(name string, negated bool) {
 	}
 }
 
-// filterFunctions are the engine's filters that take arguments.
+// filterFunctions returns the names of the engine's filters that take arguments.
 func filterFunctions() []string {
 	return strings.Fields(`contains_all contains_any contains_common_case eq_field equals_common_case exact i in ipv4_range ipv6_range json_array_contains_any
 		le_field len_range lt_field pattern_match pattern_match_full pattern_match_prefix pattern_match_suffix range re seq string_range value_type`)
@@ -323,13 +325,13 @@ func (e *expander) noteNarrow(text string) {
 }
 
 func (e *expander) noteField(name string) {
-	// Most logs have no message, only their line.
+	// Most logs have no message field, only their original line.
 	if (!isStandardField(name) || name == "message") && !strings.HasSuffix(name, "*") && !slices.Contains(e.unknown, name) {
 		e.unknown = append(e.unknown, name)
 	}
 }
 
-// isStandardField reports whether a field is one of the field list or of the engine.
+// isStandardField reports whether name is in the standard field list or is built into the engine.
 func isStandardField(name string) bool {
 	_, known := event.Lookup(name)
 	return known || slices.Contains([]string{"_time", "_msg", "_stream", "_stream_id", "event.id", "event.dataset", "event.sequence", "event.severity"}, name)

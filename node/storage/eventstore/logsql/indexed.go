@@ -8,11 +8,12 @@ import (
 	"unicode/utf8"
 )
 
-// indexedWordsMax is how many words of a phrase are looked up.
+// indexedWordsMax is the maximum number of words of a phrase that are looked up in the bloom filters.
 const indexedWordsMax = 4
 
-// Indexed returns a query for the engine that finds the same as Parse makes of the Text of an Expansion, but skips the rows that the bloom filters rule
-// out. It needs WordsField visible, so there is none for a query that could read that field or match it.
+// Indexed rewrites the Text of an Expansion into an engine query that has the same results as that from Parse, but
+// skips the rows that the bloom filters rule out. The query needs WordsField to be visible, so ok is false for a query
+// that could read or match that field.
 func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) {
 	typed := Typed(text)
 	x := Expand(typed)
@@ -37,7 +38,8 @@ func mayAccessWordsField(t token) bool {
 	return t.is("options") || strings.Contains(t.value(), "_stream") || hasHashLetter(t.value())
 }
 
-// hasOnlyPlainPipes reports that every pipe works on nothing but the rows that it is given: subqueries and some pipes read the store themselves.
+// hasOnlyPlainPipes reports whether every pipe works only on its input rows. Subqueries and some pipes read the store
+// themselves.
 func hasOnlyPlainPipes(list []token) bool {
 	open := 0
 	for i, t := range list {
@@ -58,7 +60,8 @@ func hasOnlyPlainPipes(list []token) bool {
 	return true
 }
 
-// candidates returns a filter that the bloom filters answer and that passes every row in which wider finds the text; "" if the text has no whole Latin word.
+// candidates returns a prefilter that the bloom filters can answer, and that passes every row in which the widened
+// filter finds the text. It returns "" if the text has no whole Latin word.
 func candidates(text string, prefix bool) string {
 	if strings.ContainsAny(text, kelvin+longS) {
 		return ""

@@ -9,7 +9,8 @@ import (
 )
 
 const (
-	// ipv6TextsMax is how many IPv6 networks of a query are also matched inside text: the pattern of each is about a kilobyte, and slow to compile.
+	// ipv6TextsMax is the maximum number of IPv6 networks in a query that are also matched inside text. Each pattern is
+	// about a kilobyte, and slow to compile.
 	ipv6TextsMax = 8
 
 	hexDigits = "0123456789abcdef"
@@ -21,10 +22,10 @@ const (
 	afterIPv6  = `(?:$|[^\w:.]|:(?:$|[^\w:])|\.\d*(?:$|[^\d.]))`
 )
 
-// ipv6InText returns a filter for text with an address of the network, in any of its spellings.
+// ipv6InText returns a filter that matches text containing an address of the network, in any notation.
 func ipv6InText(p netip.Prefix) string {
 	var groups [8]string
-	var zero [8]bool // the group can be 0, so "::" can stand for it
+	var zero [8]bool // the group can be 0, so "::" can replace it
 	bytes := p.Addr().As16()
 	for i := range groups {
 		value := int(bytes[2*i])<<8 | int(bytes[2*i+1])
@@ -36,7 +37,7 @@ func ipv6InText(p netip.Prefix) string {
 		}
 		return joinGroups(append(slices.Clone(groups[from:6]), `(?:`+anyGroup+`:`+anyGroup+`|\d{1,3}(?:\.\d{1,3}){3})`))
 	}
-	forms := []string{tail(0) + `(?::\d{1,5})?`} // with all eight groups, a port is no part of it
+	forms := []string{tail(0) + `(?::\d{1,5})?`} // after all eight groups, a further number is a port
 	for head := range groups {
 		var tails []string
 		for last := head; last < len(groups) && zero[last]; last++ {
@@ -71,7 +72,7 @@ func groupPattern(value, bits int) string {
 	return pattern
 }
 
-// joinGroups puts colons between patterns, and counts those that repeat.
+// joinGroups joins patterns with colons, using a repeat count for consecutive equal ones.
 func joinGroups(groups []string) string {
 	var b strings.Builder
 	for len(groups) > 1 {

@@ -13,33 +13,34 @@ import (
 	_ "fengsui/node/storage/eventstore/logsql/quietinit" // or logstorage's imports print in every command
 )
 
-// textMax is the longest query.
+// textMax is the maximum length of a query in bytes.
 const textMax = 64 << 10
 
-// Error is a mistake in a query.
+// Error describes an invalid query.
 type Error struct {
 	Column int // in characters, from 1
 	Reason string
 }
 
-// Error says where and what.
+// Error returns the column and the reason.
 func (e *Error) Error() string { return fmt.Sprintf("query, column %d: %s", e.Column, e.Reason) }
 
 func column(s string, at int) int { return utf8.RuneCountInString(s[:at]) + 1 }
 
-// Query is a query the engine will accept.
+// Query is a validated query, rewritten for the engine.
 type Query struct {
-	Text      string // as the engine wants it
-	Piped     bool   // something is computed from the rows
-	Selective bool   // it asks for something besides a time
-	From, To  int64  // the time it asks for, ns; the least and the greatest number where it does not say
+	Text      string // the text to send to the engine
+	Piped     bool   // it has pipes, which compute something from the rows
+	Selective bool   // it filters on something other than time
+	From, To  int64  // its time range in ns; the minimum and maximum int64 where it is unbounded
 
-	Names    []string // fields it asks for by name, before the first "|"; "x*" are all that begin so
-	Anywhere bool     // it may look into other fields than these: by a lone word, a query within, or a comparison of fields
-	Parts    bool     // it asks for parts of values, or for their order: in a sealed one nothing is found so
+	Names    []string // fields that it names before the first "|"; "x*" means all with that prefix
+	Anywhere bool     // it may read other fields too, through a bare word, a subquery or a comparison of fields
+	Parts    bool     // it matches substrings or compares order, which cannot work on encrypted values
 }
 
-// Parse checks a query. Relative times count from now; sealed is nil where the store has everything in clear. The error is an *Error.
+// Parse validates a query and rewrites it for the engine. Relative times count from now. sealed is nil if the store
+// encrypts no values. The error is an *Error.
 func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 	w, err := prepare(text, sealed)
 	if err != nil {
@@ -58,7 +59,7 @@ func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 	return q, nil
 }
 
-// prepare rewrites a query; an empty one asks for everything.
+// prepare rewrites a query. An empty query matches everything.
 func prepare(text string, sealed Sealed) (*rewriter, error) {
 	switch {
 	case len(text) > textMax:
@@ -75,9 +76,10 @@ func prepare(text string, sealed Sealed) (*rewriter, error) {
 	return w, nil
 }
 
-// locateError finds where the engine's parser stopped: it quotes what it had read, at most 50 bytes of it.
+// locateError converts an error of the engine's parser into an *Error with a column. It finds the column from the
+// parser's message, which quotes up to 50 bytes of the text read last.
 func (r *rewriter) locateError(text string, err error) error {
-	if text != r.src { // the message must not quote signs that the rewriting added
+	if text != r.src { // the message must not quote text that the rewriting added
 		if _, srcErr := logstorage.ParseQuery(r.src); srcErr != nil {
 			return (&rewriter{src: r.src}).locateError(r.src, srcErr)
 		}
@@ -96,7 +98,7 @@ func (r *rewriter) locateError(text string, err error) error {
 	if i := strings.Index(text, read); i > 0 {
 		at += i
 	}
-	for _, t := range tokenize(text) { // what it stumbled over is the last token it had read
+	for _, t := range tokenize(text) { // the offending token is the last one that the parser read
 		if t.end >= at {
 			at = t.start
 			break
@@ -108,19 +110,19 @@ func (r *rewriter) locateError(text string, err error) error {
 	return &Error{column(r.src, r.sourceOffset(min(at, len(text)))), message}
 }
 
-// Filter judges events in memory.
+// Filter evaluates a query against events in memory.
 type Filter struct {
 	source string
 	filter *logstorage.Filter
-	time   *logstorage.Filter // what is asked of the time alone; nil when it is part of filter, or nothing
-	timed  bool               // filter asks for a time among other things
+	time   *logstorage.Filter // the condition on time; nil if there is none, or it is part of filter
+	timed  bool               // the query has a condition on time
 	id     string
 }
 
-// errPiped is what a filter may not have.
+// errPiped reports a pipe in a filter, where none is allowed.
 var errPiped = errors.New("a filter is wanted here, without \"|\"")
 
-// ParseFilter reads a filter. Relative times count from now. The error is an *Error.
+// ParseFilter parses a query without pipes. Relative times count from now. The error is an *Error.
 func ParseFilter(text string, now time.Time) (*Filter, error) {
 	w, err := prepare(text, nil)
 	if err != nil {
@@ -138,7 +140,8 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 	}
 	out := &Filter{source: text, filter: f, timed: w.timed, id: w.requiredEventID()}
 	if split := rewrite(w.src, true, nil); !w.hasTopLevelOr && split.timeFilters != "" {
-		// The engine finds no words in a time, which is no column there. In memory it is, so it is judged apart.
+		// In the engine the time is not a column, so words never match it. In memory it is one, so the time condition
+		// is evaluated separately.
 		if out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano()); err == nil {
 			out.time, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.timeFilters), now.UnixNano())
 		}
@@ -149,13 +152,14 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 // String returns the filter as it was written.
 func (f *Filter) String() string { return f.source }
 
-// All says whether everything is chosen.
+// All reports whether the filter matches every event.
 func (f *Filter) All() bool { return f.time == nil && f.filter.String() == "*" }
 
-// ID returns the event.id that every match must have, "" when there is none: a reader can then pass over what cannot hold it.
+// ID returns the event.id that every match must have, or "" if there is none. Readers use it to skip data that cannot
+// contain that event.
 func (f *Filter) ID() string { return f.id }
 
-// Match says whether the row is chosen.
+// Match reports whether the row matches the filter.
 func (f *Filter) Match(r *Row) bool {
 	if f.time == nil && f.timed {
 		return f.filter.MatchRow(r.fields)

@@ -8,37 +8,37 @@ import (
 	"fengsui/capture/event"
 )
 
-// depthMax bounds brackets within brackets.
+// depthMax is the maximum nesting depth of brackets.
 const depthMax = 100
 
-// rewriter walks over the filters of a query the way the engine's parser does, and writes them anew. What it does not understand it copies: the
-// parser will complain about it.
+// rewriter walks the filters of a query as the engine's parser does, and rewrites them. It copies any text that it does
+// not understand, and leaves the error to that parser.
 type rewriter struct {
 	src              string
 	tok              []token
 	pos              int
 	out              strings.Builder
-	copied           int    // of src
-	edits            []edit // where out and src part
+	copied           int    // bytes of src already written to out
+	edits            []edit // places where out differs from src
 	depth            int
-	requiredID       string // event.id asked for outside of brackets and negations
-	hasTopLevelOr    bool   // "or" stands outside of brackets
-	splitTimes       bool   // times that every match must have are taken out …
-	timeFilters      string // … and stand here
-	timed            bool   // a time is asked for
-	selective        bool   // something besides time and "*" is asked for
-	sealed           Sealed // nil: the store has everything in clear
-	fieldName        string // of the field that is asked for now, "" any
+	requiredID       string // event.id requested outside brackets and negations
+	hasTopLevelOr    bool   // an "or" occurs outside brackets
+	splitTimes       bool   // move top-level time filters from out to timeFilters
+	timeFilters      string // the time filters removed by splitTimes
+	timed            bool   // the query has a time filter
+	selective        bool   // the query has a filter other than time and "*"
+	sealed           Sealed // nil if the store encrypts no values
+	fieldName        string // field of the current filter; "" for any field
 	names            []string
-	matchesSubstring bool // a part of a value is asked for, or its order
+	matchesSubstring bool // a filter matches part of a value, or compares order
 	anywhere         bool // a filter names no field
 	syntaxErr        *Error
 }
 
-// edit is a place of the source, and how many bytes longer the result is from there on.
+// edit records that, from an offset in the source on, the output is shifted by that many bytes.
 type edit struct{ source, shift int }
 
-// rewrite returns a query as the engine wants it.
+// rewrite rewrites a query for the engine. The result is in the out field of the returned rewriter.
 func rewrite(src string, split bool, sealed Sealed) *rewriter {
 	w := &rewriter{src: src, tok: tokenize(src), splitTimes: split, sealed: sealed}
 	if w.current().is("options") && w.peek(1).is("(") {
@@ -80,7 +80,7 @@ func (r *rewriter) atOperator() bool {
 	return !beginsName || !expectsFilter
 }
 
-// replace writes the source up to start, then text in the place of what stands up to end.
+// replace copies the source up to start, and then writes text in place of src[start:end].
 func (r *rewriter) replace(start, end int, text string) {
 	r.out.WriteString(r.src[r.copied:start])
 	r.out.WriteString(text)
@@ -88,7 +88,7 @@ func (r *rewriter) replace(start, end int, text string) {
 	r.edits = append(r.edits, edit{end, r.out.Len() - end})
 }
 
-// sourceOffset tells which place of the source a place of the result comes from.
+// sourceOffset maps an offset in the output back to an offset in the source.
 func (r *rewriter) sourceOffset(at int) int {
 	shift := 0
 	for _, e := range r.edits {
@@ -100,7 +100,7 @@ func (r *rewriter) sourceOffset(at int) int {
 	return max(0, min(at-shift, len(r.src)))
 }
 
-// skipBrackets passes over brackets and all they hold.
+// skipBrackets skips a pair of brackets and their content.
 func (r *rewriter) skipBrackets() {
 	open := 0
 	for ; r.pos < len(r.tok); r.pos++ {
@@ -115,7 +115,7 @@ func (r *rewriter) skipBrackets() {
 	}
 }
 
-// rewriteFilter passes over one filter; named tells that its field stands before it.
+// rewriteFilter rewrites one filter. named is true if its field name has already been consumed.
 func (r *rewriter) rewriteFilter(named bool) {
 	if r.depth++; r.depth > depthMax {
 		r.syntaxErr = &Error{Column: column(r.src, r.current().start), Reason: fmt.Sprintf("brackets within more than %d brackets", depthMax)}
@@ -159,7 +159,7 @@ func (r *rewriter) atFieldName() bool {
 	return found
 }
 
-// rewriteFieldOrWord is a filter without a field so far: it names one, or is a lone word.
+// rewriteFieldOrWord rewrites a filter that has no field yet: it either begins with a field name, or is a bare word.
 func (r *rewriter) rewriteFieldOrWord(first token) {
 	name := r.pos
 	text := r.readCompound(true)
@@ -176,7 +176,7 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 		return
 	}
 	r.pos = name
-	if star && text == "" && (r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")) { // everything
+	if star && text == "" && (r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")) { // a bare "*" matches everything
 		r.pos++
 		return
 	}
@@ -185,7 +185,8 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 	r.rewriteValue()
 }
 
-// readCompound passes over a word with what is glued to it, and returns it without quotes.
+// readCompound consumes a quoted string, or a word with any adjacent punctuation and words, and returns it without
+// quotes.
 func (r *rewriter) readCompound(name bool) string {
 	if r.current().isQuoted() {
 		r.pos++
@@ -201,7 +202,7 @@ func (r *rewriter) readCompound(name bool) string {
 	return r.src[r.tok[begin].start:r.tok[r.pos-1].end]
 }
 
-// rewriteValue passes over what is asked of a field.
+// rewriteValue rewrites the condition on a field.
 func (r *rewriter) rewriteValue() {
 	start, operator := r.current().start, ""
 	switch t := r.current(); {
@@ -249,7 +250,8 @@ func (r *rewriter) rewriteValue() {
 	}
 }
 
-// rewriteField is a filter on a named field: names of ours become the engine's. start is where the name begins.
+// rewriteField rewrites a filter on a named field, translating our field names to the engine's. start is the offset of
+// the name.
 func (r *rewriter) rewriteField(name string, start int) {
 	outer := r.fieldName
 	r.fieldName, r.names = name, append(r.names, name)
@@ -282,7 +284,7 @@ func (r *rewriter) rewriteField(name string, start int) {
 	}
 }
 
-// skipTimeRange passes over a range of time, whose brackets need not match.
+// skipTimeRange skips the value of a time filter. The brackets of a range need not match, as in [a, b).
 func (r *rewriter) skipTimeRange() {
 	sealed, parts := r.sealed, r.matchesSubstring
 	r.sealed = nil
@@ -301,7 +303,8 @@ func (r *rewriter) skipTimeRange() {
 	}
 }
 
-// rewriteEventID asks for one event by what people see of it: an alert's id is a column, that of others is their node and number.
+// rewriteEventID rewrites a filter on the event.id that users see. An alert stores its ID in a column; any other
+// event's ID consists of its node and sequence number.
 func (r *rewriter) rewriteEventID(start int) {
 	begin := r.pos
 	if r.current().is("=") {
@@ -321,7 +324,7 @@ func (r *rewriter) rewriteEventID(start int) {
 	r.replace(start, r.peek(-1).end, fmt.Sprintf("(%s:=%q event.sequence:=%d)", event.Node, text[:cut], n))
 }
 
-// requiredEventID is the event.id every match must have: one is asked for, and nothing else would do.
+// requiredEventID returns the event.id that every match must have, or "" if the query has none or allows alternatives.
 func (r *rewriter) requiredEventID() string {
 	if r.hasTopLevelOr {
 		return ""
@@ -329,7 +332,7 @@ func (r *rewriter) requiredEventID() string {
 	return r.requiredID
 }
 
-// grades are the severities by what people call them.
+// parseSeverity returns the severity with the given Chinese or English name.
 func parseSeverity(word string) (event.Severity, bool) {
 	for i, names := range [...][3]string{{"低危", "low"}, {"中危", "medium"}, {"高危", "high"}, {"危急", "critical"}} {
 		if strings.EqualFold(word, names[0]) || strings.EqualFold(word, names[1]) {
@@ -339,7 +342,7 @@ func parseSeverity(word string) (event.Severity, bool) {
 	return 0, false
 }
 
-// rewriteSeverity passes over a filter and puts numbers in the place of grades.
+// rewriteSeverity rewrites a filter on event.severity, replacing severity names with numbers.
 func (r *rewriter) rewriteSeverity() {
 	begin := r.pos
 	r.rewriteFilter(true)
@@ -350,7 +353,8 @@ func (r *rewriter) rewriteSeverity() {
 	}
 }
 
-// rewriteListFilter asks for an item, where the engine has the whole list as one text.
+// rewriteListFilter rewrites a filter on a list field to match single items. The engine stores the whole list as one
+// string.
 func (r *rewriter) rewriteListFilter() {
 	operator := r.current()
 	r.pos++
@@ -360,7 +364,7 @@ func (r *rewriter) rewriteListFilter() {
 		return
 	}
 	text := r.readCompound(false)
-	if r.current().is("*") && !r.current().spaceBefore || text == "" { // begins with: the engine's own meaning stays
+	if r.current().is("*") && !r.current().spaceBefore || text == "" { // a prefix match keeps the engine's own meaning
 		r.matchesSubstring = true
 		r.pos++
 		return

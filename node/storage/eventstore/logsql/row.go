@@ -11,17 +11,19 @@ import (
 	"fengsui/capture/event"
 )
 
-// Row is an event as a Filter sees it, which is how the engine would have stored it. One row serves any number of filters.
+// Row is an event in the form in which the engine would store it, for evaluation by a Filter. One row can be matched
+// against any number of filters.
 type Row struct {
 	fields []logstorage.Field
 	text   []byte
 	ends   []int
 }
 
-// Set makes the row that of an event which a node (site/node) took. The row is good until e or the row changes.
+// Set fills the row from an event that the given node (site/node) received. The row is valid until e or the row
+// changes.
 func (r *Row) Set(e *event.Event, node string) {
 	r.fields, r.text, r.ends = r.fields[:0], r.text[:0], r.ends[:0]
-	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) }) // the first: see Match
+	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) }) // must be the first field; see Match
 	r.add("event.dataset", e.Kind)
 	r.add(event.Node.String(), node)
 	r.addFormatted("_stream", func(b []byte) []byte {
@@ -77,14 +79,15 @@ func (r *Row) add(name, value string) {
 	r.fields = append(r.fields, logstorage.Field{Name: name, Value: value})
 }
 
-// addFormatted adds a value that has to be written first; where it lies is known when all are.
+// addFormatted adds a field whose value write appends to r.text. The buffer may still move, so resolveFormatted sets
+// the value later.
 func (r *Row) addFormatted(name string, write func([]byte) []byte) {
 	r.text = write(r.text)
 	r.ends = append(r.ends, len(r.fields), len(r.text))
 	r.add(name, "")
 }
 
-// resolveFormatted gives made values their text, which no longer moves.
+// resolveFormatted points the fields from addFormatted at their values, once r.text is complete.
 func (r *Row) resolveFormatted() {
 	begin := 0
 	for i := 0; i < len(r.ends); i += 2 {
@@ -94,7 +97,7 @@ func (r *Row) resolveFormatted() {
 	}
 }
 
-// Get returns a field's text, "" when there is none. It is good as long as the row.
+// Get returns a field's value, or "" if it has none. The string is valid only as long as the row is.
 func (r *Row) Get(name string) string {
 	name = Column(name)
 	for i := range r.fields {
@@ -105,7 +108,7 @@ func (r *Row) Get(name string) string {
 	return ""
 }
 
-// Column is the engine's name of a field.
+// Column returns the engine's name for a field.
 func Column(name string) string {
 	switch name {
 	case "message":
@@ -116,7 +119,7 @@ func Column(name string) string {
 	return name
 }
 
-// String shows the row for tests and logs.
+// String formats the row for tests and logs.
 func (r *Row) String() string {
 	var b strings.Builder
 	for _, f := range r.fields {

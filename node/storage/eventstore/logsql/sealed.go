@@ -5,9 +5,11 @@ import (
 	"strings"
 )
 
-// Sealed knows what the store has in the place of a text: values that are sealed so that equal ones stay equal are found all the same.
+// Sealed maps search terms to their encrypted forms in the store. The encryption is deterministic, so encrypted values
+// can still be searched for equality.
 type Sealed interface {
-	// Forms returns what a text may read there besides itself. name is the field that is asked for, "" any.
+	// Forms returns the other forms in which text may be stored. name is the field that is searched, or "" for any
+	// field.
 	Forms(name, text string) []string
 }
 
@@ -18,7 +20,8 @@ func (r *rewriter) encryptedForms(text string) []string {
 	return r.sealed.Forms(r.fieldName, text)
 }
 
-// addEncryptedAlternatives asks for each form of a text that stands between start and here.
+// addEncryptedAlternatives extends the condition between start and the current token so that it also covers each
+// encrypted form of text.
 func (r *rewriter) addEncryptedAlternatives(start int, operator, text string) {
 	forms := r.encryptedForms(text)
 	if len(forms) == 0 {
@@ -37,7 +40,7 @@ func (r *rewriter) addEncryptedAlternatives(start int, operator, text string) {
 	r.replace(end, end, more.String()+")")
 }
 
-// encryptedListItems writes the forms of a text as more members of a list.
+// encryptedListItems returns the encrypted forms of text as additional list items, each with a leading comma.
 func (r *rewriter) encryptedListItems(text string) string {
 	var more strings.Builder
 	for _, f := range r.encryptedForms(text) {
@@ -46,7 +49,8 @@ func (r *rewriter) encryptedListItems(text string) string {
 	return more.String()
 }
 
-// rewriteValueList passes over a list of values in brackets, and adds their forms. What a query computes there stays as it is.
+// rewriteValueList consumes a list of values in brackets, and adds their encrypted forms. A subquery in the brackets is
+// left unchanged.
 func (r *rewriter) rewriteValueList() {
 	first := r.pos + 1
 	r.skipBrackets()

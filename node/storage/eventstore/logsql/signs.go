@@ -6,7 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// normalizePunctuation writes the signs of a Chinese keyboard as LogsQL's. Inside quotes they stay, and so does the punctuation of a Chinese sentence, which gets quotes.
+// normalizePunctuation replaces the full-width punctuation of a Chinese keyboard with that of LogsQL. Quoted text is
+// left unchanged. A Chinese sentence keeps its punctuation too, and is put in quotes.
 func normalizePunctuation(src string) *rewriter {
 	w := &rewriter{src: src, tok: tokenize(src)}
 	lists := 0 // open brackets of functions and ranges, in which a comma separates values
@@ -38,7 +39,8 @@ func normalizePunctuation(src string) *rewriter {
 	return w
 }
 
-// rewriteCurlyQuotes takes a phrase in Chinese quotes. An input method alternates opening and closing ones, so either may come first.
+// rewriteCurlyQuotes converts a phrase in Chinese quotes to ASCII quotes, and reports whether it found one. An input
+// method alternates opening and closing quotes, so either may come first.
 func (r *rewriter) rewriteCurlyQuotes() bool {
 	open := r.current()
 	for _, pair := range []string{"“”", "‘’", "「」", "＂"} {
@@ -56,7 +58,8 @@ func (r *rewriter) rewriteCurlyQuotes() bool {
 	return false
 }
 
-// quoteSentence takes text with Chinese punctuation, as pasted from a log, and puts it in quotes.
+// quoteSentence puts quotes around text with Chinese punctuation, such as text pasted from a log, and reports whether
+// it found any.
 func (r *rewriter) quoteSentence() bool {
 	first := r.current()
 	begins := r.pos == 0 || first.spaceBefore || !r.peek(-1).isWord()
@@ -75,7 +78,7 @@ scan:
 		case t.is("）") && open > 0:
 			open--
 		case t.isProsePunctuation():
-			prose = prose || end == r.pos || !t.is("，", "。", "、", "；") // between Latin words these may be meant as LogsQL's
+			prose = prose || end == r.pos || !t.is("，", "。", "、", "；") // between Latin words these may be meant as LogsQL punctuation
 		case !prose || !t.is("：", "！"):
 			break scan
 		}
@@ -90,13 +93,15 @@ scan:
 	return true
 }
 
-// isProsePunctuation reports a sign outside ASCII that is neither a quote nor the full-width form of an operator.
+// isProsePunctuation reports whether t is non-ASCII punctuation that is neither a quote nor the full-width form of an
+// operator.
 func (t token) isProsePunctuation() bool {
 	r, _ := utf8.DecodeRuneInString(t.text)
 	return t.is("，", "；", "？") || r >= utf8.RuneSelf && !t.isWord() && (r < '！' || r > '～') && !t.is("“", "”", "‘", "’", "「", "」")
 }
 
-// atProseParenthesis reports a full-width bracket that groups nothing, because text goes on right after it: （一）登录.
+// atProseParenthesis reports whether the current token is a full-width bracket that belongs to the text and does not
+// group filters. That is so if text directly follows the closing bracket: （一）登录.
 func (r *rewriter) atProseParenthesis() bool {
 	if !r.current().is("（") {
 		return false
@@ -109,7 +114,7 @@ func (r *rewriter) atProseParenthesis() bool {
 	return false
 }
 
-// opensRange reports that the n-th token from here is a 【 in the place of the [ of a range.
+// opensRange reports whether the n-th token from here is a 【 used as the [ of a range.
 func (r *rewriter) opensRange(n int) bool {
 	return r.peek(n).is("【") && r.afterRangeName(n)
 }

@@ -26,7 +26,7 @@ type timeFilter struct {
 	hasOffset bool
 }
 
-// findTimeFilters returns the filters on _time in a query. It passes over malformed ones, which the engine's parser reports.
+// findTimeFilters returns the filters on _time in a query. It skips malformed ones, which the engine's parser reports.
 func findTimeFilters(query string) []timeFilter {
 	if !strings.Contains(query, "_time") {
 		return nil
@@ -73,7 +73,7 @@ func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
 	return filter, true
 }
 
-// readTimeValue returns the place of the next value, without its quotes.
+// readTimeValue returns the span of the next value, without its quotes.
 func (r *rewriter) readTimeValue() span {
 	first := r.current()
 	text := r.readCompound(false)

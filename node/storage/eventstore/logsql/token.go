@@ -7,14 +7,14 @@ import (
 	"unicode/utf8"
 )
 
-// token is a piece of a query as the engine's lexer cuts it.
+// token is a lexical token of a query, split as the engine's lexer does.
 type token struct {
 	text        string // as written
 	start, end  int
-	spaceBefore bool // stands before it
+	spaceBefore bool // whitespace precedes the token
 }
 
-// is tells whether the token is one of some words or signs, not in quotes.
+// is reports whether the token is unquoted and equals one of words, ignoring case.
 func (t token) is(words ...string) bool {
 	for _, w := range words {
 		if strings.EqualFold(t.text, w) {
@@ -31,7 +31,7 @@ func (t token) isWord() bool {
 	return isWordRune(r) && t.text != ""
 }
 
-// value is the text without quotes.
+// value returns the text without quotes.
 func (t token) value() string {
 	if len(t.text) > 1 && t.text[0] == '\'' {
 		var b strings.Builder
@@ -55,7 +55,7 @@ func isWordRune(r rune) bool {
 	return r == '_' || r < utf8.RuneSelf && (r >= '0' && r <= '9' || r|0x20 >= 'a' && r|0x20 <= 'z') || r >= utf8.RuneSelf && r != utf8.RuneError && (unicode.IsLetter(r) || unicode.IsDigit(r))
 }
 
-// tokenize cuts a query.
+// tokenize splits a query into tokens.
 func tokenize(s string) []token {
 	var list []token
 	space := false
@@ -65,7 +65,7 @@ func tokenize(s string) []token {
 		case unicode.IsSpace(r):
 			space, i = true, i+size
 			continue
-		case r == '#': // a remark, to the end of its line
+		case r == '#': // a comment, to the end of the line
 			if n := strings.IndexByte(s[i:], '\n'); n >= 0 {
 				i += n + 1
 			} else {

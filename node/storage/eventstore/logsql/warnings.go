@@ -7,18 +7,19 @@ import (
 
 const warningsMax = 5 // of each kind
 
-// Warning says why a result may not be what was meant.
+// Warning explains why a query may not return the intended results.
 type Warning struct {
 	Code       string // unknown_field or narrow_negation
 	Term       string
-	Suggestion string // what to write in its place
+	Suggestion string // a suggested replacement for Term
 	Text       string
 }
 
-// HasField is a filter for the records that have a field.
+// HasField returns a filter that matches the records that have the named field.
 func HasField(name string) string { return "!" + strconv.Quote(name) + `:""` }
 
-// Warnings lists the unknown fields and narrow negations of a query. lacks reports that no stored record has a field; it is nil for records yet to come.
+// Warnings lists the unknown fields and narrow negations of a query. lacks reports whether no stored record has a
+// field; it is nil if the query is for future records.
 func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 	var list []Warning
 	for _, name := range e.Unknown[:min(len(e.Unknown), warningsMax)] {

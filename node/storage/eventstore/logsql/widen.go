@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// maxPrefilterLetters is how many letters of a word are looked for in every mix of cases before a regular expression reads the row.
+// maxPrefilterLetters is the number of letters of a word that are searched as a substring, in every combination of
+// cases, before a regular expression reads the row.
 const maxPrefilterLetters = 3
 
 func hasHan(text string) bool {
@@ -22,7 +23,7 @@ func hasCase(r rune) bool { return unicode.ToLower(r) != unicode.ToUpper(r) }
 
 func isASCIIWordByte(b byte) bool { return b < 0x80 && isWordRune(rune(b)) }
 
-// holdsText reports whether a field ("" is any) may hold running text.
+// holdsText reports whether a field may hold free text. The name "" means any field.
 func holdsText(name string) bool {
 	if name == "event.id" || name == "event.severity" || name == "event.dataset" || name == "event.sequence" || strings.HasPrefix(name, "_stream") {
 		return false
@@ -32,7 +33,7 @@ func holdsText(name string) bool {
 	return !known || typ == event.TypeText
 }
 
-// widenedFilter returns a filter for what a word should find besides itself, "" if nothing.
+// widenedFilter returns a filter for the additional matches of a search term, or "" if there are none.
 func (e *expander) widenedFilter(name, text string, prefix bool) string {
 	if _, network := networkOf(text); network && !prefix {
 		return e.inNetwork(name, text, false)
@@ -47,8 +48,9 @@ func (e *expander) widenedFilter(name, text string, prefix bool) string {
 	return more
 }
 
-// inText returns a filter for a word inside running text, "" if the field holds none. The engine's words end at spaces and signs only, so it sees one
-// word in 用户admin登录失败. Its substring filter is many times faster than its regular expressions, and therefore comes first.
+// inText returns a filter for a word inside free text, or "" if the field holds no text. The engine splits words only
+// at spaces and punctuation, so it sees one word in 用户admin登录失败. Its substring filter is many times faster than its
+// regular expressions, and therefore comes first.
 func inText(name, text string, prefix bool) string {
 	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) {
 		return ""
@@ -64,7 +66,7 @@ func inText(name, text string, prefix bool) string {
 			pattern = `\b` + pattern
 		}
 		if isASCIIWordByte(text[len(text)-1]) && !prefix {
-			pattern += `(?:\W|$)` // not \b: the engine matches what follows a literal prefix on its own
+			pattern += `(?:\W|$)` // not \b: the engine matches the rest after a literal prefix separately
 		}
 	case !anyCase:
 		return prefilter
@@ -74,7 +76,7 @@ func inText(name, text string, prefix bool) string {
 
 func substring(text string) string { return "*" + strconv.Quote(text) + "*" }
 
-// caseInsensitivePrefilter returns substring filters, one of which matches the text in whichever case it is written.
+// caseInsensitivePrefilter returns a disjunction of substring filters that matches text in any combination of cases.
 func caseInsensitivePrefilter(text string) string {
 	runes := []rune(text)
 	var best []rune
@@ -121,7 +123,8 @@ func isIPv6(text string) bool {
 	return err == nil && a.Is6()
 }
 
-// storedIPv6 returns an IPv6 address as fields hold it, "" if the text is that already or no such address.
+// storedIPv6 returns the canonical form in which fields store an IPv6 address. It returns "" if text is already
+// canonical, or is not such an address.
 func storedIPv6(text string) string {
 	if a, err := netip.ParseAddr(text); err == nil && a.Unmap().String() != text {
 		return a.Unmap().String()
@@ -129,8 +132,8 @@ func storedIPv6(text string) string {
 	return ""
 }
 
-// inNetwork returns a filter for the addresses of a network, or for an address in another spelling; "" if the text is neither. Unless whole,
-// addresses inside text count too.
+// inNetwork returns a filter for the addresses of a network, or for an address in non-canonical form. It returns "" if
+// text is neither. Unless wholeValue is set, addresses inside text match too.
 func (e *expander) inNetwork(name, text string, wholeValue bool) string {
 	if stored := storedIPv6(text); stored != "" {
 		return "=" + strconv.Quote(stored)
@@ -197,7 +200,7 @@ func Nearest(name string) string {
 	return best
 }
 
-// editDistance counts the bytes to insert, delete or replace to make b of a.
+// editDistance returns the Levenshtein distance between a and b, in bytes.
 func editDistance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {

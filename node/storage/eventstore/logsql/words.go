@@ -6,8 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// The engine's bloom filters know whole words in one spelling. A search in any case can ask them for the lower-case, upper-case and capitalised one. A stored
-// row lists its other words, those in mixed case or next to non-ASCII text, in WordsField. What follows is a format on disk.
+// The engine's bloom filters index whole words, case-sensitively. A case-insensitive search can look up the lower-case,
+// upper-case and capitalised spellings. Each stored row lists its other words, those in mixed case or next to non-ASCII
+// text, in WordsField. The following constants are part of the on-disk format.
 const (
 	// WordsField holds a hash of each such word.
 	WordsField = "_stream_words"
@@ -15,27 +16,28 @@ const (
 	PartField = "_stream_part"
 	PartBytes = 13
 
-	wordsMax = 128 // of a row; one with more is always scanned
+	wordsMax = 128 // per row; a row with more is always scanned
 
-	// A hash is two of 4 096 Tangut letters: the engine takes them for a word, and a search for ordinary text in every field cannot match them.
+	// A hash is written as two of 4 096 Tangut letters. The engine treats them as a word, and a search for ordinary
+	// text in every field cannot match them.
 	hashFirst  = 0x17000
 	hashBits   = 12
-	scanMarker = string(rune(hashFirst)) // in place of the list of a row that must be scanned
+	scanMarker = string(rune(hashFirst)) // replaces the list in a row that must be scanned
 
-	// Regular expressions take these two for k and s when they ignore case.
+	// Case-insensitive regular expressions match these two characters as k and s.
 	kelvin, longS = "\u212a", "\u017f"
 )
 
-// Words collects the value of WordsField for one row after another.
+// Words builds the value of WordsField for a row. It can be reused after Reset.
 type Words struct {
 	hashes   []uint32
 	mustScan bool
 }
 
-// Reset begins a row.
+// Reset starts a new row.
 func (w *Words) Reset() { w.hashes, w.mustScan = w.hashes[:0], false }
 
-// What a byte is to a word.
+// Character classes of a byte, as bit flags.
 const (
 	inWord = 1 << iota
 	lowerCase
@@ -43,7 +45,7 @@ const (
 	notASCII
 )
 
-// byteKinds is never written.
+// byteKinds maps each byte to its character classes. It is read-only.
 var byteKinds = func() (kinds [256]uint8) {
 	for c := range kinds {
 		switch {
@@ -60,7 +62,7 @@ var byteKinds = func() (kinds [256]uint8) {
 	return kinds
 }()
 
-// Add reads a value of the row as it is stored.
+// Add collects the words of one of the row's values, which must be in its stored form.
 func (w *Words) Add(value []byte) {
 	var all uint8
 	for _, c := range value {
@@ -93,7 +95,7 @@ func (w *Words) Add(value []byte) {
 
 func startsWith(b []byte, s string) bool { return len(b) >= len(s) && string(b[:len(s)]) == s }
 
-// Empty reports that the row needs no WordsField.
+// Empty reports whether the row needs no WordsField.
 func (w *Words) Empty() bool { return len(w.hashes) == 0 && !w.mustScan }
 
 // Append appends the value of WordsField.
@@ -110,7 +112,7 @@ func (w *Words) Append(b []byte) []byte {
 	return b
 }
 
-// wordHash is FNV-1a of an ASCII word without its case, folded to the bits of two letters.
+// wordHash returns the case-insensitive FNV-1a hash of an ASCII word, folded to the bits of two Tangut letters.
 func wordHash(word []byte) uint32 {
 	sum := uint32(2166136261)
 	for _, c := range word {
