@@ -1,6 +1,8 @@
-// Package quietinit drops the notices that the store's metrics library prints before main begins, such as that a machine has no PSI counters.
+// Package quietinit suppresses the notices that the store's metrics library logs before main starts, such as that a
+// machine has no PSI counters.
 //
-// Go initialises packages in the order of their paths once their imports are ready. So this one comes first as long as it imports only what that library does.
+// Go initialises packages in the order of their paths once their imports are ready. This package therefore runs first,
+// as long as it imports only packages that the library also imports.
 package quietinit
 
 import (
@@ -17,7 +19,7 @@ func install() bool {
 	return true
 }
 
-// filter gets one line with each Write.
+// filter drops the metrics library's notices. It relies on receiving one line per Write.
 type filter struct{ io.Writer }
 
 func (f filter) Write(line []byte) (int, error) {
