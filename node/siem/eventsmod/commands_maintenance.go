@@ -272,7 +272,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		}
 		defer func(dir string) { err = errors.Join(err, victorialogs.SuspectMirror(dir)) }(own.Dir)
 	}
-	m := maintenance.Move{Dir: own.Dir, Node: own.Node, From: from, To: to, Tell: func(class string, day time.Time, rows uint64) {
+	m := maintenance.Move{Dir: own.Dir, Node: own.Node, From: from, To: to, OnDayDone: func(class string, day time.Time, rows uint64) {
 		e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)
 	}}
 	rows, err := m.Run(ctx, storeClasses(), func(class string) ([]string, error) { return maintenance.Days(filepath.Join(own.Dir, class)) })

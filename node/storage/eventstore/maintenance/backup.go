@@ -23,8 +23,8 @@ import (
 
 // Ends of names in a backup.
 const (
-	sealedEnd = ".sealed"
-	noteName  = "day" + sealedEnd
+	encryptedSuffix = ".sealed"
+	dayIndexFile    = "day" + encryptedSuffix
 )
 
 // Copied counts what a backup or its way back has moved.
@@ -61,44 +61,44 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 		}
 		defer func() { err = errors.Join(err, engine.Forget(context.WithoutCancel(ctx), from)) }()
 	}
-	now, err := describe(dir, from, day)
+	current, err := newDayIndex(dir, from, day)
 	if err != nil {
 		return err
 	}
-	old, err := readNote(target, name, day, vault)
+	old, err := readDayIndex(target, name, day, vault)
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
-	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !now.covers(old)) { // it may be the only copy of what the store has lost
-		aside := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
-		if err := durable.Move(target, filepath.Join(to, aside)); err != nil {
+	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !current.covers(old)) { // it may be the only copy of what the store has lost
+		archivedName := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
+		if err := durable.Move(target, filepath.Join(to, archivedName)); err != nil {
 			return err
 		}
-		out.Kept = append(out.Kept, aside)
+		out.Kept = append(out.Kept, archivedName)
 	}
 	if err := os.MkdirAll(target, 0o700); err != nil {
 		return err
 	}
-	kept := []string{noteName}
-	for p := range now.Parts {
-		file := strings.ReplaceAll(p, "/", "-") + sealedEnd
+	kept := []string{dayIndexFile}
+	for p := range current.Parts {
+		file := strings.ReplaceAll(p, "/", "-") + encryptedSuffix
 		kept = append(kept, file)
 		// Parts never change, and a name appears when all of it is there.
 		if info, err := os.Stat(filepath.Join(target, file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
-			now.Parts[p] = info.Size()
+			current.Parts[p] = info.Size()
 			out.Had++
 			continue
 		}
-		now.Parts[p], err = write(filepath.Join(target, file), vault, purpose(name, day, p), func(w io.Writer) error { return pack(w, filepath.Join(from, p)) })
+		current.Parts[p], err = writeEncrypted(filepath.Join(target, file), vault, encryptionPurpose(name, day, p), func(w io.Writer) error { return packPart(w, filepath.Join(from, p)) })
 		if err != nil {
 			return err
 		}
 		out.Parts++
-		out.Bytes += now.Parts[p]
+		out.Bytes += current.Parts[p]
 	}
-	text, err := json.Marshal(now)
+	text, err := json.Marshal(current)
 	if err == nil {
-		_, err = write(filepath.Join(target, noteName), vault, purpose(name, day, ""), func(w io.Writer) error {
+		_, err = writeEncrypted(filepath.Join(target, dayIndexFile), vault, encryptionPurpose(name, day, ""), func(w io.Writer) error {
 			_, err := w.Write(text)
 			return err
 		})
@@ -115,16 +115,16 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 	return err
 }
 
-// describe begins the note of a day whose parts lie in from.
-func describe(dir, from, day string) (note, error) {
-	n := note{Format: format.Current, Parts: map[string]int64{}}
-	list, err := parts(from)
+// newDayIndex begins the note of a day whose parts lie in from.
+func newDayIndex(dir, from, day string) (dayIndex, error) {
+	n := dayIndex{Format: format.Current, Parts: map[string]int64{}}
+	list, err := listParts(from)
 	if err != nil {
 		return n, err
 	}
 	for _, p := range list {
 		n.Parts[p] = 0
-		if a, err := readAbout(filepath.Join(from, p)); err == nil { // what cannot be read counts as lost
+		if a, err := readMetadata(filepath.Join(from, p)); err == nil { // what cannot be read counts as lost
 			n.Rows += a.RowsCount
 		}
 	}
@@ -132,20 +132,22 @@ func describe(dir, from, day string) (note, error) {
 	return n, err
 }
 
-// purpose says what a sealed file is.
-func purpose(name, day, part string) string { return "event store " + name + " " + day + " " + part }
+// encryptionPurpose says what a sealed file is.
+func encryptionPurpose(name, day, part string) string {
+	return "event store " + name + " " + day + " " + part
+}
 
-// write makes a sealed file that is there whole or not at all.
-func write(path string, vault sealfile.Vault, what string, fill func(io.Writer) error) (size int64, err error) {
+// writeEncrypted makes a sealed file that is there whole or not at all.
+func writeEncrypted(path string, vault sealfile.Vault, purpose string, fill func(io.Writer) error) (size int64, err error) {
 	f, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return 0, err
 	}
-	w, err := vault.Create(f, what)
+	w, err := vault.Create(f, purpose)
 	if err == nil {
 		err = errors.Join(fill(w), w.Close(), f.Sync())
 	}
-	if info, bad := f.Stat(); bad == nil {
+	if info, statErr := f.Stat(); statErr == nil {
 		size = info.Size()
 	}
 	if err = errors.Join(err, f.Close()); err != nil {
@@ -154,8 +156,8 @@ func write(path string, vault sealfile.Vault, what string, fill func(io.Writer) 
 	return size, durable.Replace(path+".new", path)
 }
 
-func pack(w io.Writer, part string) error {
-	names, err := files(part)
+func packPart(w io.Writer, part string) error {
+	names, err := listFiles(part)
 	if err != nil {
 		return err
 	}

@@ -26,22 +26,22 @@ const (
 // Move copies the events of one node's own store to a cluster, the oldest first. Its plan lies on disk: after an interruption it goes on where it was, and
 // asks the cluster what it has of the piece that was under way, so nothing is there twice.
 type Move struct {
-	Dir  string // of the plan
-	Node string // site/node
-	From *victorialogs.Store
-	To   *victorialogs.Store
-	Tell func(class string, day time.Time, rows uint64) // called when a day is done
+	Dir       string // of the plan
+	Node      string // site/node
+	From      *victorialogs.Store
+	To        *victorialogs.Store
+	OnDayDone func(class string, moveDay time.Time, rows uint64) // called when a day is done
 }
 
-// plan says up to when each class has arrived.
-type plan struct {
+// moveCheckpoint says up to when each class has arrived.
+type moveCheckpoint struct {
 	Done map[string]time.Time `json:"done"`
 }
 
-const planFile = "move.json"
+const checkpointFile = "move.json"
 
-// wanted is what is moved of a class. Alerts of the ledger are not: the node itself copies them to any store it has.
-func wanted(class event.Class) string {
+// moveFilter is what is moved of a class. Alerts of the ledger are not: the node itself copies them to any store it has.
+func moveFilter(class event.Class) string {
 	if class == event.ClassAlert {
 		return `{event.dataset!="alert"}`
 	}
@@ -50,8 +50,8 @@ func wanted(class event.Class) string {
 
 // Run moves everything, or goes on. days are those of each class.
 func (m *Move) Run(ctx context.Context, classes map[event.Class]string, days func(class string) ([]string, error)) (rows uint64, err error) {
-	p := plan{Done: map[string]time.Time{}}
-	text, err := os.ReadFile(filepath.Join(m.Dir, planFile))
+	p := moveCheckpoint{Done: map[string]time.Time{}}
+	text, err := os.ReadFile(filepath.Join(m.Dir, checkpointFile))
 	if err == nil {
 		err = json.Unmarshal(text, &p)
 	}
@@ -64,25 +64,25 @@ func (m *Move) Run(ctx context.Context, classes map[event.Class]string, days fun
 		if err != nil {
 			return rows, err
 		}
-		_, check := p.Done[name] // it was interrupted, or is done
+		_, dedupe := p.Done[name] // it was interrupted, or is done
 		for _, day := range list {
-			at, err := time.Parse(dayForm, day)
+			at, err := time.Parse(dayLayout, day)
 			if err != nil {
 				return rows, err
 			}
-			n, err := m.day(ctx, class, name, at, &p, &check)
+			n, err := m.moveDay(ctx, class, name, at, &p, &dedupe)
 			if rows += n; err != nil {
 				return rows, fmt.Errorf("move the %s of %s: %w", name, at.Format(time.DateOnly), err)
 			}
-			if m.Tell != nil {
-				m.Tell(name, at, n)
+			if m.OnDayDone != nil {
+				m.OnDayDone(name, at, n)
 			}
 		}
 	}
 	return rows, nil
 }
 
-func (m *Move) day(ctx context.Context, class event.Class, name string, day time.Time, p *plan, check *bool) (rows uint64, err error) {
+func (m *Move) moveDay(ctx context.Context, class event.Class, name string, day time.Time, p *moveCheckpoint, dedupe *bool) (rows uint64, err error) {
 	begin, end := day, day.Add(24*time.Hour)
 	if done := p.Done[name]; done.After(begin) {
 		begin = done
@@ -90,7 +90,7 @@ func (m *Move) day(ctx context.Context, class event.Class, name string, day time
 	if !begin.Before(end) {
 		return 0, nil
 	}
-	minutes, err := m.From.Histogram(ctx, class, victorialogs.Query{Query: wanted(class), Start: begin, End: end}, time.Minute, 0)
+	minutes, err := m.From.Histogram(ctx, class, victorialogs.Query{Query: moveFilter(class), Start: begin, End: end}, time.Minute, 0)
 	if err != nil {
 		return 0, err
 	}
@@ -102,41 +102,41 @@ func (m *Move) day(ctx context.Context, class event.Class, name string, day time
 				continue
 			}
 		}
-		n, err := m.chunk(ctx, class, begin, next, *check)
+		n, err := m.moveChunk(ctx, class, begin, next, *dedupe)
 		if rows += n; err != nil {
 			return rows, err
 		}
-		*check, begin, count = false, next, 0
-		if err := m.note(p, name, next); err != nil {
+		*dedupe, begin, count = false, next, 0
+		if err := m.saveCheckpoint(p, name, next); err != nil {
 			return rows, err
 		}
 	}
-	return rows, m.note(p, name, end)
+	return rows, m.saveCheckpoint(p, name, end)
 }
 
-func (m *Move) note(p *plan, name string, done time.Time) error {
+func (m *Move) saveCheckpoint(p *moveCheckpoint, name string, done time.Time) error {
 	p.Done[name] = done
 	text, err := json.Marshal(p)
 	if err != nil {
 		return err
 	}
-	return durable.WriteFile(filepath.Join(m.Dir, planFile), text, 0o600)
+	return durable.WriteFile(filepath.Join(m.Dir, checkpointFile), text, 0o600)
 }
 
-// chunk moves what lies between two moments; with check, what the cluster lacks of it.
-func (m *Move) chunk(ctx context.Context, class event.Class, from, to time.Time, check bool) (rows uint64, err error) {
-	q, has := victorialogs.Query{Query: wanted(class) + " | delete _stream, _stream_id", Start: from, End: to}, map[uint64]bool{}
+// moveChunk moves what lies between two moments; with check, what the cluster lacks of it.
+func (m *Move) moveChunk(ctx context.Context, class event.Class, from, to time.Time, dedupe bool) (rows uint64, err error) {
+	q, has := victorialogs.Query{Query: moveFilter(class) + " | delete _stream, _stream_id", Start: from, End: to}, map[uint64]bool{}
 	number := func(r victorialogs.Row) uint64 {
 		n, _ := strconv.ParseUint(r.Get("event.sequence"), 10, 64)
 		return n
 	}
-	if check {
+	if dedupe {
 		if err := m.To.Flush(ctx, class); err != nil {
 			return 0, err
 		}
-		there := q
-		there.Query = fmt.Sprintf("{%s=%q} | fields event.sequence", event.Node, m.Node)
-		if err := m.To.Query(ctx, class, there, func(r victorialogs.Row) error { has[number(r)] = true; return nil }); err != nil {
+		targetQuery := q
+		targetQuery.Query = fmt.Sprintf("{%s=%q} | fields event.sequence", event.Node, m.Node)
+		if err := m.To.Query(ctx, class, targetQuery, func(r victorialogs.Row) error { has[number(r)] = true; return nil }); err != nil {
 			return 0, err
 		}
 	}

@@ -15,16 +15,16 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// note is what a backup says of one of its days.
-type note struct {
+// dayIndex is what a backup says of one of its days.
+type dayIndex struct {
 	Format  int              `json:"format,omitempty"` // absent: 2
 	Parts   map[string]int64 `json:"parts"`            // with the size of each one's sealed file
 	Rows    uint64           `json:"rows"`
 	Sources []string         `json:"sources"` // see sources
 }
 
-func readNote(dir, name, day string, vault sealfile.Vault) (n note, err error) {
-	text, err := read(filepath.Join(dir, noteName), vault, purpose(name, day, ""))
+func readDayIndex(dir, name, day string, vault sealfile.Vault) (n dayIndex, err error) {
+	text, err := readEncrypted(filepath.Join(dir, dayIndexFile), vault, encryptionPurpose(name, day, ""))
 	if err == nil {
 		err = json.Unmarshal(text, &n)
 	}
@@ -35,8 +35,8 @@ func readNote(dir, name, day string, vault sealfile.Vault) (n note, err error) {
 }
 
 // covers tells whether a day has only grown since an earlier note of it.
-func (n note) covers(old note) bool {
-	return n.Rows >= old.Rows && !slices.ContainsFunc(old.Sources, func(s string) bool { return !slices.Contains(n.Sources, s) })
+func (i dayIndex) covers(old dayIndex) bool {
+	return i.Rows >= old.Rows && !slices.ContainsFunc(old.Sources, func(s string) bool { return !slices.Contains(i.Sources, s) })
 }
 
 // sources names the storages whose events a day holds: this one, and those of backups that were restored into it. Days without a source in common have no
@@ -62,13 +62,13 @@ func sources(dir, day string) ([]string, error) {
 }
 
 // addSources notes further sources of a day, and tells whether all are new to it.
-func addSources(dir, day string, more []string) (foreign bool, err error) {
+func addSources(dir, day string, more []string) (disjoint bool, err error) {
 	had, err := sources(dir, day)
 	if err != nil {
 		return false, err
 	}
 	all := slices.Concat(had, more)
 	slices.Sort(all)
-	foreign = !slices.ContainsFunc(more, func(s string) bool { return slices.Contains(had, s) })
-	return foreign, durable.WriteFile(filepath.Join(dir, sourcesDir, day), []byte(strings.Join(slices.Compact(all), "\n")), 0o600)
+	disjoint = !slices.ContainsFunc(more, func(s string) bool { return slices.Contains(had, s) })
+	return disjoint, durable.WriteFile(filepath.Join(dir, sourcesDir, day), []byte(strings.Join(slices.Compact(all), "\n")), 0o600)
 }

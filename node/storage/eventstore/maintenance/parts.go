@@ -18,19 +18,19 @@ import (
 
 // Names in a storage.
 const (
-	partitions = "data/partitions"
-	partsFile  = "parts.json"
-	aboutFile  = "metadata.json"
-	sourcesDir = "sources"
-	dayForm    = "20060102"
+	partitionsDir = "data/partitions"
+	partsFile     = "parts.json"
+	metadataFile  = "metadata.json"
+	sourcesDir    = "sources"
+	dayLayout     = "20060102"
 )
 
-// halves are the directories of a day that hold parts: the events, and which streams there are.
-func halves() []string { return []string{"datadb", "indexdb"} }
+// partDirs are the directories of a day that hold parts: the events, and which streams there are.
+func partDirs() []string { return []string{"datadb", "indexdb"} }
 
 // Days lists the days that a storage has, the oldest first.
 func Days(dir string) ([]string, error) {
-	entries, err := os.ReadDir(filepath.Join(dir, partitions))
+	entries, err := os.ReadDir(filepath.Join(dir, partitionsDir))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -39,19 +39,19 @@ func Days(dir string) ([]string, error) {
 	}
 	var days []string
 	for _, e := range entries {
-		if _, err := time.Parse(dayForm, e.Name()); err == nil && e.IsDir() {
+		if _, err := time.Parse(dayLayout, e.Name()); err == nil && e.IsDir() {
 			days = append(days, e.Name())
 		}
 	}
 	return days, nil
 }
 
-func dayPath(dir, day string) string { return filepath.Join(dir, partitions, day) }
+func dayPath(dir, day string) string { return filepath.Join(dir, partitionsDir, day) }
 
-// parts lists the parts of a day by their path below it: datadb/18A2….
-func parts(day string) (list []string, err error) {
-	for _, half := range halves() {
-		text, err := os.ReadFile(filepath.Join(day, half, partsFile))
+// listParts lists the parts of a day by their path below it: datadb/18A2….
+func listParts(day string) (list []string, err error) {
+	for _, partDir := range partDirs() {
+		text, err := os.ReadFile(filepath.Join(day, partDir, partsFile))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // the engine was stopped while it began the day
 		}
@@ -66,15 +66,15 @@ func parts(day string) (list []string, err error) {
 			if n != filepath.Base(n) {
 				return nil, fmt.Errorf("list the parts of %s: %q is no name", day, n)
 			}
-			list = append(list, half+"/"+n)
+			list = append(list, partDir+"/"+n)
 		}
 	}
 	slices.Sort(list)
 	return list, nil
 }
 
-// files lists the files of a part by name.
-func files(part string) ([]string, error) {
+// listFiles lists the files of a part by name.
+func listFiles(part string) ([]string, error) {
 	entries, err := os.ReadDir(part)
 	if err != nil {
 		return nil, err
@@ -89,9 +89,9 @@ func files(part string) ([]string, error) {
 	return names, nil
 }
 
-// digest is the SM3 over names, lengths and contents of a part's files.
-func digest(part string) (sum string, size int64, err error) {
-	names, err := files(part)
+// partDigest is the SM3 over names, lengths and contents of a part's files.
+func partDigest(part string) (sum string, size int64, err error) {
+	names, err := listFiles(part)
 	if err != nil {
 		return "", 0, err
 	}
@@ -114,15 +114,15 @@ func digest(part string) (sum string, size int64, err error) {
 	return fmt.Sprintf("%x", h.Sum(nil)), size, nil
 }
 
-// about is what the engine says of a part with events.
-type about struct {
+// partMetadata is what the engine says of a part with events.
+type partMetadata struct {
 	RowsCount                  uint64
 	CompressedSizeBytes        int64 // of all its other files
 	MinTimestamp, MaxTimestamp int64
 }
 
-func readAbout(part string) (a about, err error) {
-	text, err := os.ReadFile(filepath.Join(part, aboutFile))
+func readMetadata(part string) (a partMetadata, err error) {
+	text, err := os.ReadFile(filepath.Join(part, metadataFile))
 	if err == nil {
 		err = json.Unmarshal(text, &a)
 	}
@@ -134,18 +134,18 @@ func holdsEvents(part string) bool { return strings.HasPrefix(part, "datadb/") }
 
 // checkSize is what can be checked of a part with events that nobody has signed yet: that it is as long as it says.
 func checkSize(part string) error {
-	a, err := readAbout(part)
+	a, err := readMetadata(part)
 	if err != nil {
 		return err
 	}
-	names, err := files(part)
+	names, err := listFiles(part)
 	var size int64
 	for _, name := range names {
 		info, err := os.Stat(filepath.Join(part, name))
 		if err != nil {
 			return err
 		}
-		if name != aboutFile {
+		if name != metadataFile {
 			size += info.Size()
 		}
 	}
@@ -157,19 +157,19 @@ func checkSize(part string) error {
 
 // writeParts tells the engine which parts a day has: those that list streams first, for events without their stream are not found.
 func writeParts(day string, list []string) error {
-	for _, half := range slices.Backward(halves()) {
+	for _, partDir := range slices.Backward(partDirs()) {
 		names := []string{}
 		for _, p := range list {
-			if name, ours := strings.CutPrefix(p, half+"/"); ours {
+			if name, ours := strings.CutPrefix(p, partDir+"/"); ours {
 				names = append(names, name)
 			}
 		}
 		text, err := json.Marshal(names)
 		if err == nil {
-			err = os.MkdirAll(filepath.Join(day, half), 0o700)
+			err = os.MkdirAll(filepath.Join(day, partDir), 0o700)
 		}
 		if err == nil {
-			err = durable.WriteFile(filepath.Join(day, half, partsFile), text, 0o600)
+			err = durable.WriteFile(filepath.Join(day, partDir, partsFile), text, 0o600)
 		}
 		if err != nil {
 			return err

@@ -16,12 +16,12 @@ import (
 	"fengsui/federation/durable"
 )
 
-// repairBytes bounds what one Repair reads of files that were written after their part was finished.
-const repairBytes = 256 << 20
+// maxRepairReadBytes bounds what one Repair reads of files that were written after their part was finished.
+const maxRepairReadBytes = 256 << 20
 
 var (
-	namedPart = regexp.MustCompile(`partitions/(\d{8})/((?:datadb|indexdb)/[0-9A-F]{16})`)
-	noDamage  = regexp.MustCompile(`no space|quota|too many open files|permission denied|cannot allocate|read-only file system|cannot (create|write|flush|remove|sync)`)
+	partPathPattern      = regexp.MustCompile(`partitions/(\d{8})/((?:datadb|indexdb)/[0-9A-F]{16})`)
+	resourceErrorPattern = regexp.MustCompile(`no space|quota|too many open files|permission denied|cannot allocate|read-only file system|cannot (create|write|flush|remove|sync)`)
 )
 
 // Repaired is damage that Repair has dealt with.
@@ -33,52 +33,52 @@ type Repaired struct {
 
 // Repair puts aside what would end the engine of a storage at every start or query. It looks at sizes and times, and reads only files that were written
 // after their part. lastWords is what the engine said when it ended by itself: a part named there is damaged too. It does nothing while an engine runs.
-func Repair(ctx context.Context, dir, lastWords string, signed Signed) (done []Repaired, err error) {
+func Repair(ctx context.Context, dir, crashOutput string, signed VerifyFunc) (done []Repaired, err error) {
 	release, free := lockEngine(filepath.Join(dir, "data", "flock.lock"))
 	if !free {
 		return nil, nil
 	}
 	defer release()
 	days, err := Days(dir)
-	r := &repair{dir: dir, signed: signed, left: repairBytes}
-	if m := namedPart.FindStringSubmatch(lastWords); m != nil && !noDamage.MatchString(lastWords) {
-		r.blamed = m[1] + "/" + m[2]
+	r := &repair{dir: dir, signed: signed, readBudget: maxRepairReadBytes}
+	if m := partPathPattern.FindStringSubmatch(crashOutput); m != nil && !resourceErrorPattern.MatchString(crashOutput) {
+		r.crashPart = m[1] + "/" + m[2]
 	}
 	for _, day := range slices.Backward(days) {
 		if ctx.Err() != nil {
 			break
 		}
-		err = errors.Join(err, r.day(ctx, day))
+		err = errors.Join(err, r.repairDay(ctx, day))
 	}
 	return r.done, err
 }
 
 type repair struct {
-	dir    string
-	signed Signed
-	blamed string // day/part
-	left   int64
-	done   []Repaired
+	dir        string
+	signed     VerifyFunc
+	crashPart  string // day/part
+	readBudget int64
+	done       []Repaired
 }
 
-func (r *repair) day(ctx context.Context, day string) error {
+func (r *repair) repairDay(ctx context.Context, day string) error {
 	path := dayPath(r.dir, day)
-	for _, half := range halves() {
-		if err := r.relist(day, half); err != nil {
+	for _, partDir := range partDirs() {
+		if err := r.rebuildPartList(day, partDir); err != nil {
 			return err
 		}
 	}
-	list, err := parts(path)
+	list, err := listParts(path)
 	if err != nil {
 		return err
 	}
 	for _, part := range slices.Backward(list) { // the index first: without it the whole day goes
-		why := r.check(day, part)
-		if why == nil {
+		damageErr := r.check(day, part)
+		if damageErr == nil {
 			continue
 		}
-		found := Repaired{Path: filepath.Join(path, part), Why: why.Error()}
-		if _, gone := os.Stat(found.Path); errors.Is(gone, fs.ErrNotExist) {
+		found := Repaired{Path: filepath.Join(path, part), Why: damageErr.Error()}
+		if _, statErr := os.Stat(found.Path); errors.Is(statErr, fs.ErrNotExist) {
 			if err := os.MkdirAll(found.Path, 0o700); err != nil { // so that it goes the way of the others
 				return err
 			}
@@ -96,9 +96,9 @@ func (r *repair) day(ctx context.Context, day string) error {
 	return nil
 }
 
-// relist writes a lost list of parts again, from the whole parts that are there.
-func (r *repair) relist(day, half string) error {
-	dir := filepath.Join(dayPath(r.dir, day), half)
+// rebuildPartList writes a lost list of parts again, from the whole parts that are there.
+func (r *repair) rebuildPartList(day, partDir string) error {
+	dir := filepath.Join(dayPath(r.dir, day), partDir)
 	text, err := os.ReadFile(filepath.Join(dir, partsFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) || err == nil && json.Unmarshal(text, new([]string)) == nil {
 		return err
@@ -106,7 +106,7 @@ func (r *repair) relist(day, half string) error {
 	names := []string{}
 	entries, _ := os.ReadDir(dir) // the engine may have been stopped while it began the day
 	for _, e := range entries {
-		if e.IsDir() && r.check(day, half+"/"+e.Name()) == nil {
+		if e.IsDir() && r.check(day, partDir+"/"+e.Name()) == nil {
 			names = append(names, e.Name())
 		}
 	}
@@ -122,7 +122,7 @@ func (r *repair) relist(day, half string) error {
 
 // check says what is wrong with a part. What the operating system refuses is no damage.
 func (r *repair) check(day, part string) error {
-	if r.blamed == day+"/"+part {
+	if r.crashPart == day+"/"+part {
 		return errors.New("the engine cannot read it")
 	}
 	err := r.inspect(day, part)
@@ -134,43 +134,43 @@ func (r *repair) check(day, part string) error {
 
 func (r *repair) inspect(day, part string) error {
 	path := filepath.Join(dayPath(r.dir, day), part)
-	a, err := readAbout(path)
+	a, err := readMetadata(path)
 	if err != nil {
 		return err
 	}
-	finished, err := os.Stat(filepath.Join(path, aboutFile))
+	finished, err := os.Stat(filepath.Join(path, metadataFile))
 	if err != nil {
 		return err
 	}
-	names, err := files(path)
+	names, err := listFiles(path)
 	if err != nil {
 		return err
 	}
 	var size int64
-	var later []string
+	var modifiedLater []string
 	for _, name := range append(names, ".") {
 		info, err := os.Stat(filepath.Join(path, name))
 		if err != nil {
 			return err
 		}
-		if name != aboutFile && name != "." {
+		if name != metadataFile && name != "." {
 			size += info.Size()
 		}
 		if info.ModTime().Sub(finished.ModTime()) > time.Second {
-			later = append(later, name)
+			modifiedLater = append(modifiedLater, name)
 		}
 	}
 	if holdsEvents(part) && size != a.CompressedSizeBytes {
 		return fmt.Errorf("it has %d bytes, and was written with %d", size, a.CompressedSizeBytes)
 	}
-	if len(later) == 0 || size > r.left {
+	if len(modifiedLater) == 0 || size > r.readBudget {
 		return nil
 	}
-	r.left -= size
-	if known, _ := manifest(r.dir, day, r.signed); known[part] != "" { // without a good manifest it counts as unsigned
+	r.readBudget -= size
+	if known, _ := readManifest(r.dir, day, r.signed); known[part] != "" { // without a good manifest it counts as unsigned
 		return new(Findings).check(path, part, known[part])
 	}
-	for _, name := range later {
+	for _, name := range modifiedLater {
 		if b, _ := os.ReadFile(filepath.Join(path, name)); len(b) >= 8 && bytes.Contains(b, make([]byte, min(len(b), 512))) {
 			return fmt.Errorf("%s is zeroed", name)
 		}

@@ -19,13 +19,13 @@ func TestRepairFindsDamageToEachFile(t *testing.T) {
 		}
 	}
 	root, today := filled(t)
-	whole, day := filepath.Join(root, "logs"), today.Add(-24*time.Hour).Format(dayForm)
+	whole, day := filepath.Join(root, "logs"), today.Add(-24*time.Hour).Format(dayLayout)
 	must(Attest(t.Context(), whole, today.Add(26*time.Hour), sign, signed))
 	if done, err := Repair(t.Context(), whole, "no space left in data/partitions/"+day+"/datadb/0123456789ABCDEF", signed); err != nil || len(done) > 0 {
 		t.Fatalf("a sound store: %+v, %v", done, err)
 	}
 	var names []string
-	must(fs.WalkDir(os.DirFS(whole), partitions+"/"+day, func(name string, d fs.DirEntry, err error) error {
+	must(fs.WalkDir(os.DirFS(whole), partitionsDir+"/"+day, func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			names = append(names, name)
 		}
@@ -42,7 +42,7 @@ func TestRepairFindsDamageToEachFile(t *testing.T) {
 				continue
 			}
 			dir := t.TempDir()
-			for _, folder := range []string{partitions + "/" + day, "manifests"} {
+			for _, folder := range []string{partitionsDir + "/" + day, "manifests"} {
 				must(os.CopyFS(filepath.Join(dir, folder), os.DirFS(filepath.Join(whole, folder))))
 			}
 			path, later := filepath.Join(dir, name), time.Now().Add(time.Minute)
@@ -61,8 +61,8 @@ func TestRepairFindsDamageToEachFile(t *testing.T) {
 	}
 
 	// The engine starts without a part that it has blamed, and with a list that was made anew.
-	list, err := parts(dayPath(whole, day))
-	must(errors.Join(err, os.WriteFile(filepath.Join(dayPath(whole, today.Format(dayForm)), "datadb", partsFile), nil, 0o600)))
+	list, err := listParts(dayPath(whole, day))
+	must(errors.Join(err, os.WriteFile(filepath.Join(dayPath(whole, today.Format(dayLayout)), "datadb", partsFile), nil, 0o600)))
 	if done, err := Repair(t.Context(), whole, "FATAL: data/partitions/"+day+"/"+list[0]+"/index.bin: cannot decompress", signed); err != nil || len(done) != 2 {
 		t.Fatalf("%+v, %v", done, err)
 	}

@@ -29,7 +29,7 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 	}
 	for _, e := range entries {
 		day, _, _ := strings.Cut(e.Name(), ".")
-		n, err := readNote(filepath.Join(from, e.Name()), name, day, vault)
+		n, err := readDayIndex(filepath.Join(from, e.Name()), name, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
 			continue // a copy that was interrupted, or no day
 		}
@@ -44,15 +44,15 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 			out.Skipped = append(out.Skipped, day)
 			continue
 		}
-		fresh, foreign := filepath.Join(dir, "restored", day), false
+		stagingDir, disjoint := filepath.Join(dir, "restored", day), false
 		if err = ctx.Err(); err == nil {
-			err = unpackDay(filepath.Join(from, e.Name()), fresh, name, day, n, vault, &out)
+			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, name, day, n, vault, &out)
 		}
 		if err == nil {
-			foreign, err = addSources(dir, day, n.Sources)
+			disjoint, err = addSources(dir, day, n.Sources)
 		}
 		if err == nil {
-			err = bringIn(fresh, dayPath(dir, day), foreign, &out)
+			err = mergeDay(stagingDir, dayPath(dir, day), disjoint, &out)
 		}
 		if err == nil && engine != nil {
 			err = engine.Attach(ctx, day)
@@ -64,95 +64,97 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 	return out, nil
 }
 
-// bringIn makes an unpacked day the store's. Where that has the day already, such as that of a disaster, it gains all parts of a foreign storage, and
+// mergeDay makes an unpacked day the store's. Where that has the day already, such as that of a disaster, it gains all parts of a foreign storage, and
 // otherwise those from whose hours it has nothing: no event comes twice.
-func bringIn(fresh, day string, foreign bool, out *Copied) error {
-	offered, err := parts(fresh)
+func mergeDay(stagingDir, day string, disjoint bool, out *Copied) error {
+	candidates, err := listParts(stagingDir)
 	if err != nil {
 		return err
 	}
 	if _, err := os.Stat(day); errors.Is(err, fs.ErrNotExist) {
-		out.Days, out.Parts = out.Days+1, out.Parts+len(offered)
+		out.Days, out.Parts = out.Days+1, out.Parts+len(candidates)
 		if err := os.MkdirAll(filepath.Dir(day), 0o700); err != nil {
 			return err
 		}
-		return durable.Move(fresh, day)
+		return durable.Move(stagingDir, day)
 	}
-	have, err := parts(day)
+	have, err := listParts(day)
 	if err != nil {
 		return err
 	}
-	offered = slices.DeleteFunc(offered, func(p string) bool { return slices.Contains(have, p) })
-	gained := slices.DeleteFunc(slices.Clone(offered), func(p string) bool { return !foreign && holdsEvents(p) && overlaps(filepath.Join(fresh, p), day, have) })
-	if len(gained) < len(offered) {
+	candidates = slices.DeleteFunc(candidates, func(p string) bool { return slices.Contains(have, p) })
+	added := slices.DeleteFunc(slices.Clone(candidates), func(p string) bool {
+		return !disjoint && holdsEvents(p) && overlaps(filepath.Join(stagingDir, p), day, have)
+	})
+	if len(added) < len(candidates) {
 		out.Skipped = append(out.Skipped, filepath.Base(day))
 	}
-	if slices.ContainsFunc(gained, holdsEvents) {
-		for _, p := range gained {
-			if err := errors.Join(os.RemoveAll(filepath.Join(day, p)), durable.Move(filepath.Join(fresh, p), filepath.Join(day, p))); err != nil {
+	if slices.ContainsFunc(added, holdsEvents) {
+		for _, p := range added {
+			if err := errors.Join(os.RemoveAll(filepath.Join(day, p)), durable.Move(filepath.Join(stagingDir, p), filepath.Join(day, p))); err != nil {
 				return err
 			}
 		}
-		if err := writeParts(day, append(have, gained...)); err != nil {
+		if err := writeParts(day, append(have, added...)); err != nil {
 			return err
 		}
-		out.Days, out.Parts = out.Days+1, out.Parts+len(gained)
+		out.Days, out.Parts = out.Days+1, out.Parts+len(added)
 	}
-	return os.RemoveAll(fresh)
+	return os.RemoveAll(stagingDir)
 }
 
 // overlaps tells whether one of a day's parts may hold events of another part.
 func overlaps(part, day string, have []string) bool {
-	a, err := readAbout(part)
+	a, err := readMetadata(part)
 	return err != nil || slices.ContainsFunc(have, func(p string) bool {
-		b, err := readAbout(filepath.Join(day, p))
+		b, err := readMetadata(filepath.Join(day, p))
 		return holdsEvents(p) && (err != nil || a.MinTimestamp <= b.MaxTimestamp && b.MinTimestamp <= a.MaxTimestamp)
 	})
 }
 
-func unpackDay(from, fresh, name, day string, n note, vault sealfile.Vault, out *Copied) error {
-	if err := os.RemoveAll(fresh); err != nil {
+func unpackDay(from, stagingDir, name, day string, n dayIndex, vault sealfile.Vault, out *Copied) error {
+	if err := os.RemoveAll(stagingDir); err != nil {
 		return err
 	}
-	var whole []string
+	var intact []string
 	for _, p := range slices.Sorted(maps.Keys(n.Parts)) {
-		half, part, ok := strings.Cut(p, "/")
-		if !ok || !slices.Contains(halves(), half) || part != filepath.Base(part) {
+		partDir, part, ok := strings.Cut(p, "/")
+		if !ok || !slices.Contains(partDirs(), partDir) || part != filepath.Base(part) {
 			return fmt.Errorf("%q is no part", p)
 		}
-		size, err := unpack(filepath.Join(from, half+"-"+part+sealedEnd), filepath.Join(fresh, p), vault, purpose(name, day, p))
+		size, err := unpackPart(filepath.Join(from, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, p), vault, encryptionPurpose(name, day, p))
 		if err == nil {
-			whole, out.Bytes = append(whole, p), out.Bytes+size
+			intact, out.Bytes = append(intact, p), out.Bytes+size
 			continue
 		}
-		if gone := os.RemoveAll(filepath.Join(fresh, p)); gone != nil || errors.Is(err, syscall.ENOSPC) { // no fault of the backup
-			return errors.Join(err, gone)
+		if removeErr := os.RemoveAll(filepath.Join(stagingDir, p)); removeErr != nil || errors.Is(err, syscall.ENOSPC) { // no fault of the backup
+			return errors.Join(err, removeErr)
 		}
 		out.Damaged = append(out.Damaged, fmt.Sprintf("%s %s: %v", day, p, err))
 	}
-	return writeParts(fresh, whole)
+	return writeParts(stagingDir, intact)
 }
 
-func read(path string, vault sealfile.Vault, what string) ([]byte, error) {
+func readEncrypted(path string, vault sealfile.Vault, purpose string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	r, err := vault.Unseal(bufio.NewReader(f), what)
+	r, err := vault.Unseal(bufio.NewReader(f), purpose)
 	if err != nil {
 		return nil, err
 	}
 	return io.ReadAll(r)
 }
 
-func unpack(path, to string, vault sealfile.Vault, what string) (size int64, err error) {
+func unpackPart(path, to string, vault sealfile.Vault, purpose string) (size int64, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close()
-	r, err := vault.Unseal(bufio.NewReaderSize(f, 256<<10), what)
+	r, err := vault.Unseal(bufio.NewReaderSize(f, 256<<10), purpose)
 	if err == nil {
 		err = os.MkdirAll(to, 0o700)
 	}

@@ -119,8 +119,8 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 	if err != nil || found.Days != 3 || found.Parts < 6 || found.Unsigned != 0 || len(found.Damaged)+len(found.Changed) != 0 {
 		t.Fatalf("%+v, %v", found, err)
 	}
-	day := today.Add(-48 * time.Hour).Format(dayForm) // yesterday is still open for an hour after midnight
-	list, err := parts(dayPath(dir, day))
+	day := today.Add(-48 * time.Hour).Format(dayLayout) // yesterday is still open for an hour after midnight
+	list, err := listParts(dayPath(dir, day))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +137,7 @@ func TestDamageIsFoundNamedAndPutAside(t *testing.T) {
 		t.Fatal(err)
 	}
 	found, err = Verify(t.Context(), dir, signed)
-	if err != nil || len(found.Damaged) != 1 || found.Damaged[0].Day != day || found.Damaged[0].Rows != lines/3 || found.Damaged[0].From.Format(dayForm) != day {
+	if err != nil || len(found.Damaged) != 1 || found.Damaged[0].Day != day || found.Damaged[0].Rows != lines/3 || found.Damaged[0].From.Format(dayLayout) != day {
 		t.Fatalf("%+v, %v", found, err)
 	}
 	s, stop := open(t, root)
@@ -188,7 +188,7 @@ func TestABackupBringsBackWhatIsLost(t *testing.T) {
 	if found := grep(t, to, "day 1 line"); found != "" {
 		t.Errorf("%s can be read", found)
 	}
-	if left, err := filepath.Glob(filepath.Join(root, "logs", partitions, "*", "snapshots", "*")); err != nil || len(left) > 0 {
+	if left, err := filepath.Glob(filepath.Join(root, "logs", partitionsDir, "*", "snapshots", "*")); err != nil || len(left) > 0 {
 		t.Errorf("frozen copies are left: %v, %v", left, err)
 	}
 	other := t.TempDir()
@@ -258,7 +258,7 @@ func TestDamageInABackupKeepsNothingElseBackAndIsMended(t *testing.T) {
 func TestAPartCutShortIsFoundBeforeItIsSigned(t *testing.T) {
 	root, today := filled(t)
 	dir := filepath.Join(root, "logs")
-	files, _ := filepath.Glob(filepath.Join(dayPath(dir, today.Format(dayForm)), "datadb", "*", "timestamps.bin"))
+	files, _ := filepath.Glob(filepath.Join(dayPath(dir, today.Format(dayLayout)), "datadb", "*", "timestamps.bin"))
 	if err := errors.Join(os.Truncate(files[0], 1), Attest(t.Context(), dir, today.Add(26*time.Hour), sign, signed)); err != nil {
 		t.Fatal(err)
 	}
@@ -304,7 +304,7 @@ func TestEventsMoveOnceHoweverOftenThatIsInterrupted(t *testing.T) {
 	m := &Move{Dir: t.TempDir(), Node: node, From: from, To: to}
 	for stops := 0; ; stops++ {
 		ctx, cancel := context.WithCancel(t.Context())
-		m.Tell = func(class string, _ time.Time, rows uint64) {
+		m.OnDayDone = func(class string, _ time.Time, rows uint64) {
 			if class == "logs" && rows > 0 && stops < 2 { // after each of the first two days
 				cancel()
 			}
@@ -319,7 +319,7 @@ func TestEventsMoveOnceHoweverOftenThatIsInterrupted(t *testing.T) {
 		}
 		if stops == 1 { // as if the note of the second day had not reached the disk
 			plan := fmt.Sprintf(`{"done":{"events":%q,"logs":%q}}`, time.Now().Format(time.RFC3339), time.Now().UTC().Truncate(24*time.Hour).Add(-24*time.Hour).Format(time.RFC3339))
-			if err := os.WriteFile(filepath.Join(m.Dir, planFile), []byte(plan), 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(m.Dir, checkpointFile), []byte(plan), 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -21,16 +21,16 @@ import (
 // Label says what a node signs of its store.
 const Label gmcrypto.Label = "fengsui event store v1"
 
-// Sign signs what is said of a day; Signed checks that.
+// SignFunc signs what is said of a day; Signed checks that.
 type (
-	Sign   func(text []byte) ([]byte, error)
-	Signed func(text, signature []byte) error
+	SignFunc   func(text []byte) ([]byte, error)
+	VerifyFunc func(text, signature []byte) error
 )
 
 var errManifest = errors.New("its manifest is not as the node signed it")
 
-// manifest is what was said of the parts of a day: their digests.
-func manifest(dir, day string, signed Signed) (map[string]string, error) {
+// readManifest is what was said of the parts of a day: their digests.
+func readManifest(dir, day string, signed VerifyFunc) (map[string]string, error) {
 	b, err := os.ReadFile(filepath.Join(dir, "manifests", day))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -53,56 +53,58 @@ func manifest(dir, day string, signed Signed) (map[string]string, error) {
 }
 
 // Attest signs the parts of every day that is over. What a manifest says already stays as it is: a part that was damaged since is not signed anew.
-func Attest(ctx context.Context, dir string, now time.Time, sign Sign, signed Signed) error {
+func Attest(ctx context.Context, dir string, now time.Time, sign SignFunc, signed VerifyFunc) error {
 	days, err := Days(dir)
-	var faults []error
+	var errs []error
 	for _, day := range days {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if written(day, now) {
+		if isStillWritten(day, now) {
 			continue
 		}
-		if err := attest(dir, day, sign, signed); err != nil {
-			faults = append(faults, fmt.Errorf("sign the events of %s: %w", day, err))
+		if err := attestDay(dir, day, sign, signed); err != nil {
+			errs = append(errs, fmt.Errorf("sign the events of %s: %w", day, err))
 		}
 	}
-	return errors.Join(append(faults, err)...)
+	return errors.Join(append(errs, err)...)
 }
 
-// written tells that a day is still written to.
-func written(day string, now time.Time) bool { return day >= now.UTC().Add(-time.Hour).Format(dayForm) }
+// isStillWritten tells that a day is still written to.
+func isStillWritten(day string, now time.Time) bool {
+	return day >= now.UTC().Add(-time.Hour).Format(dayLayout)
+}
 
-func attest(dir, day string, sign Sign, signed Signed) error {
-	known, err := manifest(dir, day, signed)
+func attestDay(dir, day string, sign SignFunc, signed VerifyFunc) error {
+	known, err := readManifest(dir, day, signed)
 	if err != nil {
 		return err
 	}
-	list, err := parts(dayPath(dir, day))
+	list, err := listParts(dayPath(dir, day))
 	if err != nil {
 		return err
 	}
-	now := map[string]string{}
+	digests := map[string]string{}
 	for _, p := range list {
-		if now[p] = known[p]; now[p] != "" {
+		if digests[p] = known[p]; digests[p] != "" {
 			continue
 		}
 		if holdsEvents(p) && checkSize(filepath.Join(dayPath(dir, day), p)) != nil {
-			delete(now, p) // signed, it would pass for whole
+			delete(digests, p) // signed, it would pass for whole
 			continue
 		}
-		if now[p], _, err = digest(filepath.Join(dayPath(dir, day), p)); errors.Is(err, fs.ErrNotExist) {
+		if digests[p], _, err = partDigest(filepath.Join(dayPath(dir, day), p)); errors.Is(err, fs.ErrNotExist) {
 			return nil // merged meanwhile: the next round sees what came of it
 		} else if err != nil {
 			return err
 		}
 	}
-	if known != nil && maps.Equal(known, now) {
+	if known != nil && maps.Equal(known, digests) {
 		return nil
 	}
 	text := []byte(day + "\n")
-	for _, p := range slices.Sorted(maps.Keys(now)) {
-		text = fmt.Appendf(text, "sm3 %s  %s\n", now[p], p)
+	for _, p := range slices.Sorted(maps.Keys(digests)) {
+		text = fmt.Appendf(text, "sm3 %s  %s\n", digests[p], p)
 	}
 	signature, err := sign(text)
 	if err != nil {
@@ -135,14 +137,14 @@ type Findings struct {
 }
 
 // Verify compares every part with what the node has signed. It changes nothing, and the engine may be at work.
-func Verify(ctx context.Context, dir string, signed Signed) (out Findings, err error) {
+func Verify(ctx context.Context, dir string, signed VerifyFunc) (out Findings, err error) {
 	days, err := Days(dir)
 	if err != nil {
 		return out, err
 	}
 	for _, day := range days {
 		out.Days++
-		known, err := manifest(dir, day, signed)
+		known, err := readManifest(dir, day, signed)
 		if errors.Is(err, errManifest) {
 			out.Changed = append(out.Changed, day)
 			continue
@@ -150,7 +152,7 @@ func Verify(ctx context.Context, dir string, signed Signed) (out Findings, err e
 		if err != nil {
 			return out, fmt.Errorf("verify the events of %s: %w", day, err)
 		}
-		list, err := parts(dayPath(dir, day))
+		list, err := listParts(dayPath(dir, day))
 		if err != nil {
 			return out, err
 		}
@@ -160,8 +162,8 @@ func Verify(ctx context.Context, dir string, signed Signed) (out Findings, err e
 			}
 			path := filepath.Join(dayPath(dir, day), p)
 			if err := out.check(path, p, known[p]); err != nil {
-				if still, _ := parts(dayPath(dir, day)); slices.Contains(still, p) { // else it was merged meanwhile
-					out.Damaged = append(out.Damaged, damage(day, p, path, err))
+				if still, _ := listParts(dayPath(dir, day)); slices.Contains(still, p) { // else it was merged meanwhile
+					out.Damaged = append(out.Damaged, newDamage(day, p, path, err))
 				}
 			}
 		}
@@ -170,8 +172,8 @@ func Verify(ctx context.Context, dir string, signed Signed) (out Findings, err e
 }
 
 // check counts a part that is as it should be; signed is its digest, "" when it has none yet.
-func (f *Findings) check(path, part, signed string) error {
-	if signed == "" {
+func (f *Findings) check(path, part, signedDigest string) error {
+	if signedDigest == "" {
 		if holdsEvents(part) {
 			if err := checkSize(path); err != nil {
 				return err
@@ -180,20 +182,20 @@ func (f *Findings) check(path, part, signed string) error {
 		f.Unsigned++
 		return nil
 	}
-	sum, size, err := digest(path)
+	sum, size, err := partDigest(path)
 	if err != nil {
 		return err
 	}
-	if f.Bytes += size; sum != signed {
+	if f.Bytes += size; sum != signedDigest {
 		return errors.New("it was changed after it was signed")
 	}
 	f.Parts++
 	return nil
 }
 
-func damage(day, part, path string, why error) Damage {
-	d := Damage{Day: day, Part: part, Why: why.Error()}
-	if a, err := readAbout(path); err == nil && a.MinTimestamp > 0 {
+func newDamage(day, part, path string, cause error) Damage {
+	d := Damage{Day: day, Part: part, Why: cause.Error()}
+	if a, err := readMetadata(path); err == nil && a.MinTimestamp > 0 {
 		d.Rows, d.From, d.To = a.RowsCount, time.Unix(0, a.MinTimestamp).UTC(), time.Unix(0, a.MaxTimestamp).UTC()
 	}
 	return d
@@ -209,38 +211,38 @@ type Engine interface {
 }
 
 // Quarantine takes a damaged part out of its day, which goes on without it. Without its list of streams nothing of a day is found: then the whole day goes.
-func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (where string, err error) {
-	day, aside := dayPath(dir, d.Day), filepath.Join(dir, "quarantine")
-	if err := durable.EnsureDir(aside, 0o700); err != nil {
+func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (movedTo string, err error) {
+	day, quarantineDir := dayPath(dir, d.Day), filepath.Join(dir, "quarantine")
+	if err := durable.EnsureDir(quarantineDir, 0o700); err != nil {
 		return "", err
 	}
 	if engine != nil {
-		if written(d.Day, time.Now()) { // the engine drops what comes for a day that is closed
+		if isStillWritten(d.Day, time.Now()) { // the engine drops what comes for a day that is closed
 			return "", fmt.Errorf("put %s of %s aside: events of that day still come in: stop the node first", d.Part, d.Day)
 		}
 		if err := engine.Detach(ctx, d.Day); err != nil {
 			return "", fmt.Errorf("take %s out of the store: %w", d.Day, err)
 		}
 	}
-	half, name := filepath.Split(d.Part)
-	if half == "indexdb/" {
-		where = filepath.Join(aside, d.Day)
-		return where, durable.Move(day, where)
+	partDir, name := filepath.Split(d.Part)
+	if partDir == "indexdb/" {
+		movedTo = filepath.Join(quarantineDir, d.Day)
+		return movedTo, durable.Move(day, movedTo)
 	}
-	list, err := parts(day)
+	list, err := listParts(day)
 	if err == nil {
 		// Before the part goes: the engine does not start with one that is missing.
 		err = writeParts(day, slices.DeleteFunc(list, func(p string) bool { return p == d.Part }))
 	}
 	if err == nil {
-		where = filepath.Join(aside, d.Day+"-"+name)
-		err = durable.Move(filepath.Join(day, d.Part), where)
+		movedTo = filepath.Join(quarantineDir, d.Day+"-"+name)
+		err = durable.Move(filepath.Join(day, d.Part), movedTo)
 	}
 	if engine != nil {
 		err = errors.Join(err, engine.Attach(context.WithoutCancel(ctx), d.Day))
 	}
 	if err != nil {
-		return where, fmt.Errorf("put %s of %s aside: %w", d.Part, d.Day, err)
+		return movedTo, fmt.Errorf("put %s of %s aside: %w", d.Part, d.Day, err)
 	}
-	return where, nil
+	return movedTo, nil
 }
