@@ -21,24 +21,25 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Ends of names in a backup.
+// File names in a backup.
 const (
 	encryptedSuffix = ".sealed"
 	dayIndexFile    = "day" + encryptedSuffix
 )
 
-// Copied counts what a backup or its way back has moved.
+// Copied summarizes a backup or a restore.
 type Copied struct {
 	Days    int      `json:"days"`
-	Parts   int      `json:"parts"`             // copied now
-	Had     int      `json:"had"`               // were there already
-	Bytes   int64    `json:"bytes"`             // of those copied
-	Skipped []string `json:"skipped,omitempty"` // days of which something was left out, because the store may have it
-	Kept    []string `json:"kept,omitempty"`    // earlier copies of days that hold more than the store does now
-	Damaged []string `json:"damaged,omitempty"` // what a backup has lost, and why
+	Parts   int      `json:"parts"`             // parts copied by this run
+	Had     int      `json:"had"`               // parts that were already present
+	Bytes   int64    `json:"bytes"`             // size of the copied parts
+	Skipped []string `json:"skipped,omitempty"` // days that were not fully restored, because the store may already have the events
+	Kept    []string `json:"kept,omitempty"`    // earlier backups of days, kept because they hold more than the store does
+	Damaged []string `json:"damaged,omitempty"` // damaged items in the backup, each with the reason
 }
 
-// Backup copies the days of a storage to a directory, sealed. name says whose they are: files of one storage do not open as those of another.
+// Backup copies the days of a storage to a directory, encrypted. name identifies the storage; the files of one storage
+// cannot be decrypted as those of another.
 func Backup(ctx context.Context, dir, to, name string, engine Engine, vault sealfile.Vault) (out Copied, err error) {
 	days, err := Days(dir)
 	for _, day := range days {
@@ -69,7 +70,7 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
-	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !current.covers(old)) { // it may be the only copy of what the store has lost
+	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !current.covers(old)) { // the old backup may be the only copy of events that the store has lost
 		archivedName := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
 		if err := durable.Move(target, filepath.Join(to, archivedName)); err != nil {
 			return err
@@ -83,7 +84,7 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 	for p := range current.Parts {
 		file := strings.ReplaceAll(p, "/", "-") + encryptedSuffix
 		kept = append(kept, file)
-		// Parts never change, and a name appears when all of it is there.
+		// Parts are immutable, and a file gets its final name only when it is complete.
 		if info, err := os.Stat(filepath.Join(target, file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
 			current.Parts[p] = info.Size()
 			out.Had++
@@ -107,7 +108,7 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 		return err
 	}
 	entries, err := os.ReadDir(target)
-	for _, e := range entries { // parts that were merged since the last time
+	for _, e := range entries { // remove parts that were merged since the last backup
 		if !slices.Contains(kept, e.Name()) {
 			err = errors.Join(err, os.Remove(filepath.Join(target, e.Name())))
 		}
@@ -115,7 +116,7 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 	return err
 }
 
-// newDayIndex begins the note of a day whose parts lie in from.
+// newDayIndex returns the backup index of the day whose parts are in from. The file sizes are filled in later.
 func newDayIndex(dir, from, day string) (dayIndex, error) {
 	n := dayIndex{Format: format.Current, Parts: map[string]int64{}}
 	list, err := listParts(from)
@@ -124,7 +125,7 @@ func newDayIndex(dir, from, day string) (dayIndex, error) {
 	}
 	for _, p := range list {
 		n.Parts[p] = 0
-		if a, err := readMetadata(filepath.Join(from, p)); err == nil { // what cannot be read counts as lost
+		if a, err := readMetadata(filepath.Join(from, p)); err == nil { // the rows of an unreadable part count as lost
 			n.Rows += a.RowsCount
 		}
 	}
@@ -132,12 +133,12 @@ func newDayIndex(dir, from, day string) (dayIndex, error) {
 	return n, err
 }
 
-// encryptionPurpose says what a sealed file is.
+// encryptionPurpose returns the string that binds an encrypted file to its storage, day and part.
 func encryptionPurpose(name, day, part string) string {
 	return "event store " + name + " " + day + " " + part
 }
 
-// writeEncrypted makes a sealed file that is there whole or not at all.
+// writeEncrypted writes an encrypted file atomically.
 func writeEncrypted(path string, vault sealfile.Vault, purpose string, fill func(io.Writer) error) (size int64, err error) {
 	f, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {

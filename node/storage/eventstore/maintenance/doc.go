@@ -1,17 +1,19 @@
-// Package maintenance looks after the files in which the event store's engine keeps its days: it checks, mends, copies, brings back and moves them.
+// Package maintenance verifies, repairs, backs up, restores and migrates the data files of the event store's engine.
 //
-// The engine has a directory a UTC day, with parts that never change once they are written; it merges several into a new one now and then:
+// The engine keeps one partition directory per UTC day. A day consists of parts, which are immutable once written; the
+// engine occasionally merges several into a new one:
 //
 //	DIR/data/partitions/20261217/{datadb,indexdb}/parts.json     names of the parts
 //	DIR/data/partitions/20261217/{datadb,indexdb}/NAME/…         a part
-//	DIR/manifests/20261217                                       what the node has signed of each part of a day that is over
-//	DIR/sources/{self,20261217}                                  a random name of this storage, and of those that a day was restored from
-//	DIR/quarantine/20261217-NAME                                 a part that was damaged
+//	DIR/manifests/20261217                                       the digests of a finished day's parts, signed by the node
+//	DIR/sources/{self,20261217}                                  the random ID of this storage, and the IDs of those that a day was restored from
+//	DIR/quarantine/20261217-NAME                                 a damaged part
 //
-// A backup has the same parts, each as one sealed file, and a note a day that names them and is written last. So a second one copies only what is new, and
-// whatever has a note can be brought back. It is read with the site's data key, which lies in the site's own backup (node backup).
+// A backup holds each part as one encrypted file, and for each day an index that lists the parts and is written last.
+// Backups are therefore incremental, and every day that has an index can be restored. Reading a backup needs the site's
+// data key, which is in the site's own backup (node backup).
 //
-// It does not start engines, and reads no events but to move them to a cluster.
+// The package does not start engines, and reads events only to move them to a cluster.
 //
-// Concurrency: one call at a time may change a storage.
+// Concurrency: only one call at a time may modify a storage.
 package maintenance

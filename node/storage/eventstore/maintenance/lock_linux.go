@@ -13,7 +13,7 @@ func lockEngine(path string) (release func(), free bool) {
 	if err != nil {
 		return func() {}, errors.Is(err, fs.ErrNotExist)
 	}
-	release = func() { // unlocked by name: a child that is being started shares the open file for a moment
+	release = func() { // unlock explicitly: a child process that is starting briefly shares the open file
 		_, _ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN), f.Close()
 	}
 	if syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil {

@@ -16,31 +16,33 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Sizes of what is moved at once.
+// Sizes of the units in which events are moved.
 const (
-	chunkRows = 200_000 // between two notes in the plan
+	chunkRows = 200_000 // rows between two checkpoints
 	batchRows = 2000
 	batchSize = 1 << 20
 )
 
-// Move copies the events of one node's own store to a cluster, the oldest first. Its plan lies on disk: after an interruption it goes on where it was, and
-// asks the cluster what it has of the piece that was under way, so nothing is there twice.
+// Move copies the events of one node's local store to a cluster, oldest first. It saves checkpoints on disk. After an
+// interruption it resumes from the last one, and asks the cluster which events of the unfinished chunk it already has,
+// so that none is duplicated.
 type Move struct {
-	Dir       string // of the plan
+	Dir       string // directory of the checkpoint file
 	Node      string // site/node
 	From      *victorialogs.Store
 	To        *victorialogs.Store
 	OnDayDone func(class string, moveDay time.Time, rows uint64) // called when a day is done
 }
 
-// moveCheckpoint says up to when each class has arrived.
+// moveCheckpoint records the time up to which each class has been moved.
 type moveCheckpoint struct {
 	Done map[string]time.Time `json:"done"`
 }
 
 const checkpointFile = "move.json"
 
-// moveFilter is what is moved of a class. Alerts of the ledger are not: the node itself copies them to any store it has.
+// moveFilter returns the query that selects the events of a class to move. It excludes the ledger's alerts, which the
+// node itself copies to whichever store it uses.
 func moveFilter(class event.Class) string {
 	if class == event.ClassAlert {
 		return `{event.dataset!="alert"}`
@@ -48,7 +50,7 @@ func moveFilter(class event.Class) string {
 	return "*"
 }
 
-// Run moves everything, or goes on. days are those of each class.
+// Run moves all events, or resumes an interrupted move. days lists the stored days of a class.
 func (m *Move) Run(ctx context.Context, classes map[event.Class]string, days func(class string) ([]string, error)) (rows uint64, err error) {
 	p := moveCheckpoint{Done: map[string]time.Time{}}
 	text, err := os.ReadFile(filepath.Join(m.Dir, checkpointFile))
@@ -64,7 +66,7 @@ func (m *Move) Run(ctx context.Context, classes map[event.Class]string, days fun
 		if err != nil {
 			return rows, err
 		}
-		_, dedupe := p.Done[name] // it was interrupted, or is done
+		_, dedupe := p.Done[name] // an earlier run was interrupted, or has finished
 		for _, day := range list {
 			at, err := time.Parse(dayLayout, day)
 			if err != nil {
@@ -123,7 +125,7 @@ func (m *Move) saveCheckpoint(p *moveCheckpoint, name string, done time.Time) er
 	return durable.WriteFile(filepath.Join(m.Dir, checkpointFile), text, 0o600)
 }
 
-// moveChunk moves what lies between two moments; with check, what the cluster lacks of it.
+// moveChunk moves the events between from and to. With dedupe, it skips those that the cluster already has.
 func (m *Move) moveChunk(ctx context.Context, class event.Class, from, to time.Time, dedupe bool) (rows uint64, err error) {
 	q, has := victorialogs.Query{Query: moveFilter(class) + " | delete _stream, _stream_id", Start: from, End: to}, map[uint64]bool{}
 	number := func(r victorialogs.Row) uint64 {

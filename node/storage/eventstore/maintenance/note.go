@@ -15,10 +15,10 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// dayIndex is what a backup says of one of its days.
+// dayIndex describes the backup of one day.
 type dayIndex struct {
-	Format  int              `json:"format,omitempty"` // absent: 2
-	Parts   map[string]int64 `json:"parts"`            // with the size of each one's sealed file
+	Format  int              `json:"format,omitempty"` // 2 if absent
+	Parts   map[string]int64 `json:"parts"`            // size of each part's encrypted file
 	Rows    uint64           `json:"rows"`
 	Sources []string         `json:"sources"` // see sources
 }
@@ -34,13 +34,13 @@ func readDayIndex(dir, name, day string, vault sealfile.Vault) (n dayIndex, err 
 	return n, err
 }
 
-// covers tells whether a day has only grown since an earlier note of it.
+// covers reports whether the day has only grown since the earlier index old.
 func (i dayIndex) covers(old dayIndex) bool {
 	return i.Rows >= old.Rows && !slices.ContainsFunc(old.Sources, func(s string) bool { return !slices.Contains(i.Sources, s) })
 }
 
-// sources names the storages whose events a day holds: this one, and those of backups that were restored into it. Days without a source in common have no
-// event in common.
+// sources returns the IDs of the storages whose events a day holds: this storage, and those of backups that were
+// restored into it. Days without a common source have no event in common.
 func sources(dir, day string) ([]string, error) {
 	if err := os.MkdirAll(filepath.Join(dir, sourcesDir), 0o700); err != nil {
 		return nil, err
@@ -61,7 +61,7 @@ func sources(dir, day string) ([]string, error) {
 	return append(strings.Fields(string(others)), string(self)), err
 }
 
-// addSources notes further sources of a day, and tells whether all are new to it.
+// addSources records additional sources of a day, and reports whether all of them are new to it.
 func addSources(dir, day string, more []string) (disjoint bool, err error) {
 	had, err := sources(dir, day)
 	if err != nil {

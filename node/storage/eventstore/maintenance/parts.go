@@ -16,7 +16,7 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Names in a storage.
+// File names in a storage directory.
 const (
 	partitionsDir = "data/partitions"
 	partsFile     = "parts.json"
@@ -25,7 +25,7 @@ const (
 	dayLayout     = "20060102"
 )
 
-// partDirs are the directories of a day that hold parts: the events, and which streams there are.
+// partDirs returns the subdirectories of a day that hold parts: the events, and the index of streams.
 func partDirs() []string { return []string{"datadb", "indexdb"} }
 
 // Days lists the days that a storage has, the oldest first.
@@ -48,12 +48,12 @@ func Days(dir string) ([]string, error) {
 
 func dayPath(dir, day string) string { return filepath.Join(dir, partitionsDir, day) }
 
-// listParts lists the parts of a day by their path below it: datadb/18A2….
+// listParts lists the parts of a day by their path relative to the day's directory, such as datadb/18A2….
 func listParts(day string) (list []string, err error) {
 	for _, partDir := range partDirs() {
 		text, err := os.ReadFile(filepath.Join(day, partDir, partsFile))
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // the engine was stopped while it began the day
+			continue // the engine was stopped while it was creating the day
 		}
 		var names []string
 		if err == nil {
@@ -73,7 +73,7 @@ func listParts(day string) (list []string, err error) {
 	return list, nil
 }
 
-// listFiles lists the files of a part by name.
+// listFiles returns the names of a part's files, sorted.
 func listFiles(part string) ([]string, error) {
 	entries, err := os.ReadDir(part)
 	if err != nil {
@@ -89,7 +89,7 @@ func listFiles(part string) ([]string, error) {
 	return names, nil
 }
 
-// partDigest is the SM3 over names, lengths and contents of a part's files.
+// partDigest returns the SM3 digest of the names, lengths and contents of a part's files, and their total size.
 func partDigest(part string) (sum string, size int64, err error) {
 	names, err := listFiles(part)
 	if err != nil {
@@ -114,10 +114,10 @@ func partDigest(part string) (sum string, size int64, err error) {
 	return fmt.Sprintf("%x", h.Sum(nil)), size, nil
 }
 
-// partMetadata is what the engine says of a part with events.
+// partMetadata is the content of the engine's metadata.json for a part that holds events.
 type partMetadata struct {
 	RowsCount                  uint64
-	CompressedSizeBytes        int64 // of all its other files
+	CompressedSizeBytes        int64 // total size of the part's other files
 	MinTimestamp, MaxTimestamp int64
 }
 
@@ -129,10 +129,11 @@ func readMetadata(part string) (a partMetadata, err error) {
 	return a, err
 }
 
-// holdsEvents tells a part with events from one that lists streams.
+// holdsEvents reports whether a part holds events, as opposed to the index of streams.
 func holdsEvents(part string) bool { return strings.HasPrefix(part, "datadb/") }
 
-// checkSize is what can be checked of a part with events that nobody has signed yet: that it is as long as it says.
+// checkSize verifies that a part with events has the size that its metadata gives. This is the only check possible
+// before the part is signed.
 func checkSize(part string) error {
 	a, err := readMetadata(part)
 	if err != nil {
@@ -155,7 +156,8 @@ func checkSize(part string) error {
 	return err
 }
 
-// writeParts tells the engine which parts a day has: those that list streams first, for events without their stream are not found.
+// writeParts writes the engine's lists of a day's parts. The index list is written first, because events cannot be
+// found without their stream's index entry.
 func writeParts(day string, list []string) error {
 	for _, partDir := range slices.Backward(partDirs()) {
 		names := []string{}

@@ -16,7 +16,7 @@ import (
 	"fengsui/federation/durable"
 )
 
-// maxRepairReadBytes bounds what one Repair reads of files that were written after their part was finished.
+// maxRepairReadBytes limits how much one Repair reads of files that were modified after their part was finished.
 const maxRepairReadBytes = 256 << 20
 
 var (
@@ -24,15 +24,16 @@ var (
 	resourceErrorPattern = regexp.MustCompile(`no space|quota|too many open files|permission denied|cannot allocate|read-only file system|cannot (create|write|flush|remove|sync)`)
 )
 
-// Repaired is damage that Repair has dealt with.
+// Repaired describes damage that Repair has handled.
 type Repaired struct {
 	Path  string // of the part or the list of parts
-	Aside string // where it lies now; "" if nothing was left of it
+	Aside string // its path in quarantine; "" if nothing was left of it
 	Why   string
 }
 
-// Repair puts aside what would end the engine of a storage at every start or query. It looks at sizes and times, and reads only files that were written
-// after their part. lastWords is what the engine said when it ended by itself: a part named there is damaged too. It does nothing while an engine runs.
+// Repair quarantines the parts that would crash the engine at every start or query. It checks sizes and modification
+// times, and reads only files that were modified after their part was finished. crashOutput is the engine's output from
+// its last crash; a part named there also counts as damaged. Repair does nothing while an engine is running.
 func Repair(ctx context.Context, dir, crashOutput string, signed VerifyFunc) (done []Repaired, err error) {
 	release, free := lockEngine(filepath.Join(dir, "data", "flock.lock"))
 	if !free {
@@ -72,19 +73,19 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 	if err != nil {
 		return err
 	}
-	for _, part := range slices.Backward(list) { // the index first: without it the whole day goes
+	for _, part := range slices.Backward(list) { // the index first: without it the whole day is quarantined
 		damageErr := r.check(day, part)
 		if damageErr == nil {
 			continue
 		}
 		found := Repaired{Path: filepath.Join(path, part), Why: damageErr.Error()}
 		if _, statErr := os.Stat(found.Path); errors.Is(statErr, fs.ErrNotExist) {
-			if err := os.MkdirAll(found.Path, 0o700); err != nil { // so that it goes the way of the others
+			if err := os.MkdirAll(found.Path, 0o700); err != nil { // so that a missing part is quarantined like any other
 				return err
 			}
 		}
 		if earlier := filepath.Join(r.dir, "quarantine", day); !holdsEvents(part) {
-			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405")) // there is seldom one
+			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405")) // an earlier quarantined copy rarely exists
 		}
 		if found.Aside, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part}); err != nil {
 			return err
@@ -96,7 +97,7 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 	return nil
 }
 
-// rebuildPartList writes a lost list of parts again, from the whole parts that are there.
+// rebuildPartList rewrites a lost list of parts from the intact parts on disk.
 func (r *repair) rebuildPartList(day, partDir string) error {
 	dir := filepath.Join(dayPath(r.dir, day), partDir)
 	text, err := os.ReadFile(filepath.Join(dir, partsFile))
@@ -104,7 +105,7 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 		return err
 	}
 	names := []string{}
-	entries, _ := os.ReadDir(dir) // the engine may have been stopped while it began the day
+	entries, _ := os.ReadDir(dir) // the engine may have been stopped while it was creating the day
 	for _, e := range entries {
 		if e.IsDir() && r.check(day, partDir+"/"+e.Name()) == nil {
 			names = append(names, e.Name())
@@ -120,7 +121,7 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 	return durable.WriteFile(filepath.Join(dir, partsFile), text, 0o600)
 }
 
-// check says what is wrong with a part. What the operating system refuses is no damage.
+// check returns an error if a part is damaged. File system errors other than a missing file do not count as damage.
 func (r *repair) check(day, part string) error {
 	if r.crashPart == day+"/"+part {
 		return errors.New("the engine cannot read it")
@@ -167,7 +168,7 @@ func (r *repair) inspect(day, part string) error {
 		return nil
 	}
 	r.readBudget -= size
-	if known, _ := readManifest(r.dir, day, r.signed); known[part] != "" { // without a good manifest it counts as unsigned
+	if known, _ := readManifest(r.dir, day, r.signed); known[part] != "" { // without a valid manifest the part counts as unsigned
 		return new(Findings).check(path, part, known[part])
 	}
 	for _, name := range modifiedLater {

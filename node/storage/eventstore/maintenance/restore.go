@@ -20,8 +20,8 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Restore brings back the days of a backup that the storage has not and, while no engine runs, what it lacks of the others. What is damaged in
-// the backup is named and keeps nothing else back.
+// Restore restores the days of a backup that the storage lacks. If no engine is running, it also adds missing parts to
+// existing days. Damaged items in the backup are reported, and do not prevent the rest from being restored.
 func Restore(ctx context.Context, from, dir, name string, engine Engine, vault sealfile.Vault) (out Copied, err error) {
 	entries, err := os.ReadDir(from)
 	if err != nil {
@@ -31,7 +31,7 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 		day, _, _ := strings.Cut(e.Name(), ".")
 		n, err := readDayIndex(filepath.Join(from, e.Name()), name, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
-			continue // a copy that was interrupted, or no day
+			continue // an interrupted backup, or not a day
 		}
 		if _, newer := errors.AsType[*format.NewerError](err); newer {
 			return out, err
@@ -40,7 +40,7 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 			out.Damaged = append(out.Damaged, fmt.Sprintf("%s: %v", e.Name(), err))
 			continue
 		}
-		if _, err := os.Stat(dayPath(dir, day)); err == nil && engine != nil { // it would have to be closed, and the engine drops what comes for such a day
+		if _, err := os.Stat(dayPath(dir, day)); err == nil && engine != nil { // the day would have to be detached, and the engine drops events for a detached day
 			out.Skipped = append(out.Skipped, day)
 			continue
 		}
@@ -64,8 +64,9 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 	return out, nil
 }
 
-// mergeDay makes an unpacked day the store's. Where that has the day already, such as that of a disaster, it gains all parts of a foreign storage, and
-// otherwise those from whose hours it has nothing: no event comes twice.
+// mergeDay moves an unpacked day into the store. The store may already have that day, for example the day of a
+// disaster. It then gains all parts if the sources are disjoint, and otherwise only the parts whose time range overlaps
+// none of its own, so that no event is duplicated.
 func mergeDay(stagingDir, day string, disjoint bool, out *Copied) error {
 	candidates, err := listParts(stagingDir)
 	if err != nil {
@@ -103,7 +104,7 @@ func mergeDay(stagingDir, day string, disjoint bool, out *Copied) error {
 	return os.RemoveAll(stagingDir)
 }
 
-// overlaps tells whether one of a day's parts may hold events of another part.
+// overlaps reports whether any of the day's parts in have may hold the same events as part.
 func overlaps(part, day string, have []string) bool {
 	a, err := readMetadata(part)
 	return err != nil || slices.ContainsFunc(have, func(p string) bool {
@@ -127,7 +128,7 @@ func unpackDay(from, stagingDir, name, day string, n dayIndex, vault sealfile.Va
 			intact, out.Bytes = append(intact, p), out.Bytes+size
 			continue
 		}
-		if removeErr := os.RemoveAll(filepath.Join(stagingDir, p)); removeErr != nil || errors.Is(err, syscall.ENOSPC) { // no fault of the backup
+		if removeErr := os.RemoveAll(filepath.Join(stagingDir, p)); removeErr != nil || errors.Is(err, syscall.ENOSPC) { // a local failure, not damage in the backup
 			return errors.Join(err, removeErr)
 		}
 		out.Damaged = append(out.Damaged, fmt.Sprintf("%s %s: %v", day, p, err))

@@ -18,10 +18,10 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Label says what a node signs of its store.
+// Label is the signature label of the event store's manifests.
 const Label gmcrypto.Label = "fengsui event store v1"
 
-// SignFunc signs what is said of a day; Signed checks that.
+// SignFunc signs the manifest of a day, and VerifyFunc checks such a signature.
 type (
 	SignFunc   func(text []byte) ([]byte, error)
 	VerifyFunc func(text, signature []byte) error
@@ -29,7 +29,7 @@ type (
 
 var errManifest = errors.New("its manifest is not as the node signed it")
 
-// readManifest is what was said of the parts of a day: their digests.
+// readManifest verifies the manifest of a day, and returns the digests of its parts by name.
 func readManifest(dir, day string, signed VerifyFunc) (map[string]string, error) {
 	b, err := os.ReadFile(filepath.Join(dir, "manifests", day))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -52,7 +52,8 @@ func readManifest(dir, day string, signed VerifyFunc) (map[string]string, error)
 	return out, nil
 }
 
-// Attest signs the parts of every day that is over. What a manifest says already stays as it is: a part that was damaged since is not signed anew.
+// Attest signs the parts of every finished day. Digests that are already in a manifest are kept, so that a part that
+// has been damaged since is not signed again.
 func Attest(ctx context.Context, dir string, now time.Time, sign SignFunc, signed VerifyFunc) error {
 	days, err := Days(dir)
 	var errs []error
@@ -70,7 +71,7 @@ func Attest(ctx context.Context, dir string, now time.Time, sign SignFunc, signe
 	return errors.Join(append(errs, err)...)
 }
 
-// isStillWritten tells that a day is still written to.
+// isStillWritten reports whether the engine may still be writing to a day.
 func isStillWritten(day string, now time.Time) bool {
 	return day >= now.UTC().Add(-time.Hour).Format(dayLayout)
 }
@@ -90,11 +91,11 @@ func attestDay(dir, day string, sign SignFunc, signed VerifyFunc) error {
 			continue
 		}
 		if holdsEvents(p) && checkSize(filepath.Join(dayPath(dir, day), p)) != nil {
-			delete(digests, p) // signed, it would pass for whole
+			delete(digests, p) // a signature would make the damaged part look intact
 			continue
 		}
 		if digests[p], _, err = partDigest(filepath.Join(dayPath(dir, day), p)); errors.Is(err, fs.ErrNotExist) {
-			return nil // merged meanwhile: the next round sees what came of it
+			return nil // merged in the meantime; the next run signs the resulting part
 		} else if err != nil {
 			return err
 		}
@@ -116,27 +117,27 @@ func attestDay(dir, day string, sign SignFunc, signed VerifyFunc) error {
 	return durable.WriteFile(filepath.Join(dir, "manifests", day), fmt.Appendf(text, "signature %s\n", base64.StdEncoding.EncodeToString(signature)), 0o600)
 }
 
-// Damage is a part that is not as it was written.
+// Damage describes a part that has changed since it was written.
 type Damage struct {
 	Day  string    `json:"day"`
 	Part string    `json:"part"`
-	Rows uint64    `json:"events"` // it held; 0: that cannot be read
+	Rows uint64    `json:"events"` // events that it held; 0 if unknown
 	From time.Time `json:"from,omitzero"`
 	To   time.Time `json:"to,omitzero"`
 	Why  string    `json:"why"`
 }
 
-// Findings are what Verify finds in one storage.
+// Findings is the result of Verify for one storage.
 type Findings struct {
 	Days     int      `json:"days"`
-	Parts    int      `json:"parts"`    // that are as the node signed them
-	Unsigned int      `json:"unsigned"` // too young for that, or merged since: only their size is checked
+	Parts    int      `json:"parts"`    // parts that match their signed digest
+	Unsigned int      `json:"unsigned"` // parts not yet signed, or merged since; only their size is checked
 	Bytes    int64    `json:"bytes"`
 	Damaged  []Damage `json:"damaged,omitempty"`
-	Changed  []string `json:"changed,omitempty"` // days whose manifest is not the node's
+	Changed  []string `json:"changed,omitempty"` // days whose manifest fails the signature check
 }
 
-// Verify compares every part with what the node has signed. It changes nothing, and the engine may be at work.
+// Verify compares every part with the node's signed manifests. It changes nothing, and may run while the engine does.
 func Verify(ctx context.Context, dir string, signed VerifyFunc) (out Findings, err error) {
 	days, err := Days(dir)
 	if err != nil {
@@ -162,7 +163,7 @@ func Verify(ctx context.Context, dir string, signed VerifyFunc) (out Findings, e
 			}
 			path := filepath.Join(dayPath(dir, day), p)
 			if err := out.check(path, p, known[p]); err != nil {
-				if still, _ := listParts(dayPath(dir, day)); slices.Contains(still, p) { // else it was merged meanwhile
+				if still, _ := listParts(dayPath(dir, day)); slices.Contains(still, p) { // otherwise it was merged in the meantime
 					out.Damaged = append(out.Damaged, newDamage(day, p, path, err))
 				}
 			}
@@ -171,7 +172,7 @@ func Verify(ctx context.Context, dir string, signed VerifyFunc) (out Findings, e
 	return out, nil
 }
 
-// check counts a part that is as it should be; signed is its digest, "" when it has none yet.
+// check verifies a part, and counts it if it is intact. signedDigest is "" if the part has not been signed yet.
 func (f *Findings) check(path, part, signedDigest string) error {
 	if signedDigest == "" {
 		if holdsEvents(part) {
@@ -201,23 +202,25 @@ func newDamage(day, part, path string, cause error) Damage {
 	return d
 }
 
-// Engine is the engine of a storage, or nobody where none runs: then days are opened and closed by nobody.
+// Engine controls the running engine of a storage. Callers pass nil if none is running; days are then neither attached
+// nor detached.
 type Engine interface {
 	Detach(ctx context.Context, day string) error
 	Attach(ctx context.Context, day string) error
-	// Snapshot freezes a day and returns where that lies; Forget removes it.
+	// Snapshot creates a snapshot of a day and returns its directory. Forget removes the snapshot.
 	Snapshot(ctx context.Context, day string) (string, error)
 	Forget(ctx context.Context, snapshot string) error
 }
 
-// Quarantine takes a damaged part out of its day, which goes on without it. Without its list of streams nothing of a day is found: then the whole day goes.
+// Quarantine moves a damaged part out of its day, which stays usable without it. If the part belongs to the index of
+// streams, without which no event can be found, the whole day is moved.
 func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (movedTo string, err error) {
 	day, quarantineDir := dayPath(dir, d.Day), filepath.Join(dir, "quarantine")
 	if err := durable.EnsureDir(quarantineDir, 0o700); err != nil {
 		return "", err
 	}
 	if engine != nil {
-		if isStillWritten(d.Day, time.Now()) { // the engine drops what comes for a day that is closed
+		if isStillWritten(d.Day, time.Now()) { // the engine drops events that arrive for a detached day
 			return "", fmt.Errorf("put %s of %s aside: events of that day still come in: stop the node first", d.Part, d.Day)
 		}
 		if err := engine.Detach(ctx, d.Day); err != nil {
@@ -231,7 +234,7 @@ func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (moved
 	}
 	list, err := listParts(day)
 	if err == nil {
-		// Before the part goes: the engine does not start with one that is missing.
+		// Update the list before moving the part, because the engine does not start if a listed part is missing.
 		err = writeParts(day, slices.DeleteFunc(list, func(p string) bool { return p == d.Part }))
 	}
 	if err == nil {
