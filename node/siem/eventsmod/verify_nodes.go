@@ -36,8 +36,8 @@ func (m *Module) storageChecks() []StorageCheck {
 	}
 	for _, state := range m.refill.States() {
 		one := StorageCheck{Class: state.Class, Pending: state.Pending, Lost: state.Record.Lost()}
-		if state.Fault != nil {
-			one.Error = state.Fault.Error()
+		if state.Err != nil {
+			one.Error = state.Err.Error()
 		}
 		list = append(list, one)
 	}

@@ -73,48 +73,48 @@ func (r *round) resendFromJournal(ctx context.Context, target *replica, span vic
 	return s.sent, err
 }
 
-func (s *resender) add(e *event.Event, storedAt time.Time) {
-	if s.batch.Len() == 0 {
-		s.span = victorialogs.Span{Class: s.class, Node: s.Node, First: e.Sequence, Start: storedAt}
+func (r *resender) add(e *event.Event, storedAt time.Time) {
+	if r.batch.Len() == 0 {
+		r.span = victorialogs.Span{Class: r.class, Node: r.Node, First: e.Sequence, Start: storedAt}
 	}
-	s.span.Next = e.Sequence + 1
-	s.include(storedAt)
+	r.span.Next = e.Sequence + 1
+	r.include(storedAt)
 	if e.Time > 0 { // an event that was stored while the clock was wrong may lie at its own time
-		s.include(time.Unix(0, e.Time))
+		r.include(time.Unix(0, e.Time))
 	}
-	s.batch.Add(e)
+	r.batch.Add(e)
 }
 
 // include widens the time range in which the batch is looked up.
-func (s *resender) include(at time.Time) {
-	if at.Before(s.span.Start) {
-		s.span.Start = at
+func (r *resender) include(at time.Time) {
+	if at.Before(r.span.Start) {
+		r.span.Start = at
 	}
-	if !at.Before(s.span.End) {
-		s.span.End = at.Add(time.Nanosecond)
+	if !at.Before(r.span.End) {
+		r.span.End = at.Add(time.Nanosecond)
 	}
 }
 
-func (s *resender) send(ctx context.Context) error {
-	if s.batch.Len() == 0 {
+func (r *resender) send(ctx context.Context) error {
+	if r.batch.Len() == 0 {
 		return nil
 	}
-	held, err := s.target.store.Sequences(ctx, s.span)
+	held, err := r.target.store.Sequences(ctx, r.span)
 	if err != nil {
 		return err
 	}
-	s.missing.Reset()
+	r.missing.Reset()
 	var e event.Event
-	for i := range s.batch.Len() {
-		s.batch.Event(i, &e)
+	for i := range r.batch.Len() {
+		r.batch.Event(i, &e)
 		if !held[e.Sequence] {
-			s.missing.Add(&e)
+			r.missing.Add(&e)
 		}
 	}
-	s.batch.Reset()
-	if s.missing.Len() == 0 {
+	r.batch.Reset()
+	if r.missing.Len() == 0 {
 		return nil
 	}
-	s.sent += uint64(s.missing.Len())
-	return s.Pump.Offer(ctx, s.target.store, s.class, &s.missing)
+	r.sent += uint64(r.missing.Len())
+	return r.Pump.Offer(ctx, r.target.store, r.class, &r.missing)
 }

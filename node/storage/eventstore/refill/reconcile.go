@@ -41,8 +41,8 @@ func (e expectation) lacks(found hourCounts, total uint64, hour string) bool {
 	return total < e.total || found[hour] < e.hours[hour].Acknowledged
 }
 
-// isKept reports whether an hour is young enough to be missed.
-func (r *round) isKept(hour string) bool {
+// isRetained reports whether an hour is young enough to be missed.
+func (r *round) isRetained(hour string) bool {
 	for _, one := range r.all {
 		if hour < one.pool.ExpiredBefore() {
 			return false
@@ -98,7 +98,7 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 	}
 	// A copy that was refilled first may lack what the other has got since.
 	for pass := 1; ; pass++ {
-		copied, err := r.levelCopies(ctx, span, found)
+		copied, err := r.equalizeCopies(ctx, span, found)
 		if err != nil {
 			return nil, err
 		}
@@ -115,7 +115,7 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 // refill gives a target what it lacks of the acknowledged events: from the other copy, and then from the journal.
 func (r *round) refill(ctx context.Context, target *replica, span victorialogs.Span, want expectation, found map[*replica]hourCounts) error {
 	total := found[target].sum()
-	isShort := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isKept(hour) }
+	isShort := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isRetained(hour) }
 	if _, err := r.copyHours(ctx, target, span, found, func(_ *replica, hour string) bool { return isShort(hour) }); err != nil {
 		return err
 	}
@@ -132,14 +132,14 @@ func (r *round) refill(ctx context.Context, target *replica, span victorialogs.S
 	return err
 }
 
-// levelCopies fills each hour of a suspect target in which the other copy has more.
-func (r *round) levelCopies(ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts) (copied uint64, err error) {
+// equalizeCopies fills each hour of a suspect target in which the other copy has more.
+func (r *round) equalizeCopies(ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts) (copied uint64, err error) {
 	for _, target := range r.targets {
 		if target.suspicion == "" {
 			continue
 		}
 		n, err := r.copyHours(ctx, target, span, found, func(source *replica, hour string) bool {
-			return found[target][hour] < found[source][hour] && r.isKept(hour)
+			return found[target][hour] < found[source][hour] && r.isRetained(hour)
 		})
 		if err != nil {
 			return 0, err
@@ -181,7 +181,7 @@ func (r *round) suspectShortCopies(want expectation, found map[*replica]hourCoun
 	for _, target := range r.targets {
 		short := found[target].sum() < want.total
 		for hour, n := range known {
-			short = short || found[target][hour] < n && r.isKept(hour)
+			short = short || found[target][hour] < n && r.isRetained(hour)
 		}
 		if !short || target.suspicion != "" {
 			continue
@@ -246,7 +246,7 @@ func (r *round) compareOnly(ctx context.Context, span victorialogs.Span) error {
 	for _, target := range r.targets {
 		source := r.all[1-target.index]
 		for hour, n := range found[source] {
-			if target.suspicion == "" || found[target][hour] >= n || !r.isKept(hour) {
+			if target.suspicion == "" || found[target][hour] >= n || !r.isRetained(hour) {
 				continue
 			}
 			err := source.store.FindMissing(ctx, target.store, span.InHour(hour), func(victorialogs.Span, map[uint64]bool) error {

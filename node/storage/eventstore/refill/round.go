@@ -65,8 +65,8 @@ func (c *checker) newRound() *round {
 	return r
 }
 
-// situation changes when a round that failed is worth another try.
-func (r *round) situation() string {
+// stateKey changes when a round that failed is worth another try.
+func (r *round) stateKey() string {
 	text := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
 	for _, one := range r.targets {
 		text += one.suspicion + r.Store.Router(r.class).ReportedBy(one.index)
@@ -121,10 +121,10 @@ func (r *round) run(ctx context.Context) error {
 
 // awaitSettled returns a mark before which the pump sends nothing more to any target. The mark covers all that a suspect copy has taken, and may have lost.
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
-	var taken uint64
+	var delivered uint64
 	for _, target := range r.targets {
 		if target.suspicion != "" {
-			taken = max(taken, r.Pump.Progress(target.index, r.class).Delivered)
+			delivered = max(delivered, r.Pump.Progress(target.index, r.class).Delivered)
 		}
 	}
 	last := r.state.Record.Mark
@@ -137,7 +137,7 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 		if newJournal {
 			return counts.Mark{Next: at.Next, Stored: at.Kept, At: r.Clock.Now()}, nil
 		}
-		if at.Before[r.class] >= taken && at.Kept >= last.Stored {
+		if at.Before[r.class] >= delivered && at.Kept >= last.Stored {
 			return counts.Mark{Next: max(at.Next, last.Next), Stored: at.Kept, At: r.Clock.Now()}, nil
 		}
 		if !task.Sleep(ctx, pollInterval) {
@@ -160,8 +160,8 @@ func (r *round) oldestSettled() wal.Position {
 type counter func(first, next uint64) (map[string]uint64, error)
 
 // Count implements counts.Counter.
-func (f counter) Count(_ context.Context, _ string, first, next uint64) (map[string]uint64, error) {
-	return f(first, next)
+func (c counter) Count(_ context.Context, _ string, first, next uint64) (map[string]uint64, error) {
+	return c(first, next)
 }
 
 // countOwnEvents returns the record as it is after the refill.

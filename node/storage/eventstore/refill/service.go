@@ -54,7 +54,7 @@ type State struct {
 	Dir     string // of the record
 	Record  counts.Record
 	Pending bool  // a check that was asked for has not ended
-	Fault   error // why the last check was not complete
+	Err     error // why the last check was not complete
 }
 
 // checker looks after one class.
@@ -128,16 +128,16 @@ func (s *Service) States() []State {
 func (c *checker) run(ctx context.Context) {
 	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay}
 	var retryAt time.Time
-	var lastSituation string
+	var lastKey string
 	for task.Sleep(ctx, pollInterval) {
 		c.mu.Lock()
-		requested, failed := c.requested, c.state.Fault != nil
+		requested, failed := c.requested, c.state.Err != nil
 		c.requested = false
 		c.mu.Unlock()
 
 		r := c.newRound()
-		if situation := r.situation(); situation != lastSituation {
-			lastSituation, retryAt = situation, time.Time{}
+		if key := r.stateKey(); key != lastKey {
+			lastKey, retryAt = key, time.Time{}
 			retry.Reset()
 		}
 		r.full = requested || c.isRecountDue()
@@ -158,7 +158,7 @@ func (c *checker) run(ctx context.Context) {
 			c.Logger.Debug("the check of the storage nodes is not complete", "class", c.state.Class, "error", err)
 		}
 		c.mu.Lock()
-		c.state.Fault, c.state.Pending = err, c.requested
+		c.state.Err, c.state.Pending = err, c.requested
 		c.mu.Unlock()
 	}
 }
