@@ -21,12 +21,13 @@ type resender struct {
 	*round
 	target  *replica
 	batch   event.Batch
-	span    victorialogs.Span // the smallest that holds the batch
+	span    victorialogs.Span // the smallest span that covers the batch
 	missing event.Batch
 	sent    uint64
 }
 
-// resendFromJournal gives a target the events of a span that it lacks in the wanted hours, as far as the journal has them.
+// resendFromJournal sends target the events of span that it lacks in the wanted hours, as far as the journal still has
+// them.
 func (r *round) resendFromJournal(ctx context.Context, target *replica, span victorialogs.Span, wanted func(hour string) bool) (sent uint64, err error) {
 	reader, err := r.Journal.Reader(wal.ReaderConfig{Class: &r.class})
 	if err != nil {
@@ -34,7 +35,7 @@ func (r *round) resendFromJournal(ctx context.Context, target *replica, span vic
 	}
 	defer func() { err = errors.Join(err, reader.Close()) }()
 	noWait, cancel := context.WithCancel(ctx)
-	cancel() // with an ended context the reader returns what is there, and does not wait for more
+	cancel() // with a canceled context the reader returns the available events without waiting for more
 
 	s := &resender{round: r, target: target}
 	isWanted := map[int64]bool{} // by hour since 1970
@@ -79,7 +80,7 @@ func (r *resender) add(e *event.Event, storedAt time.Time) {
 	}
 	r.span.Next = e.Sequence + 1
 	r.include(storedAt)
-	if e.Time > 0 { // an event that was stored while the clock was wrong may lie at its own time
+	if e.Time > 0 { // an event stored while the clock was wrong may be stored under its own timestamp
 		r.include(time.Unix(0, e.Time))
 	}
 	r.batch.Add(e)

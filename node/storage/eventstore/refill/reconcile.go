@@ -16,7 +16,8 @@ import (
 const (
 	// maxCopyPasses allows for two copies that each have events which the other lacks, and for a last pass that finds nothing to do.
 	maxCopyPasses = 3
-	// deliveryGrace is how long another node gets to deliver to one copy what it has delivered to the other.
+	// deliveryGrace is the time that another node has to deliver to one copy the events that it has delivered to the
+	// other.
 	deliveryGrace = 3 * time.Second
 )
 
@@ -30,7 +31,8 @@ func (h hourCounts) sum() (total uint64) {
 	return total
 }
 
-// expectation is what a span should hold: a total if it was never counted, and otherwise a number for each hour.
+// expectation is the expected number of events in a span: a total if the span was never counted, and otherwise a number
+// for each hour.
 type expectation struct {
 	total uint64
 	hours map[string]counts.Day
@@ -41,7 +43,7 @@ func (e expectation) lacks(found hourCounts, total uint64, hour string) bool {
 	return total < e.total || found[hour] < e.hours[hour].Acknowledged
 }
 
-// isRetained reports whether an hour is young enough to be missed.
+// isRetained reports whether an hour is still within the retention period, so that its events should exist.
 func (r *round) isRetained(hour string) bool {
 	for _, one := range r.all {
 		if hour < one.pool.ExpiredBefore() {
@@ -82,7 +84,7 @@ func highestCounts(found map[*replica]hourCounts) hourCounts {
 	return highest
 }
 
-// reconcile refills a span in the suspect targets, and returns what the best copy then holds.
+// reconcile refills a span in the suspect targets, and returns the highest resulting count of each hour.
 func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expectation) (hourCounts, error) {
 	found, err := r.countSources(ctx, span)
 	if err != nil {
@@ -96,7 +98,7 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 			return nil, err
 		}
 	}
-	// A copy that was refilled first may lack what the other has got since.
+	// A copy that was refilled first may lack events that the other has received since.
 	for pass := 1; ; pass++ {
 		copied, err := r.equalizeCopies(ctx, span, found)
 		if err != nil {
@@ -112,7 +114,7 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 	return highestCounts(found), r.suspectShortCopies(want, found)
 }
 
-// refill gives a target what it lacks of the acknowledged events: from the other copy, and then from the journal.
+// refill sends target the acknowledged events that it lacks, first from the other copy and then from the journal.
 func (r *round) refill(ctx context.Context, target *replica, span victorialogs.Span, want expectation, found map[*replica]hourCounts) error {
 	total := found[target].sum()
 	isShort := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isRetained(hour) }
@@ -132,7 +134,7 @@ func (r *round) refill(ctx context.Context, target *replica, span victorialogs.S
 	return err
 }
 
-// equalizeCopies fills each hour of a suspect target in which the other copy has more.
+// equalizeCopies fills each hour of a suspect target in which the other copy has more events.
 func (r *round) equalizeCopies(ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts) (copied uint64, err error) {
 	for _, target := range r.targets {
 		if target.suspicion == "" {
@@ -149,7 +151,7 @@ func (r *round) equalizeCopies(ctx context.Context, span victorialogs.Span, foun
 	return copied, nil
 }
 
-// copyHours copies what a target lacks in the wanted hours, the newest first, and updates its counts.
+// copyHours copies the events that target lacks in the wanted hours, newest first, and updates its counts.
 func (r *round) copyHours(ctx context.Context, target *replica, span victorialogs.Span, found map[*replica]hourCounts, wanted func(*replica, string) bool) (copied uint64, err error) {
 	for _, source := range r.sources {
 		for _, hour := range slices.Backward(slices.Sorted(maps.Keys(found[source]))) {
@@ -194,7 +196,7 @@ func (r *round) suspectShortCopies(want expectation, found map[*replica]hourCoun
 	return result
 }
 
-// otherNodes is how far the events of the site's other nodes reached at some moment.
+// otherNodes is a snapshot of the next sequence number of each of the site's other nodes.
 type otherNodes struct {
 	next map[string]uint64 // by site/node
 	seen time.Time

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// settleTimeout is how long a round waits for the pump to settle the events that a suspect copy has taken.
+// settleTimeout is how long a round waits for the pump to settle the events that a suspect copy has accepted.
 const settleTimeout = 2 * time.Minute
 
 var (
@@ -25,12 +25,12 @@ var (
 	errUnsettled = errors.New("the storage nodes are catching up with the journal")
 )
 
-// replica is one copy as a round sees it.
+// replica is a round's view of one copy of the store.
 type replica struct {
 	index     int
 	store     *victorialogs.Store
 	pool      *cluster.Pool
-	suspicion string // at the start of the round
+	suspicion string // the pool's suspicion at the start of the round; "" if trusted
 }
 
 // round is one check of one class.
@@ -39,9 +39,9 @@ type round struct {
 	full bool // all events are counted, not only new ones
 
 	all     []*replica
-	sources []*replica // all their storage nodes are up
+	sources []*replica // copies whose storage nodes are all up
 	targets []*replica // sources that are not behind the journal
-	// excluded says why a copy is no target.
+	// excluded is the reason why a copy is not a target.
 	excluded error
 }
 
@@ -65,7 +65,7 @@ func (c *checker) newRound() *round {
 	return r
 }
 
-// stateKey changes when a round that failed is worth another try.
+// stateKey summarizes the copies and members. When it changes, a failed round is worth retrying.
 func (r *round) stateKey() string {
 	text := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
 	for _, one := range r.targets {
@@ -119,7 +119,8 @@ func (r *round) run(ctx context.Context) error {
 	return r.excluded
 }
 
-// awaitSettled returns a mark before which the pump sends nothing more to any target. The mark covers all that a suspect copy has taken, and may have lost.
+// awaitSettled returns a mark before which the pump sends nothing more to any target. The mark covers all events that a
+// suspect copy has accepted, and may have lost.
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	var delivered uint64
 	for _, target := range r.targets {
@@ -212,7 +213,7 @@ func (r *round) commit(record counts.Record) error {
 	return record.Save(r.state.Dir)
 }
 
-// clearSuspects lets the refilled copies answer as complete again.
+// clearSuspects marks the refilled copies as trusted, so that their search results count as complete again.
 func (r *round) clearSuspects(ctx context.Context) error {
 	if len(r.sources) < len(r.all) { // the other copy may have events that this node has never counted
 		return r.excluded

@@ -21,14 +21,15 @@ const (
 	pollInterval    = 250 * time.Millisecond
 	countInterval   = time.Hour      // for new events
 	recountInterval = 24 * time.Hour // for all events
-	// minCountInterval limits the counts that a journal which turns over quickly asks for.
+	// minCountInterval limits how often events are counted when the journal turns over quickly.
 	minCountInterval = 10 * time.Second
-	// reportedInterval is how often the events of former nodes are compared while another node says that a copy is lacking.
+	// reportedInterval is how often the events of former nodes are compared while another node reports a copy as
+	// incomplete.
 	reportedInterval = 5 * time.Minute
 	maxRetryDelay    = 5 * time.Minute
 )
 
-// Config is what a Service needs.
+// Config holds the dependencies of a Service.
 type Config struct {
 	Node    string // site/node
 	Dir     string // the node's store directory
@@ -51,13 +52,13 @@ type Service struct{ classes []*checker }
 // State is the result of the checks of one class.
 type State struct {
 	Class   string
-	Dir     string // of the record
+	Dir     string // directory of the record
 	Record  counts.Record
-	Pending bool  // a check that was asked for has not ended
+	Pending bool  // a requested check has not finished
 	Err     error // why the last check was not complete
 }
 
-// checker looks after one class.
+// checker checks and refills one class.
 type checker struct {
 	Config
 	class event.Class
@@ -105,7 +106,7 @@ func (s *Service) Run(ctx context.Context) {
 	all.Wait()
 }
 
-// Request asks for a check of all events. States tells when it has ended.
+// Request schedules a check of all events. State.Pending is true until it has finished.
 func (s *Service) Request() {
 	for _, c := range s.classes {
 		c.mu.Lock()
