@@ -99,9 +99,9 @@ func (m *Module) attestStore(ctx context.Context) error {
 
 func (m *Module) EventsStatus() api.EventsStatus {
 	j := m.Journal.Stats()
-	out := api.EventsStatus{Taken: j.Taken.Sum(), Bytes: j.Held, BytesMax: j.BytesMax, Shed: j.Shed, Classes: []api.EventAccount{}}
-	if j.Fault != nil {
-		out.Error = j.Fault.Error()
+	out := api.EventsStatus{Taken: j.Taken.Sum(), Bytes: j.PinnedBytes, BytesMax: j.BytesMax, Shed: j.Shed, Classes: []api.EventAccount{}}
+	if j.Err != nil {
+		out.Error = j.Err.Error()
 	}
 	if m.Store == nil {
 		return out
@@ -109,7 +109,7 @@ func (m *Module) EventsStatus() api.EventsStatus {
 	out.Copies = m.copyStatus()
 	states := m.Store.States()
 	for class, a := range m.Pump.Accounts() {
-		row := api.EventAccount{Class: a.Class, Taken: a.Taken, Stored: a.Kept, Waiting: a.Waiting, Refused: a.Refused, Missed: a.Missed, Balanced: a.Balanced()}
+		row := api.EventAccount{Class: a.Class, Taken: a.Taken, Stored: a.Delivered, Waiting: a.Waiting, Refused: a.Refused, Missed: a.Missed, Balanced: a.Balanced()}
 		row.Lost, row.Loss = m.lostEvents(event.Class(class))
 		row.Lost = min(row.Lost, row.Stored) // the store may have had events that did not come through this journal
 		row.Stored -= row.Lost
@@ -126,7 +126,7 @@ func (m *Module) EventsStatus() api.EventsStatus {
 
 // registerEventMetrics registers the metrics that account for events.
 func (m *Module) registerEventMetrics() {
-	m.Gauge("fengsui_event_journal_bytes", "Size of what waits for the store in the event journal.", func() uint64 { return uint64(m.Journal.Stats().Held) })
+	m.Gauge("fengsui_event_journal_bytes", "Size of what waits for the store in the event journal.", func() uint64 { return uint64(m.Journal.Stats().PinnedBytes) })
 	m.AddFamily(telemetry.Family{
 		Name: "fengsui_events_shed_total", Help: "Events given up because the journal had no room for them.", Kind: telemetry.Counter, Labels: []string{"kind"},
 		Read: func(emit func(float64, ...string)) {

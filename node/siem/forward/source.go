@@ -15,7 +15,7 @@ import (
 // FromJournal returns a Source of the events of a class that this node receives. It resumes at its saved position, or
 // else starts with the next new event.
 func FromJournal(j *wal.Journal, name string, class event.Class) (Source, error) {
-	r, err := j.Reader(wal.ReaderConfig{Name: fmt.Sprintf("share-%s-%d", name, class), Class: &class, Fresh: true})
+	r, err := j.Reader(wal.ReaderConfig{Name: fmt.Sprintf("share-%s-%d", name, class), Class: &class, StartAtEnd: true})
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +37,7 @@ func (s *journalSource) Settle(delivered, refused uint64) error {
 }
 
 func (s *journalSource) Missed() uint64 {
-	_, b := s.from.Account()
+	_, b := s.from.Reconcile()
 	return b.Missed
 }
 

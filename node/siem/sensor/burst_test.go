@@ -145,7 +145,7 @@ func burstStore(t *testing.T) (*wal.Journal, *eventstore.Pump, func() uint64) {
 	}
 	return keep, pump, func() (n uint64) {
 		for _, a := range pump.Accounts() {
-			n += a.Kept
+			n += a.Delivered
 		}
 		return n
 	}

@@ -85,11 +85,11 @@ func (f *feeder) mustSkip() bool {
 	if other.Before[f.class] <= delivered {
 		return false
 	}
-	if f.reader.Reached() == 0 || f.reader.Overrun() {
+	if f.reader.InFlightLimit() == 0 || f.reader.Overrun() {
 		return true
 	}
 	journal := f.Journal.Stats()
-	return journal.Fault != nil || 2*journal.Held > journal.BytesMax
+	return journal.Err != nil || 2*journal.PinnedBytes > journal.BytesMax
 }
 
 // skip jumps to the position that the other copy has settled, and adopts its counts.
@@ -99,7 +99,7 @@ func (f *feeder) skip() error {
 	}
 	at := f.peer.reader.SettledAt()
 	f.unsettled = nil
-	f.markUncertain(f.reader.Reached())
+	f.markUncertain(f.reader.InFlightLimit())
 	f.delivered.Store(at.Before[f.class])
 	f.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", f.name, "copy", f.copyIndex+1)
 	return f.reader.SkipTo(at)

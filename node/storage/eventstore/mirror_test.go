@@ -105,7 +105,7 @@ func TestCopyThatWasDownCatchesUpFromTheJournal(t *testing.T) {
 		first.setDown(true)
 		c.addLogs(5)
 		account := c.Accounts()[event.ClassLog]
-		if account.Kept != 15 || account.Err != nil || !account.Balanced() {
+		if account.Delivered != 15 || account.Err != nil || !account.Balanced() {
 			t.Errorf("with one copy down: %+v", account)
 		}
 		if !c.Progress(0, event.ClassLog).Behind || c.Progress(1, event.ClassLog).Behind {
@@ -151,7 +151,7 @@ func TestNewCopyBeginsWhereTheOtherHasSettled(t *testing.T) {
 			if first.countLogs() != 13 || mirror.countLogs() != 3 || c.skips.Load() != 1 {
 				t.Errorf("the copies have %d and %d logs after %d skips", first.countLogs(), mirror.countLogs(), c.skips.Load())
 			}
-			if at := c.Progress(1, event.ClassLog).Settled; at.Kept != 13 || at.Missed != 0 {
+			if at := c.Progress(1, event.ClassLog).Settled; at.Delivered != 13 || at.Missed != 0 {
 				t.Errorf("the counts of the new copy: %+v", at)
 			}
 		})

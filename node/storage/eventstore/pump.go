@@ -104,11 +104,11 @@ func New(cfg Config) (*Pump, error) {
 }
 
 func (p *Pump) addFeeder(engine Engine, c event.Class, reader string) (*feeder, error) {
-	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: reader, Class: &c, Holds: true})
+	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: reader, Class: &c, Pins: true})
 	if err != nil {
 		return nil, err
 	}
-	l := &feeder{Config: p.cfg, class: c, name: classNames()[c], reader: r, uncertainBefore: r.Reached()}
+	l := &feeder{Config: p.cfg, class: c, name: classNames()[c], reader: r, uncertainBefore: r.InFlightLimit()}
 	l.Engine = engine
 	if p.cfg.Shared {
 		l.uncertainBefore = max(l.uncertainBefore, p.cfg.Journal.Next())
@@ -231,7 +231,7 @@ func (f *feeder) restart(generation uint64) {
 		f.Logger.Warn("the store's engine has ended: it is asked what it still has, and gets the rest again", "class", f.name)
 	}
 	f.generation, f.unsettled = generation, nil
-	f.markUncertain(f.reader.Reached())
+	f.markUncertain(f.reader.InFlightLimit())
 	f.reader.Rewind()
 }
 
@@ -285,7 +285,7 @@ func (f *feeder) deliver(ctx context.Context, b *event.Batch) (stored, refused u
 		if f.Engine.Generation(f.class) != f.generation {
 			return 0, 0, errEngineExited
 		}
-		if err = f.reader.Reach(last + 1); err == nil {
+		if err = f.reader.MarkInFlight(last + 1); err == nil {
 			refused, err = f.insertMissing(ctx, b)
 		}
 		if err == nil {

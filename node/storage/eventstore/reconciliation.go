@@ -14,14 +14,14 @@ type Account struct {
 }
 
 // Balanced reports whether every event is accounted for.
-func (a Account) Balanced() bool { return a.Taken == a.Kept+a.Waiting+a.Refused+a.Missed }
+func (a Account) Balanced() bool { return a.Taken == a.Delivered+a.Waiting+a.Refused+a.Missed }
 
 // Accounts returns the reconciliation of all classes. An event counts as kept once one copy has it.
 func (p *Pump) Accounts() []Account {
 	list := make([]Account, 0, len(p.primary))
 	for _, l := range p.primary {
 		a := Account{Class: l.name}
-		a.Taken, a.Reconciliation = l.mostAdvanced().reader.Account()
+		a.Taken, a.Reconciliation = l.mostAdvanced().reader.Reconcile()
 		a.Err = l.stallError()
 		list = append(list, a)
 	}
@@ -39,5 +39,5 @@ func (p *Pump) Stuck(c event.Class) uint64 {
 // Settled returns a sequence number, and how many events of the class before it the store has acknowledged.
 func (p *Pump) Settled(c event.Class) (next, kept uint64) {
 	at := p.primary[c].mostAdvanced().reader.SettledAt()
-	return at.Next, at.Kept
+	return at.Next, at.Delivered
 }

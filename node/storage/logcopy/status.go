@@ -27,7 +27,7 @@ func (s *Service) Status() Status {
 	defer s.mu.Unlock()
 	st := Status{Active: len(s.peers) > 0 || s.bytes > 0, Backlog: s.backlog, Restoring: len(s.restoring), Bytes: s.bytes, Single: s.single}
 	if s.reader != nil && len(s.peers) > 0 {
-		_, account := s.reader.Account()
+		_, account := s.reader.Reconcile()
 		st.Waiting, st.Uncopied = taken-min(taken, s.copied), account.Missed
 	}
 	switch {

@@ -78,7 +78,7 @@ func (w *writer) open() (err error) {
 	if w.from, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true}); err != nil {
 		return err
 	}
-	taken, account := w.from.Account()
+	taken, account := w.from.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.reader == nil { // the files of an earlier run are left to repair

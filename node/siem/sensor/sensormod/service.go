@@ -220,7 +220,7 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 		case <-tick.C:
 		}
 		st := m.events.Journal.Stats()
-		full = st.Held > st.BytesMax/2 || full && st.Held > st.BytesMax/4
+		full = st.PinnedBytes > st.BytesMax/2 || full && st.PinnedBytes > st.BytesMax/4
 		if err := m.events.Store.StepBack(m.Service.IsReading() && !full); err != nil && !logged {
 			logged = true
 			m.Log.Info("packets and the event store share the processors alike", "reason", err)

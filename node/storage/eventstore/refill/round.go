@@ -136,10 +136,10 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	for {
 		at := r.oldestSettled()
 		if newJournal {
-			return counts.Mark{Next: at.Next, Stored: at.Kept, At: r.Clock.Now()}, nil
+			return counts.Mark{Next: at.Next, Stored: at.Delivered, At: r.Clock.Now()}, nil
 		}
-		if at.Before[r.class] >= delivered && at.Kept >= last.Stored {
-			return counts.Mark{Next: max(at.Next, last.Next), Stored: at.Kept, At: r.Clock.Now()}, nil
+		if at.Before[r.class] >= delivered && at.Delivered >= last.Stored {
+			return counts.Mark{Next: max(at.Next, last.Next), Stored: at.Delivered, At: r.Clock.Now()}, nil
 		}
 		if !task.Sleep(ctx, pollInterval) {
 			return counts.Mark{}, context.Cause(ctx)

@@ -168,7 +168,7 @@ func (c *checker) isCountDue() bool {
 	mark := c.state.Record.Mark
 	age := c.Clock.Now().Sub(mark.At).Abs() // a clock that was set back must not suspend the checks
 	// Events are counted while the journal has them, so that a later loss is known with its hours.
-	return age >= countInterval || age >= minCountInterval && c.Journal.HalfwayOut(mark.Next) && c.hasUncounted()
+	return age >= countInterval || age >= minCountInterval && c.Journal.IsNearEviction(mark.Next) && c.hasUncounted()
 }
 
 func (c *checker) hasUncounted() bool {

@@ -15,10 +15,10 @@ func (j *Journal) Commit(ctx context.Context) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for want := j.next; j.flushed < want; {
-		if j.broken != nil {
-			return j.broken
+		if j.flushErr != nil {
+			return j.flushErr
 		}
-		r := j.round
+		r := j.flushDone
 		if r == nil {
 			j.flush()
 			continue
@@ -38,15 +38,15 @@ func (j *Journal) Commit(ctx context.Context) error {
 
 // flush brings to disk what is written now; called with mu held, which it gives up meanwhile.
 func (j *Journal) flush() {
-	j.round = make(chan struct{})
+	j.flushDone = make(chan struct{})
 	end := j.next
 	var open []*segment
 	var files []*os.File // they stay open: only a round closes them
-	list := false
+	syncDir := false
 	for _, s := range j.segments {
 		if s.file != nil {
 			open, files = append(open, s), append(files, s.file)
-			list = list || !s.listed
+			syncDir = syncDir || !s.dirSynced
 		}
 	}
 	j.mu.Unlock()
@@ -54,24 +54,24 @@ func (j *Journal) flush() {
 	for i := 0; i < len(files) && err == nil; i++ {
 		err = files[i].Sync()
 	}
-	if err == nil && list {
+	if err == nil && syncDir {
 		err = durable.SyncDir(filepath.Clean(j.cfg.Dir))
 	}
 	j.mu.Lock()
 	if err != nil {
-		j.broken = fmt.Errorf("flush the event journal: %w: the disk may be failing; events are taken again when the node has been restarted", err)
+		j.flushErr = fmt.Errorf("flush the event journal: %w: the disk may be failing; events are taken again when the node has been restarted", err)
 		j.cfg.Logger.Error("the event journal takes nothing more", "error", err)
 	} else {
 		j.flushed = end
 		for i, s := range open {
-			s.listed = true
+			s.dirSynced = true
 			if i < len(open)-1 { // a newer one is written to
-				if err := j.finish(s); err != nil {
+				if err := j.closeSegment(s); err != nil {
 					j.cfg.Logger.Warn("a file of the event journal was not closed well", "error", err)
 				}
 			}
 		}
 	}
-	close(j.round)
-	j.round = nil
+	close(j.flushDone)
+	j.flushDone = nil
 }

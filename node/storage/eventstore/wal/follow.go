@@ -11,19 +11,19 @@ import (
 	"fengsui/capture/event"
 )
 
-// followEvery is how often a follower looks for more.
-const followEvery = 100 * time.Millisecond
+// followPollInterval is how often a follower looks for more.
+const followPollInterval = 100 * time.Millisecond
 
 // Follow shows the batches in dir without having part in the journal: a node may be writing there, and does not notice. It begins with the newest batches that
 // hold last events together, shows what comes until ctx ends, and returns ctx's error then. With wait false it returns nil when it has shown what is there.
-func Follow(ctx context.Context, dir string, key Sealer, last uint64, wait bool, show func(*event.Batch) error) error {
-	f := &follower{dir: dir, show: show, p: packing{sealer: key}}
+func Follow(ctx context.Context, dir string, key Sealer, last uint64, wait bool, emit func(*event.Batch) error) error {
+	f := &follower{dir: dir, emit: emit, p: batchCodec{sealer: key}}
 	defer f.close()
-	if err := f.back(last); err != nil {
+	if err := f.seekToLast(last); err != nil {
 		return fmt.Errorf("follow the event journal: %w", err)
 	}
 	for {
-		err := f.more()
+		err := f.emitNext()
 		switch {
 		case errors.Is(err, io.EOF) && !wait:
 			return nil
@@ -31,7 +31,7 @@ func Follow(ctx context.Context, dir string, key Sealer, last uint64, wait bool,
 			select {
 			case <-ctx.Done():
 				return ctx.Err()
-			case <-time.After(followEvery):
+			case <-time.After(followPollInterval):
 			}
 		case err != nil:
 			return fmt.Errorf("follow the event journal: %w", err)
@@ -41,8 +41,8 @@ func Follow(ctx context.Context, dir string, key Sealer, last uint64, wait bool,
 
 type follower struct {
 	dir  string
-	show func(*event.Batch) error
-	p    packing
+	emit func(*event.Batch) error
+	p    batchCodec
 	b    event.Batch
 
 	file   *os.File
@@ -67,16 +67,16 @@ func (f *follower) open(s *segment) error {
 	return nil
 }
 
-// back opens the file that holds the last events, and goes to the first of them.
-func (f *follower) back(last uint64) error {
-	list, err := segmentsIn(f.dir)
+// seekToLast opens the file that holds the last events, and goes to the first of them.
+func (f *follower) seekToLast(last uint64) error {
+	list, err := listSegments(f.dir)
 	for i := len(list) - 1; i >= 0 && err == nil; i-- {
 		if err = f.open(list[i]); err != nil {
 			return err
 		}
-		var ends []int64
+		var offsets []int64
 		var events []uint64
-		r := records{f.file, f.first, list[i].size}
+		r := segmentFile{f.file, f.first, list[i].size}
 		for at := int64(0); ; {
 			h, found, err := r.find(at)
 			if errors.Is(err, io.EOF) {
@@ -85,12 +85,12 @@ func (f *follower) back(last uint64) error {
 			if err != nil {
 				return err
 			}
-			at = found + headBytes + int64(h.size)
-			ends, events = append(ends, found), append(events, h.events.Sum())
+			at = found + headerBytes + int64(h.size)
+			offsets, events = append(offsets, found), append(events, h.events.Sum())
 			f.offset = at
 		}
-		for ; len(ends) > 0 && last > 0; ends, events = ends[:len(ends)-1], events[:len(events)-1] {
-			f.offset = ends[len(ends)-1]
+		for ; len(offsets) > 0 && last > 0; offsets, events = offsets[:len(offsets)-1], events[:len(events)-1] {
+			f.offset = offsets[len(offsets)-1]
 			last -= min(last, events[len(events)-1])
 		}
 		if last == 0 {
@@ -100,9 +100,9 @@ func (f *follower) back(last uint64) error {
 	return err
 }
 
-// more shows the next batch, or returns io.EOF when there is none yet.
-func (f *follower) more() error {
-	list, err := segmentsIn(f.dir)
+// emitNext shows the next batch, or returns io.EOF when there is none yet.
+func (f *follower) emitNext() error {
+	list, err := listSegments(f.dir)
 	if err != nil {
 		return err
 	}
@@ -118,9 +118,9 @@ func (f *follower) more() error {
 		if err != nil {
 			return err
 		}
-		r := records{f.file, f.first, info.Size()}
+		r := segmentFile{f.file, f.first, info.Size()}
 		for err == nil {
-			var h head
+			var h header
 			if h, f.offset, err = f.find(r, next != nil); err != nil {
 				break
 			}
@@ -134,8 +134,8 @@ func (f *follower) more() error {
 				continue
 			}
 			if err == nil {
-				f.offset += headBytes + int64(h.size)
-				err = f.show(&f.b)
+				f.offset += headerBytes + int64(h.size)
+				err = f.emit(&f.b)
 			}
 		}
 		if !errors.Is(err, io.EOF) || next == nil {
@@ -149,18 +149,18 @@ func (f *follower) more() error {
 }
 
 // find looks for the next record; in the newest file only where it must begin, since nothing may be there yet.
-func (f *follower) find(r records, finished bool) (h head, at int64, err error) {
+func (f *follower) find(r segmentFile, finished bool) (h header, at int64, err error) {
 	if finished {
 		return r.find(f.offset)
 	}
-	var b [headBytes]byte
-	if f.offset+headBytes > r.size {
+	var b [headerBytes]byte
+	if f.offset+headerBytes > r.size {
 		return h, f.offset, io.EOF
 	}
 	if _, err := r.ReadAt(b[:], f.offset); err != nil {
 		return h, f.offset, err
 	}
-	if h, ok := readHead(b[:], r.segment, f.offset); ok {
+	if h, ok := parseHeader(b[:], r.segment, f.offset); ok {
 		return h, f.offset, nil
 	}
 	return h, f.offset, io.EOF

@@ -21,13 +21,13 @@ const (
 	SegmentDefault = 64 << 20
 	// freeBytesMin is left on the disk for everything else: the ledger takes nothing below 256 MiB.
 	freeBytesMin = 512 << 20
-	// step is how much of a file is allocated at a time.
-	step = 4 << 20
-	// skip is how far numbers jump at a start: more than what a power cut can take back, so that a number somebody has seen is not given again.
-	skip = 1 << 24
-	// flushEvery bounds what a power cut costs of events that nobody commits, and how long a full disk is not looked at again.
-	flushEvery = time.Second
-	kindsMax   = 256 // of events shed; the others are counted together
+	// allocStepBytes is how much of a file is allocated at a time.
+	allocStepBytes = 4 << 20
+	// restartSequenceGap is how far numbers jump at a start: more than what a power cut can take back, so that a number somebody has seen is not given again.
+	restartSequenceGap = 1 << 24
+	// flushInterval bounds what a power cut costs of events that nobody commits, and how long a full disk is not looked at again.
+	flushInterval = time.Second
+	shedKindsMax  = 256 // of events shed; the others are counted together
 )
 
 // Errors of a journal that takes nothing.
@@ -50,8 +50,8 @@ type Config struct {
 
 // Journal is the queue of events on disk.
 type Journal struct {
-	cfg      Config
-	packings sync.Pool // *packing
+	cfg    Config
+	codecs sync.Pool // *packing
 
 	mu       sync.Mutex
 	segments []*segment // oldest first; only the last is written to, and only if this process began it
@@ -61,12 +61,12 @@ type Journal struct {
 	readers  map[*Reader]bool
 	changed  chan struct{} // closed and replaced when there is something new to read, or new room
 	shed     map[string]uint64
-	full     error // why the last batch was not taken; nil when it was
-	broken   error // why nothing is taken any more
+	fullErr  error // why the last batch was not taken; nil when it was
+	flushErr error // why nothing is taken any more
 	closed   bool
 
-	flushed uint64        // everything below this number is on disk
-	round   chan struct{} // the flush under way, closed when it ends; shared by everybody who waits for one
+	flushed   uint64        // everything below this number is on disk
+	flushDone chan struct{} // the flush under way, closed when it ends; shared by everybody who waits for one
 }
 
 // Open reads what the directory holds, and cuts off what a crash has left half written.
@@ -87,14 +87,14 @@ func Open(cfg Config) (*Journal, error) {
 		return nil, fmt.Errorf("open event journal: %d bytes are too few: at least %d", cfg.BytesMax, 4*cfg.SegmentBytes)
 	}
 	j := &Journal{cfg: cfg, readers: map[*Reader]bool{}, changed: make(chan struct{}), shed: map[string]uint64{}}
-	j.packings.New = func() any { return &packing{sealer: cfg.Sealer} }
+	j.codecs.New = func() any { return &batchCodec{sealer: cfg.Sealer} }
 	if err := durable.EnsureDir(cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("open event journal: %w", err)
 	}
 	if err := j.load(); err != nil {
 		return nil, fmt.Errorf("open event journal: %w", err)
 	}
-	j.next = max(j.next+skip, uint64(time.Now().UnixMicro()))
+	j.next = max(j.next+restartSequenceGap, uint64(time.Now().UnixMicro()))
 	j.flushed = j.next
 	return j, nil
 }
@@ -139,7 +139,7 @@ func (j *Journal) Shed(kind string, n uint64) {
 }
 
 func (j *Journal) shedLocked(kind string, n uint64) {
-	if _, known := j.shed[kind]; !known && len(j.shed) >= kindsMax {
+	if _, known := j.shed[kind]; !known && len(j.shed) >= shedKindsMax {
 		kind = "other"
 	}
 	j.shed[kind] += n
@@ -150,8 +150,8 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	if b.Len() == 0 {
 		return nil, nil
 	}
-	p := j.packings.Get().(*packing)
-	defer j.packings.Put(p)
+	p := j.codecs.Get().(*batchCodec)
+	defer j.codecs.Put(p)
 	h, err := p.pack(b)
 	if err != nil {
 		return nil, err
@@ -161,16 +161,16 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	if j.closed {
 		return nil, ErrClosed
 	}
-	if j.broken != nil {
-		return nil, j.broken
+	if j.flushErr != nil {
+		return nil, j.flushErr
 	}
 	h.first, h.before = j.next, j.total
-	hadRoom := j.full == nil
-	if j.full = j.write(&h, p.packed); j.full != nil {
-		if hadRoom {
+	wasAccepting := j.fullErr == nil
+	if j.fullErr = j.write(&h, p.packed); j.fullErr != nil {
+		if wasAccepting {
 			j.wake() // Run may sleep, and nobody else notices when somebody makes room on the disk
 		}
-		return j.changed, j.full
+		return j.changed, j.fullErr
 	}
 	b.Number(h.first)
 	j.next, j.total = h.next(), j.total.plus(h.events)
@@ -179,8 +179,8 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 }
 
 // write puts a record at the end of the newest file, or begins one. An error leaves nothing behind that would be read.
-func (j *Journal) write(h *head, record []byte) error {
-	s, err := j.room(h, int64(len(record)))
+func (j *Journal) write(h *header, record []byte) error {
+	s, err := j.reserveSpace(h, int64(len(record)))
 	if err == nil {
 		h.write(record, s.first, s.size)
 		_, err = s.file.WriteAt(record, s.size)
@@ -206,12 +206,12 @@ func (j *Journal) wake() {
 // Run flushes what nobody commits, writes manifests, and looks again for room while there is none, until ctx ends. While nothing happens it sleeps.
 func (j *Journal) Run(ctx context.Context) error {
 	for {
-		if ctx.Err() == nil && j.attest() {
+		if ctx.Err() == nil && j.writeNextManifest() {
 			continue
 		}
 		j.mu.Lock()
 		changed := j.changed
-		idle := j.flushed == j.next && j.full == nil
+		idle := j.flushed == j.next && j.fullErr == nil
 		j.mu.Unlock()
 		if idle {
 			select {
@@ -224,11 +224,11 @@ func (j *Journal) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(flushEvery):
+		case <-time.After(flushInterval):
 		}
 		_ = j.Commit(ctx) // a journal that is broken says so in its Stats: the node goes on
 		j.mu.Lock()
-		if j.full != nil {
+		if j.fullErr != nil {
 			j.wake()
 		}
 		j.mu.Unlock()
@@ -250,7 +250,7 @@ func (j *Journal) Close() error {
 	defer j.mu.Unlock()
 	for _, s := range j.segments {
 		if s.file != nil {
-			err = errors.Join(err, j.finish(s))
+			err = errors.Join(err, j.closeSegment(s))
 		}
 	}
 	return err
@@ -258,31 +258,31 @@ func (j *Journal) Close() error {
 
 // Stats say how the journal is doing.
 type Stats struct {
-	Taken    Totals            // events since it began
-	Next     uint64            // number of the next event
-	Bytes    int64             // on disk
-	Held     int64             // … of files that the store still needs
-	BytesMax int64             //
-	Segments int               //
-	Shed     map[string]uint64 // events given up since the start, by kind
-	Fault    error             // why it takes nothing now; nil when it does
+	Taken       Totals            // events since it began
+	Next        uint64            // number of the next event
+	Bytes       int64             // on disk
+	PinnedBytes int64             // … of files that the store still needs
+	BytesMax    int64             //
+	Segments    int               //
+	Shed        map[string]uint64 // events given up since the start, by kind
+	Err         error             // why it takes nothing now; nil when it does
 }
 
 // Stats returns the present numbers.
 func (j *Journal) Stats() Stats {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	st := Stats{Taken: j.total, Next: j.next, Bytes: j.bytes, BytesMax: j.cfg.BytesMax, Segments: len(j.segments), Shed: maps.Clone(j.shed), Fault: j.broken}
-	if st.Fault == nil {
-		st.Fault = j.full
+	st := Stats{Taken: j.total, Next: j.next, Bytes: j.bytes, BytesMax: j.cfg.BytesMax, Segments: len(j.segments), Shed: maps.Clone(j.shed), Err: j.flushErr}
+	if st.Err == nil {
+		st.Err = j.fullErr
 	}
 	for i, s := range j.segments { // who needs a file needs all after it
 		end := j.total
 		if i+1 < len(j.segments) {
 			end = j.segments[i+1].start
 		}
-		if j.needed(end) {
-			st.Held += s.allocated
+		if j.isPinned(end) {
+			st.PinnedBytes += s.allocated
 		}
 	}
 	return st
@@ -291,8 +291,8 @@ func (j *Journal) Stats() Stats {
 // Dir is where the files lie.
 func (j *Journal) Dir() string { return j.cfg.Dir }
 
-// finish closes a file at its true length; called with mu held, when it is flushed.
-func (j *Journal) finish(s *segment) error {
+// closeSegment closes a file at its true length; called with mu held, when it is flushed.
+func (j *Journal) closeSegment(s *segment) error {
 	err := errors.Join(s.file.Truncate(s.size), s.file.Close())
 	j.bytes -= s.allocated - s.size
 	s.file, s.allocated = nil, s.size

@@ -93,7 +93,7 @@ func rest(t testing.TB, r *Reader) (kinds string, at Position) {
 	}
 }
 
-func books(r *Reader) Reconciliation { _, b := r.Account(); return b }
+func books(r *Reader) Reconciliation { _, b := r.Reconcile(); return b }
 
 func TestReadersGetWhatWasAppended(t *testing.T) {
 	dir := t.TempDir()
@@ -131,13 +131,13 @@ func TestReadersGetWhatWasAppended(t *testing.T) {
 	j = open(t, Config{Dir: dir})
 	add(t, j, "f")
 	r, l = reader(t, j, pump), reader(t, j, logs)
-	if got, _ := rest(t, r); got != "e f" || books(r) != (Reconciliation{Kept: 5, Refused: 1, Waiting: 2}) {
+	if got, _ := rest(t, r); got != "e f" || books(r) != (Reconciliation{Delivered: 5, Refused: 1, Waiting: 2}) {
 		t.Errorf("after a restart: %q, %+v", got, books(r))
 	}
 	if got, _ := rest(t, l); got != "log1 log2" {
 		t.Errorf("of logs after a restart: %q", got)
 	}
-	fresh := ReaderConfig{Name: "fresh", Fresh: true}
+	fresh := ReaderConfig{Name: "fresh", StartAtEnd: true}
 	reader(t, j, fresh)
 	add(t, j, "g")
 	if got, _ := rest(t, reader(t, j, fresh)); got != "g" { // the first one was killed before it had read anything
@@ -197,8 +197,8 @@ func TestAFileCutAnywhereReadsBackToTheLastWholeBatch(t *testing.T) {
 			want += "new"
 		}
 		r := reader(t, again, ReaderConfig{})
-		if got, _ := rest(t, r); got != strings.TrimSpace(want) || r.at.Missed != 0 {
-			t.Fatalf("cut at byte %d: %q, %d missed; want %q", cut, got, r.at.Missed, want)
+		if got, _ := rest(t, r); got != strings.TrimSpace(want) || r.current.Missed != 0 {
+			t.Fatalf("cut at byte %d: %q, %d missed; want %q", cut, got, r.current.Missed, want)
 		}
 		_ = r.Close()
 		_ = again.Close()
@@ -232,7 +232,7 @@ func TestDamageCostsWhatItHits(t *testing.T) {
 			if err := r.Settle(end, 6, 0); err != nil {
 				t.Fatal(err)
 			}
-			if got != c.want || books(r) != (Reconciliation{Kept: 6, Missed: c.missed}) {
+			if got != c.want || books(r) != (Reconciliation{Delivered: 6, Missed: c.missed}) {
 				t.Errorf("%q, %+v", got, books(r))
 			}
 			found, err := Verify(t.Context(), j.Dir(), nil)
@@ -247,12 +247,12 @@ func TestAFullJournal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		j := open(t, Config{Dir: t.TempDir(), SegmentBytes: 1000, BytesMax: 4000})
 		go func() { _ = j.Run(t.Context()) }()
-		pump, loose := reader(t, j, ReaderConfig{Name: "pump", Holds: true}), reader(t, j, ReaderConfig{Name: "loose"})
+		pump, loose := reader(t, j, ReaderConfig{Name: "pump", Pins: true}), reader(t, j, ReaderConfig{Name: "loose"})
 		taken := uint64(0)
 		for ; j.Offer(batch("flow", "dns")); taken += 2 {
-			<-time.After(flushEvery)
+			<-time.After(flushInterval)
 		}
-		if st := j.Stats(); st.Held != st.Bytes || taken < 20 || st.Shed["flow"] != 1 || st.Shed["dns"] != 1 || !errors.Is(st.Fault, ErrFull) || st.Bytes > 4000 {
+		if st := j.Stats(); st.PinnedBytes != st.Bytes || taken < 20 || st.Shed["flow"] != 1 || st.Shed["dns"] != 1 || !errors.Is(st.Err, ErrFull) || st.Bytes > 4000 {
 			t.Fatalf("%d taken, %+v", taken, st)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -276,8 +276,8 @@ func TestAFullJournal(t *testing.T) {
 		if err := <-done; err != nil {
 			t.Errorf("with room again: %v", err)
 		}
-		if got, _ := rest(t, pump); !strings.HasSuffix(got, "flowdns waits") || pump.at.Missed != 0 {
-			t.Errorf("the pump reads %q and misses %d", got, pump.at.Missed)
+		if got, _ := rest(t, pump); !strings.HasSuffix(got, "flowdns waits") || pump.current.Missed != 0 {
+			t.Errorf("the pump reads %q and misses %d", got, pump.current.Missed)
 		}
 		if got, at := rest(t, loose); !strings.HasSuffix(got, "flowdns waits") || at.Missed == 0 || uint64(strings.Count(got, "flow"))*2+at.Missed != taken {
 			t.Errorf("who holds nothing back reads %q and misses %d of %d", got, at.Missed, taken)
@@ -296,7 +296,7 @@ func TestAJournalThatFillsWhileIdleLooksForRoom(t *testing.T) {
 		go func() { done <- j.Append(ctx, batch("waits")) }()
 		synctest.Wait()
 		j.mu.Lock()
-		full := j.full
+		full := j.fullErr
 		j.cfg.FreeMin = 1 // as if the disk had grown
 		j.mu.Unlock()
 		if err := <-done; err != nil || full == nil {
@@ -320,7 +320,7 @@ func TestAFullDiskIsNoEnd(t *testing.T) {
 	taken := 0
 	for ; j.Offer(batch("flow")); taken++ {
 	}
-	if err := j.Stats().Fault; !errors.Is(err, ErrFull) || !strings.Contains(err.Error(), "make room") && !strings.Contains(err.Error(), "make some") {
+	if err := j.Stats().Err; !errors.Is(err, ErrFull) || !strings.Contains(err.Error(), "make room") && !strings.Contains(err.Error(), "make some") {
 		t.Errorf("a full disk says %v", err)
 	}
 	if err := errors.Join(j.Commit(t.Context()), os.Remove(ballast)); err != nil {
@@ -328,7 +328,7 @@ func TestAFullDiskIsNoEnd(t *testing.T) {
 	}
 	add(t, j, "after")
 	r := reader(t, j, ReaderConfig{})
-	if got, _ := rest(t, r); got != strings.Repeat("flow ", taken)+"after" || r.at.Missed != 0 {
+	if got, _ := rest(t, r); got != strings.Repeat("flow ", taken)+"after" || r.current.Missed != 0 {
 		t.Errorf("%d were taken; read: %q", taken, got)
 	}
 }
@@ -390,7 +390,7 @@ func TestManifestsTellWhatWasChanged(t *testing.T) {
 		if err := os.Truncate(victim.path, victim.size/2); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(manifestOf(j.segments[2].path), []byte("sm3 00  x\nsignature AAAA\n"), 0o600); err != nil {
+		if err := os.WriteFile(manifestPath(j.segments[2].path), []byte("sm3 00  x\nsignature AAAA\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		got, err := Verify(t.Context(), dir, check)
@@ -425,7 +425,7 @@ func TestFollowersSeeWhatIsWritten(t *testing.T) {
 		for i := range 30 { // several files
 			add(t, j, fmt.Sprint(i), fmt.Sprint(i, "b"))
 			want += fmt.Sprintf("%d %db ", i, i)
-			<-time.After(time.Duration(i%3) * followEvery)
+			<-time.After(time.Duration(i%3) * followPollInterval)
 		}
 		<-time.After(time.Second)
 		cancel()

@@ -19,15 +19,17 @@ import (
 //
 //	sm3 HEX  NAME
 //	signature BASE64
-const manifestEnd = ".manifest"
+const manifestSuffix = ".manifest"
 
 // ManifestLabel says what a node signs there.
 const ManifestLabel gmcrypto.Label = "fengsui event journal v1"
 
-func manifestOf(path string) string { return strings.TrimSuffix(path, segmentEnd) + manifestEnd }
+func manifestPath(path string) string {
+	return strings.TrimSuffix(path, segmentSuffix) + manifestSuffix
+}
 
-// statement is what is signed of a file.
-func statement(path string) ([]byte, error) {
+// manifestText is what is signed of a file.
+func manifestText(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -40,16 +42,16 @@ func statement(path string) ([]byte, error) {
 	return fmt.Appendf(nil, "sm3 %x  %s\n", h.Sum(nil), filepath.Base(path)), nil
 }
 
-// attest writes the manifest of one finished file that has none; false when there is no such file. It reads the file without holding anybody up.
-func (j *Journal) attest() bool {
+// writeNextManifest writes the manifest of one finished file that has none; false when there is no such file. It reads the file without holding anybody up.
+func (j *Journal) writeNextManifest() bool {
 	if j.cfg.Sign == nil {
 		return false
 	}
 	var path string
 	j.mu.Lock()
 	for _, s := range j.segments {
-		if s.file == nil && !s.attested {
-			s.attested = true // one that cannot be read now is told of, and left
+		if s.file == nil && !s.hasManifest {
+			s.hasManifest = true // one that cannot be read now is told of, and left
 			path = s.path
 			break
 		}
@@ -58,7 +60,7 @@ func (j *Journal) attest() bool {
 	if path == "" {
 		return false
 	}
-	text, err := statement(path)
+	text, err := manifestText(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return true // it has made room
 	}
@@ -67,7 +69,7 @@ func (j *Journal) attest() bool {
 		signature, err = j.cfg.Sign(text)
 	}
 	if err == nil {
-		err = durable.WriteFile(manifestOf(path), fmt.Appendf(text, "signature %s\n", base64.StdEncoding.EncodeToString(signature)), 0o600)
+		err = durable.WriteFile(manifestPath(path), fmt.Appendf(text, "signature %s\n", base64.StdEncoding.EncodeToString(signature)), 0o600)
 	}
 	if err != nil {
 		j.cfg.Logger.Warn("a file of the event journal has no manifest", "file", path, "error", err)
@@ -79,8 +81,8 @@ func (j *Journal) attest() bool {
 var errChanged = errors.New("the file was changed after it was finished")
 
 // checkManifest compares a file with its manifest; os.ErrNotExist when it has none.
-func checkManifest(ctx context.Context, path string, signed func(text, signature []byte) error) error {
-	b, err := os.ReadFile(manifestOf(path))
+func checkManifest(ctx context.Context, path string, verify func(text, signature []byte) error) error {
+	b, err := os.ReadFile(manifestPath(path))
 	if err != nil {
 		return err
 	}
@@ -89,11 +91,11 @@ func checkManifest(ctx context.Context, path string, signed func(text, signature
 	if !ok || err != nil {
 		return errors.New("its manifest cannot be read")
 	}
-	if err := signed(text, signature); err != nil {
+	if err := verify(text, signature); err != nil {
 		return fmt.Errorf("its manifest is not from this node: %w", err)
 	}
-	now, err := statement(path)
-	if err == nil && !bytes.Equal(now, text) {
+	actual, err := manifestText(path)
+	if err == nil && !bytes.Equal(actual, text) {
 		err = errChanged
 	}
 	return errors.Join(err, ctx.Err())

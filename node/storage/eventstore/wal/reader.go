@@ -14,50 +14,50 @@ import (
 	"fengsui/federation/durable"
 )
 
-const positionEnd = ".position"
+const positionSuffix = ".position"
 
 // Position is a place between two batches, and the books of who read up to there.
 type Position struct {
-	Next    uint64 `json:"next"`              // number of the first event after it
-	Before  Totals `json:"before"`            // events taken before it
-	Kept    uint64 `json:"kept"`              // of those that the reader was to read: arrived where it brings them,
-	Refused uint64 `json:"refused,omitempty"` // … were not wanted there,
-	Missed  uint64 `json:"missed,omitempty"`  // … or could not be read any more
-	Reached uint64 `json:"reached,omitempty"` // events before this number may have arrived as well: whoever brings them again should ask
+	Next          uint64 `json:"next"`              // number of the first event after it
+	Before        Totals `json:"before"`            // events taken before it
+	Delivered     uint64 `json:"kept"`              // of those that the reader was to read: arrived where it brings them,
+	Refused       uint64 `json:"refused,omitempty"` // … were not wanted there,
+	Missed        uint64 `json:"missed,omitempty"`  // … or could not be read any more
+	InFlightLimit uint64 `json:"reached,omitempty"` // events before this number may have arrived as well: whoever brings them again should ask
 }
 
-// reachAhead is how far Reach looks ahead, so that it seldom writes.
-const reachAhead = 1 << 20
+// reserveAhead is how far MarkInFlight looks ahead, so that it seldom writes.
+const reserveAhead = 1 << 20
 
 // ReaderConfig says what a reader reads.
 type ReaderConfig struct {
-	Name      string       // of its position on disk; "" = it has none, and begins anew each time
-	Class     *event.Class // only events of this class; nil = all
-	NoTraffic bool         // without a Class: logs and alerts
-	Holds     bool         // nothing it has not settled is removed to make room: the journal gets full instead
-	Fresh     bool         // where there is no position yet, begin with what comes next, not with the oldest
+	Name       string       // of its position on disk; "" = it has none, and begins anew each time
+	Class      *event.Class // only events of this class; nil = all
+	NoTraffic  bool         // without a Class: logs and alerts
+	Pins       bool         // nothing it has not settled is removed to make room: the journal gets full instead
+	StartAtEnd bool         // where there is no position yet, begin with what comes next, not with the oldest
 }
 
 // Reader reads batches in order. What was read is settled later, when it has safely arrived; after a restart, or Rewind, reading begins there again.
 type Reader struct {
-	j   *Journal
-	cfg ReaderConfig
-	p   packing
-	all event.Batch // a batch of several classes
+	j     *Journal
+	cfg   ReaderConfig
+	p     batchCodec
+	mixed event.Batch // a batch of several classes
 
 	file    *os.File
 	segment uint64 // the file's name
 	offset  int64
 
 	// Under the journal's mutex:
-	settled Position
-	at      Position // of what is read next; Kept and Refused are as settled
-	given   uint64   // at.Next when Next last returned
+	settled  Position
+	current  Position // of what is read next; Kept and Refused are as settled
+	returned uint64   // at.Next when Next last returned
 }
 
 // Reader begins to read where the reader of that name has settled.
 func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
-	r := &Reader{j: j, cfg: cfg, p: packing{sealer: j.cfg.Sealer}}
+	r := &Reader{j: j, cfg: cfg, p: batchCodec{sealer: j.cfg.Sealer}}
 	found := false
 	if cfg.Name != "" {
 		b, err := os.ReadFile(r.path())
@@ -69,36 +69,36 @@ func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
 			return nil, fmt.Errorf("read the position of %s in the event journal: %w: remove the file to begin anew", cfg.Name, err)
 		}
 	}
-	r.begin(found)
+	r.register(found)
 	if found {
 		return r, nil
 	}
 	return r, r.save(r.settled) // or a restart before anything is settled would begin later
 }
 
-// begin takes a reader in.
-func (r *Reader) begin(found bool) {
+// register takes a reader in.
+func (r *Reader) register(found bool) {
 	j := r.j
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if !found {
 		r.settled = Position{Next: j.next, Before: j.total}
-		if !r.cfg.Fresh {
+		if !r.cfg.StartAtEnd {
 			if len(j.segments) > 0 {
 				r.settled = Position{Next: j.segments[0].first, Before: j.segments[0].start}
 			}
-			r.settled.Missed = r.mine(r.settled.Before) // they were taken, and are gone
+			r.settled.Missed = r.countSelected(r.settled.Before) // they were taken, and are gone
 		}
 	}
-	r.at, r.given = r.settled, r.settled.Next
+	r.current, r.returned = r.settled, r.settled.Next
 	j.readers[r] = true
 }
 
-func (r *Reader) path() string { return filepath.Join(r.j.cfg.Dir, r.cfg.Name+positionEnd) }
+func (r *Reader) path() string { return filepath.Join(r.j.cfg.Dir, r.cfg.Name+positionSuffix) }
 
-// positionsIn reads the positions of all readers.
-func positionsIn(dir string) ([]Position, error) {
-	names, err := filepath.Glob(filepath.Join(dir, "*"+positionEnd))
+// readPositions reads the positions of all readers.
+func readPositions(dir string) ([]Position, error) {
+	names, err := filepath.Glob(filepath.Join(dir, "*"+positionSuffix))
 	var list []Position
 	for _, name := range names {
 		var m Position
@@ -107,25 +107,25 @@ func positionsIn(dir string) ([]Position, error) {
 			readErr = json.Unmarshal(b, &m)
 		}
 		if readErr != nil {
-			err = errors.Join(err, fmt.Errorf("read position %s: %w: remove the file to begin anew", strings.TrimSuffix(filepath.Base(name), positionEnd), readErr))
+			err = errors.Join(err, fmt.Errorf("read position %s: %w: remove the file to begin anew", strings.TrimSuffix(filepath.Base(name), positionSuffix), readErr))
 		}
 		list = append(list, m)
 	}
 	return list, err
 }
 
-// needed tells whether a reader has yet to settle something that was taken before start; called with mu held.
-func (j *Journal) needed(start Totals) bool {
+// isPinned tells whether a reader has yet to settle something that was taken before start; called with mu held.
+func (j *Journal) isPinned(start Totals) bool {
 	for r := range j.readers {
-		if r.cfg.Holds && r.mine(r.settled.Before) < r.mine(start) {
+		if r.cfg.Pins && r.countSelected(r.settled.Before) < r.countSelected(start) {
 			return true
 		}
 	}
 	return false
 }
 
-// mine is how many of the events counted the reader is to read.
-func (r *Reader) mine(t Totals) uint64 {
+// countSelected is how many of the events counted the reader is to read.
+func (r *Reader) countSelected(t Totals) uint64 {
 	if r.cfg.Class != nil {
 		return t[*r.cfg.Class]
 	}
@@ -135,10 +135,10 @@ func (r *Reader) mine(t Totals) uint64 {
 	return t.Sum()
 }
 
-func (r *Reader) reads(c event.Class) bool {
+func (r *Reader) selects(c event.Class) bool {
 	var one Totals
 	one[c] = 1
-	return r.mine(one) > 0
+	return r.countSelected(one) > 0
 }
 
 // Next puts the next events into b, and returns the position after them. When there are none it waits, and returns ctx's error if that ends: so a ctx that has
@@ -146,7 +146,7 @@ func (r *Reader) reads(c event.Class) bool {
 func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 	for {
 		b.Reset()
-		h, changed, err := r.step(b)
+		h, changed, err := r.readRecord(b)
 		switch {
 		case err != nil:
 			return Position{}, fmt.Errorf("read the event journal: %w", err)
@@ -157,18 +157,18 @@ func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 			case <-changed:
 			}
 		case b.Len() > 0:
-			return r.pass(h, true), nil
+			return r.advancePast(h, true), nil
 		}
 	}
 }
 
-// step goes on by one record at most. changed is not nil when there is nothing to read.
-func (r *Reader) step(b *event.Batch) (h *head, changed <-chan struct{}, err error) {
-	size, changed, err := r.place()
+// readRecord goes on by one record at most. changed is not nil when there is nothing to read.
+func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{}, err error) {
+	size, changed, err := r.openSegment()
 	if err != nil || changed != nil {
 		return nil, changed, err
 	}
-	file := records{r.file, r.segment, size}
+	file := segmentFile{r.file, r.segment, size}
 	found, at, err := file.find(r.offset)
 	if errors.Is(err, io.EOF) {
 		r.offset = size
@@ -177,17 +177,17 @@ func (r *Reader) step(b *event.Batch) (h *head, changed <-chan struct{}, err err
 	if err != nil {
 		return nil, nil, err
 	}
-	r.offset = at + headBytes + int64(found.size)
-	if found.next() <= r.at.Next {
+	r.offset = at + headerBytes + int64(found.size)
+	if found.next() <= r.current.Next {
 		return nil, nil, nil // settled long ago
 	}
-	if r.mine(found.events) == 0 {
-		r.pass(&found, false)
+	if r.countSelected(found.events) == 0 {
+		r.advancePast(&found, false)
 		return nil, nil, nil
 	}
 	into := b
-	if r.mine(found.events) < found.events.Sum() {
-		into = &r.all
+	if r.countSelected(found.events) < found.events.Sum() {
+		into = &r.mixed
 		into.Reset()
 	}
 	if err := r.p.unpack(file, at, &found, into); err != nil {
@@ -202,7 +202,7 @@ func (r *Reader) step(b *event.Batch) (h *head, changed <-chan struct{}, err err
 	if into != b {
 		var e event.Event
 		for i := range into.Len() {
-			if into.Event(i, &e); int(e.Class) < classes && r.reads(e.Class) {
+			if into.Event(i, &e); int(e.Class) < classCount && r.selects(e.Class) {
 				b.Add(&e)
 			}
 		}
@@ -210,30 +210,30 @@ func (r *Reader) step(b *event.Batch) (h *head, changed <-chan struct{}, err err
 	return &found, nil, nil
 }
 
-// pass moves the reader behind a record, and counts what is missing before it.
-func (r *Reader) pass(h *head, given bool) Position {
+// advancePast moves the reader behind a record, and counts what is missing before it.
+func (r *Reader) advancePast(h *header, returned bool) Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	if before, was := r.mine(h.before), r.mine(r.at.Before); before > was {
-		r.at.Missed += before - was
+	if before, was := r.countSelected(h.before), r.countSelected(r.current.Before); before > was {
+		r.current.Missed += before - was
 	}
-	r.at.Next, r.at.Before = h.next(), h.before.plus(h.events)
+	r.current.Next, r.current.Before = h.next(), h.before.plus(h.events)
 	switch {
-	case given:
-		r.given = r.at.Next
-	case r.settled.Next == r.given: // nothing is under way: events of others hold nobody up
-		r.at.Kept, r.at.Refused, r.at.Reached = r.settled.Kept, r.settled.Refused, r.settled.Reached
-		r.settled, r.given = r.at, r.at.Next
+	case returned:
+		r.returned = r.current.Next
+	case r.settled.Next == r.returned: // nothing is under way: events of others hold nobody up
+		r.current.Delivered, r.current.Refused, r.current.InFlightLimit = r.settled.Delivered, r.settled.Refused, r.settled.InFlightLimit
+		r.settled, r.returned = r.current, r.current.Next
 	}
-	return r.at
+	return r.current
 }
 
-// place opens the file to read from. It returns how far that can be read, or what to wait for.
-func (r *Reader) place() (size int64, changed <-chan struct{}, err error) {
+// openSegment opens the file to read from. It returns how far that can be read, or what to wait for.
+func (r *Reader) openSegment() (size int64, changed <-chan struct{}, err error) {
 	r.j.mu.Lock()
 	var next *segment
 	for _, s := range r.j.segments {
-		if r.file == nil && (next == nil || s.first <= r.at.Next) || r.file != nil && next == nil && s.first > r.segment {
+		if r.file == nil && (next == nil || s.first <= r.current.Next) || r.file != nil && next == nil && s.first > r.segment {
 			next = s
 		}
 		if r.file != nil && s.first == r.segment && r.offset < s.size {
@@ -253,7 +253,7 @@ func (r *Reader) place() (size int64, changed <-chan struct{}, err error) {
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
 		r.close()
-		return r.place() // it was removed in this moment
+		return r.openSegment() // it was removed in this moment
 	}
 	if err != nil {
 		return 0, nil, err
@@ -271,33 +271,33 @@ func (r *Reader) close() {
 }
 
 // Settle says that everything before a position has arrived where the reader brings it: kept of it there, and refused not wanted. Then it is on disk.
-func (r *Reader) Settle(at Position, kept, refused uint64) error {
+func (r *Reader) Settle(at Position, delivered, refused uint64) error {
 	r.j.mu.Lock()
-	at.Kept, at.Refused, at.Reached = r.settled.Kept+kept, r.settled.Refused+refused, r.settled.Reached
+	at.Delivered, at.Refused, at.InFlightLimit = r.settled.Delivered+delivered, r.settled.Refused+refused, r.settled.InFlightLimit
 	r.settled = at
 	r.j.wake() // there may be room now
 	r.j.mu.Unlock()
 	return r.save(at)
 }
 
-// Reach says, before they are brought anywhere, that events before next may arrive there without being settled. Then it is on disk.
-func (r *Reader) Reach(next uint64) error {
+// MarkInFlight says, before they are brought anywhere, that events before next may arrive there without being settled. Then it is on disk.
+func (r *Reader) MarkInFlight(next uint64) error {
 	r.j.mu.Lock()
-	if next <= r.settled.Reached {
+	if next <= r.settled.InFlightLimit {
 		r.j.mu.Unlock()
 		return nil
 	}
-	r.settled.Reached = next + reachAhead
+	r.settled.InFlightLimit = next + reserveAhead
 	at := r.settled
 	r.j.mu.Unlock()
 	return r.save(at)
 }
 
-// Reached returns the number before which events may have arrived.
-func (r *Reader) Reached() uint64 {
+// InFlightLimit returns the number before which events may have arrived.
+func (r *Reader) InFlightLimit() uint64 {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	return r.settled.Reached
+	return r.settled.InFlightLimit
 }
 
 func (r *Reader) save(at Position) error {
@@ -319,22 +319,22 @@ func (r *Reader) Rewind() {
 	r.close()
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	r.at, r.given = r.settled, r.settled.Next
+	r.current, r.returned = r.settled, r.settled.Next
 }
 
 // Reconciliation say what became of the events that a reader was to read.
 type Reconciliation struct {
-	Kept, Refused, Missed uint64
-	Waiting               uint64 // not settled yet
+	Delivered, Refused, Missed uint64
+	Waiting                    uint64 // not settled yet
 }
 
-// Account returns how many events the reader was to read since the journal began, and what became of them. Any goroutine may ask.
-func (r *Reader) Account() (taken uint64, b Reconciliation) {
+// Reconcile returns how many events the reader was to read since the journal began, and what became of them. Any goroutine may ask.
+func (r *Reader) Reconcile() (taken uint64, b Reconciliation) {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
 	s := r.settled
-	taken = r.mine(r.j.total)
-	return taken, Reconciliation{Kept: s.Kept, Refused: s.Refused, Missed: s.Missed, Waiting: taken - r.mine(s.Before)}
+	taken = r.countSelected(r.j.total)
+	return taken, Reconciliation{Delivered: s.Delivered, Refused: s.Refused, Missed: s.Missed, Waiting: taken - r.countSelected(s.Before)}
 }
 
 // Close ends the reader, with its position on disk.

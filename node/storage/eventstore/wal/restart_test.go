@@ -11,11 +11,11 @@ func TestCountsSurviveAFileWithoutEvents(t *testing.T) {
 	for name, spoil := range map[string]func(whole []byte) []byte{
 		"created":        func([]byte) []byte { return nil },
 		"allocated":      func([]byte) []byte { return make([]byte, 4096) },
-		"half a header":  func(whole []byte) []byte { return whole[:headBytes/2] },
+		"half a header":  func(whole []byte) []byte { return whole[:headerBytes/2] },
 		"half the batch": func(whole []byte) []byte { return whole[:len(whole)-3] },
 	} {
 		t.Run(name, func(t *testing.T) {
-			cfg, pump := Config{Dir: t.TempDir()}, ReaderConfig{Name: "pump", Holds: true}
+			cfg, pump := Config{Dir: t.TempDir()}, ReaderConfig{Name: "pump", Pins: true}
 			j := open(t, cfg)
 			r := reader(t, j, pump)
 			add(t, j, "a", "b", "c")
@@ -36,14 +36,14 @@ func TestCountsSurviveAFileWithoutEvents(t *testing.T) {
 			j = open(t, cfg)
 			add(t, j, "d")
 			r = reader(t, j, pump)
-			if taken, account := r.Account(); taken != 4 || account != (Reconciliation{Waiting: 4}) {
+			if taken, account := r.Reconcile(); taken != 4 || account != (Reconciliation{Waiting: 4}) {
 				t.Errorf("%d taken, %+v", taken, account)
 			}
 			got, at := rest(t, r)
 			if err := r.Settle(at, 4, 0); err != nil {
 				t.Fatal(err)
 			}
-			if taken, account := r.Account(); got != "abc d" || taken != 4 || account != (Reconciliation{Kept: 4}) {
+			if taken, account := r.Reconcile(); got != "abc d" || taken != 4 || account != (Reconciliation{Delivered: 4}) {
 				t.Errorf("read %q: %d taken, %+v", got, taken, account)
 			}
 		})

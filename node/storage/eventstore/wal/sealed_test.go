@@ -31,7 +31,7 @@ func TestNothingIsInClearOnDisk(t *testing.T) {
 	if err := errors.Join(j.Append(t.Context(), &b), j.Close()); err != nil {
 		t.Fatal(err)
 	}
-	files, err := filepath.Glob(filepath.Join(dir, "*"+segmentEnd))
+	files, err := filepath.Glob(filepath.Join(dir, "*"+segmentSuffix))
 	if err != nil || len(files) != 1 {
 		t.Fatal(files, err)
 	}

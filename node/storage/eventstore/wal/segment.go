@@ -13,33 +13,33 @@ import (
 	"fengsui/federation/durable"
 )
 
-const segmentEnd = ".events"
+const segmentSuffix = ".events"
 
 // segment is one file. It is named after its first event's number.
 type segment struct {
-	path      string
-	first     uint64
-	start     Totals // events taken before it
-	size      int64  // of its records
-	allocated int64
-	file      *os.File // nil when it is finished
-	listed    bool     // the directory holds its name, whatever happens
-	attested  bool     // it has a manifest
+	path        string
+	first       uint64
+	start       Totals // events taken before it
+	size        int64  // of its records
+	allocated   int64
+	file        *os.File // nil when it is finished
+	dirSynced   bool     // the directory holds its name, whatever happens
+	hasManifest bool     // it has a manifest
 }
 
 func segmentPath(dir string, first uint64) string {
-	return filepath.Join(dir, fmt.Sprintf("%020d%s", first, segmentEnd))
+	return filepath.Join(dir, fmt.Sprintf("%020d%s", first, segmentSuffix))
 }
 
-// segmentsIn lists the files of a journal, oldest first, without looking into them.
-func segmentsIn(dir string) ([]*segment, error) {
+// listSegments lists the files of a journal, oldest first, without looking into them.
+func listSegments(dir string) ([]*segment, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
 	}
 	var list []*segment
 	for _, e := range entries {
-		name, ok := strings.CutSuffix(e.Name(), segmentEnd)
+		name, ok := strings.CutSuffix(e.Name(), segmentSuffix)
 		first, err := strconv.ParseUint(name, 10, 64)
 		if !ok || err != nil {
 			continue
@@ -51,7 +51,7 @@ func segmentsIn(dir string) ([]*segment, error) {
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, &segment{path: filepath.Join(dir, e.Name()), first: first, size: info.Size(), allocated: info.Size(), listed: true})
+		list = append(list, &segment{path: filepath.Join(dir, e.Name()), first: first, size: info.Size(), allocated: info.Size(), dirSynced: true})
 	}
 	slices.SortFunc(list, func(a, b *segment) int { return strings.Compare(a.path, b.path) })
 	return list, nil
@@ -59,19 +59,19 @@ func segmentsIn(dir string) ([]*segment, error) {
 
 // load finds the files and where the journal ended.
 func (j *Journal) load() error {
-	list, err := segmentsIn(j.cfg.Dir)
+	list, err := listSegments(j.cfg.Dir)
 	if err != nil {
 		return err
 	}
 	// Newest first: a crash may have left files without events, and the journal ends in the one before them.
 	for _, s := range slices.Backward(list) {
-		if err := j.adopt(s, len(j.segments) == 0); err != nil {
+		if err := j.loadSegment(s, len(j.segments) == 0); err != nil {
 			return fmt.Errorf("read %s: %w", s.path, err)
 		}
 	}
 	slices.Reverse(j.segments)
-	marks, err := positionsIn(j.cfg.Dir)
-	for _, m := range marks { // a reader may have gone on with what a power cut has taken from the disk
+	positions, err := readPositions(j.cfg.Dir)
+	for _, m := range positions { // a reader may have gone on with what a power cut has taken from the disk
 		j.next = max(j.next, m.Next)
 		for c := range m.Before {
 			j.total[c] = max(j.total[c], m.Before[c])
@@ -80,14 +80,14 @@ func (j *Journal) load() error {
 	return err
 }
 
-// adopt takes a file of an earlier process. A crash can leave the last one with an end that was never written whole: it is cut off.
-func (j *Journal) adopt(s *segment, last bool) error {
+// loadSegment takes a file of an earlier process. A crash can leave the last one with an end that was never written whole: it is cut off.
+func (j *Journal) loadSegment(s *segment, last bool) error {
 	f, err := os.OpenFile(s.path, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	r := records{f, s.first, s.size}
+	r := segmentFile{f, s.first, s.size}
 	h, _, err := r.find(0)
 	if err == nil {
 		s.start = h.before
@@ -107,18 +107,18 @@ func (j *Journal) adopt(s *segment, last bool) error {
 			return err
 		}
 	}
-	_, err = os.Stat(manifestOf(s.path))
-	s.attested, s.allocated = err == nil, s.size
+	_, err = os.Stat(manifestPath(s.path))
+	s.hasManifest, s.allocated = err == nil, s.size
 	j.bytes += s.size
 	j.segments = append(j.segments, s)
 	return nil
 }
 
 // recover reads the newest file, and returns where its last whole record ends.
-func (j *Journal) recover(r records) (end int64, err error) {
-	var p packing
+func (j *Journal) recover(r segmentFile) (end int64, err error) {
+	var p batchCodec
 	for at := int64(0); ; {
-		var h head
+		var h header
 		if h, at, err = r.find(at); err != nil {
 			break
 		}
@@ -129,7 +129,7 @@ func (j *Journal) recover(r records) (end int64, err error) {
 		if err != nil {
 			break
 		}
-		at += headBytes + int64(h.size)
+		at += headerBytes + int64(h.size)
 		end, j.next, j.total = at, h.next(), h.before.plus(h.events)
 	}
 	if errors.Is(err, io.EOF) && end > 0 {
@@ -138,14 +138,14 @@ func (j *Journal) recover(r records) (end int64, err error) {
 	return end, err
 }
 
-// room returns the file that takes a record of n bytes, with its blocks allocated; called with mu held.
-func (j *Journal) room(h *head, n int64) (*segment, error) {
+// reserveSpace returns the file that takes a record of n bytes, with its blocks allocated; called with mu held.
+func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 	var s *segment
 	if len(j.segments) > 0 {
 		s = j.segments[len(j.segments)-1]
 	}
 	if s == nil || s.file == nil || s.size > 0 && s.size+n > j.cfg.SegmentBytes {
-		if err := j.makeRoom(min(step, j.cfg.SegmentBytes)); err != nil {
+		if err := j.freeSpace(min(allocStepBytes, j.cfg.SegmentBytes)); err != nil {
 			return nil, err
 		}
 		path := segmentPath(j.cfg.Dir, h.first)
@@ -157,8 +157,8 @@ func (j *Journal) room(h *head, n int64) (*segment, error) {
 		j.segments = append(j.segments, s)
 	}
 	if more := s.size + n - s.allocated; more > 0 {
-		more = max(more, min(step, j.cfg.SegmentBytes-s.allocated))
-		if err := j.makeRoom(more); err != nil {
+		more = max(more, min(allocStepBytes, j.cfg.SegmentBytes-s.allocated))
+		if err := j.freeSpace(more); err != nil {
 			return nil, err
 		}
 		if err := durable.Allocate(s.file, s.allocated, more); err != nil && !errors.Is(err, errors.ErrUnsupported) {
@@ -170,22 +170,22 @@ func (j *Journal) room(h *head, n int64) (*segment, error) {
 	return s, nil
 }
 
-// makeRoom removes the oldest files that nobody needs until n more bytes fit.
-func (j *Journal) makeRoom(n int64) error {
+// freeSpace removes the oldest files that nobody needs until n more bytes fit.
+func (j *Journal) freeSpace(n int64) error {
 	for {
 		free, err := durable.FreeSpace(j.cfg.Dir)
-		tight := err == nil && free < j.cfg.FreeMin+uint64(n)
-		if j.bytes+n <= j.cfg.BytesMax && !tight {
+		diskLow := err == nil && free < j.cfg.FreeMin+uint64(n)
+		if j.bytes+n <= j.cfg.BytesMax && !diskLow {
 			return nil
 		}
-		if len(j.segments) < 2 || j.segments[0].file != nil || j.needed(j.segments[1].start) {
-			if tight {
+		if len(j.segments) < 2 || j.segments[0].file != nil || j.isPinned(j.segments[1].start) {
+			if diskLow {
 				return fmt.Errorf("%w: only %d MiB are free on the disk of %s, and %d are left to others: make room, nothing that was taken is lost", ErrFull, free>>20, j.cfg.Dir, j.cfg.FreeMin>>20)
 			}
 			return fmt.Errorf("%w: %d MiB wait for the store", ErrFull, j.bytes>>20)
 		}
 		old := j.segments[0]
-		if err := errors.Join(durable.Remove(old.path), durable.Remove(manifestOf(old.path))); err != nil {
+		if err := errors.Join(durable.Remove(old.path), durable.Remove(manifestPath(old.path))); err != nil {
 			return err
 		}
 		j.bytes -= old.allocated

@@ -17,17 +17,17 @@ func (j *Journal) Next() uint64 {
 }
 
 // Since shows the events from number first on that the journal holds now. It skips damaged batches.
-func (j *Journal) Since(first uint64, show func(*event.Event)) error {
+func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 	end := j.Next()
-	list, err := segmentsIn(j.cfg.Dir)
-	f := &follower{p: packing{sealer: j.cfg.Sealer}}
+	list, err := listSegments(j.cfg.Dir)
+	f := &follower{p: batchCodec{sealer: j.cfg.Sealer}}
 	defer f.close()
 	for i := 0; i < len(list) && err == nil; i++ {
 		if i+1 < len(list) && list[i+1].first <= first {
 			continue
 		}
 		if err = f.open(list[i]); err == nil {
-			err = f.between(records{f.file, f.first, list[i].size}, first, end, show)
+			err = f.emitRange(segmentFile{f.file, f.first, list[i].size}, first, end, emit)
 		}
 		if errors.Is(err, io.EOF) || errors.Is(err, fs.ErrNotExist) { // removed meanwhile to make room
 			err = nil
@@ -39,14 +39,14 @@ func (j *Journal) Since(first uint64, show func(*event.Event)) error {
 	return nil
 }
 
-func (f *follower) between(r records, first, end uint64, show func(*event.Event)) error {
+func (f *follower) emitRange(r segmentFile, first, end uint64, emit func(*event.Event)) error {
 	var e event.Event
 	for offset := int64(0); ; {
 		h, at, err := r.find(offset)
 		if err != nil || h.first >= end {
 			return err
 		}
-		if offset = at + headBytes + int64(h.size); h.next() <= first {
+		if offset = at + headerBytes + int64(h.size); h.next() <= first {
 			continue
 		}
 		f.b.Reset()
@@ -57,7 +57,7 @@ func (f *follower) between(r records, first, end uint64, show func(*event.Event)
 		}
 		for i := range f.b.Len() {
 			f.b.Event(i, &e)
-			show(&e)
+			emit(&e)
 		}
 	}
 }

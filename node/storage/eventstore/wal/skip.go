@@ -3,7 +3,7 @@ package wal
 // SkipTo settles the reader at the position of another reader of the same events, with that reader's counts, and goes on from there.
 func (r *Reader) SkipTo(at Position) error {
 	r.j.mu.Lock()
-	at.Reached = r.settled.Reached
+	at.InFlightLimit = r.settled.InFlightLimit
 	r.settled = at
 	r.j.wake() // there may be room now
 	r.j.mu.Unlock()
@@ -15,11 +15,11 @@ func (r *Reader) SkipTo(at Position) error {
 func (r *Reader) Overrun() bool {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	return len(r.j.segments) > 0 && r.mine(r.settled.Before) < r.mine(r.j.segments[0].start)
+	return len(r.j.segments) > 0 && r.countSelected(r.settled.Before) < r.countSelected(r.j.segments[0].start)
 }
 
-// HalfwayOut reports whether events after this sequence number fill more than half of the journal, so that it will soon be dropped.
-func (j *Journal) HalfwayOut(sequence uint64) bool {
+// IsNearEviction reports whether events after this sequence number fill more than half of the journal, so that it will soon be dropped.
+func (j *Journal) IsNearEviction(sequence uint64) bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	var later int64

@@ -29,24 +29,24 @@ type Findings struct {
 
 // Verify reads every batch in dir and compares its sum, and every finished file with its manifest, whose signature signed checks; nil leaves manifests out. It
 // changes nothing, and may run while a node writes there.
-func Verify(ctx context.Context, dir string, signed func(text, signature []byte) error) (out Findings, err error) {
-	list, err := segmentsIn(dir)
+func Verify(ctx context.Context, dir string, verifySignature func(text, signature []byte) error) (out Findings, err error) {
+	list, err := listSegments(dir)
 	if err != nil {
 		return out, fmt.Errorf("verify the event journal: %w", err)
 	}
 	var taken uint64 // by the journal, up to the place that is read
 	for i, s := range list {
-		err := out.file(ctx, s, &taken, i == 0)
+		err := out.verifyFile(ctx, s, &taken, i == 0)
 		if errors.Is(err, os.ErrNotExist) {
 			continue // removed meanwhile to make room
 		}
 		if err != nil {
 			return out, fmt.Errorf("verify %s: %w", s.path, err)
 		}
-		if signed == nil {
+		if verifySignature == nil {
 			continue
 		}
-		switch err := checkManifest(ctx, s.path, signed); {
+		switch err := checkManifest(ctx, s.path, verifySignature); {
 		case err == nil:
 			out.Signed++
 		case !errors.Is(err, os.ErrNotExist): // the newest has none yet
@@ -56,20 +56,20 @@ func Verify(ctx context.Context, dir string, signed func(text, signature []byte)
 	return out, nil
 }
 
-// file verifies one file. A hole shows when the next whole batch tells how many events came before it: so the end of the newest file, where a node may be
+// verifyFile verifies one file. A hole shows when the next whole batch tells how many events came before it: so the end of the newest file, where a node may be
 // writing, is never taken for damage.
-func (out *Findings) file(ctx context.Context, s *segment, taken *uint64, oldest bool) error {
+func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, oldest bool) error {
 	f, err := os.Open(s.path)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	out.Files++
-	out.Bytes += s.size
-	var p packing
-	r := records{f, s.first, s.size}
-	for at, whole := int64(0), int64(0); ctx.Err() == nil; {
-		var h head
+	fi.Files++
+	fi.Bytes += s.size
+	var p batchCodec
+	r := segmentFile{f, s.first, s.size}
+	for at, validEnd := int64(0), int64(0); ctx.Err() == nil; {
+		var h header
 		if h, at, err = r.find(at); errors.Is(err, io.EOF) {
 			return nil
 		}
@@ -83,13 +83,13 @@ func (out *Findings) file(ctx context.Context, s *segment, taken *uint64, oldest
 		if err != nil {
 			return err
 		}
-		if before := h.before.Sum(); before > *taken && !(oldest && whole == 0 && at == 0) {
-			out.Damaged = append(out.Damaged, Damage{File: filepath.Base(s.path), Offset: whole, Events: before - *taken})
+		if before := h.before.Sum(); before > *taken && !(oldest && validEnd == 0 && at == 0) {
+			fi.Damaged = append(fi.Damaged, Damage{File: filepath.Base(s.path), Offset: validEnd, Events: before - *taken})
 		}
-		at += headBytes + int64(h.size)
-		whole, *taken = at, h.before.plus(h.events).Sum()
-		out.Batches++
-		out.Events += h.events.Sum()
+		at += headerBytes + int64(h.size)
+		validEnd, *taken = at, h.before.plus(h.events).Sum()
+		fi.Batches++
+		fi.Events += h.events.Sum()
 	}
 	return ctx.Err()
 }
