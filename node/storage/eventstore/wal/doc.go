@@ -1,10 +1,13 @@
-// Package wal keeps every event on this node's disk before anything else is done with it. It is the queue in front of the store, the proof behind each
-// acknowledgement, and what heals an engine that was killed. DESIGN.md tells the format and the rules.
+// Package wal is the event journal: a write-ahead log that stores every event on this node's disk before it is
+// processed further. It queues events for the event store, makes them durable before they are acknowledged, and lets
+// them be replayed after the store's engine is killed. DESIGN.md describes the format and the rules.
 //
-// Who brings events appends batches: Append waits while there is no room, Offer does not and counts what it could not take, Commit returns when all that
-// was appended is on disk. Who takes events on has a Reader with a position of its own.
+// Producers append batches. Append blocks while the journal is full, whereas Offer drops the batch and counts its
+// events. Commit returns once everything appended is on disk. Each consumer has a Reader with its own position.
 //
-// What it does not do: it judges nothing, knows no engine, and never decides that an event is of no use.
+// The package does not evaluate or filter events, and does not depend on the store's engine.
 //
-// Concurrency: a Journal is safe for concurrent use; a Reader belongs to one goroutine. Run flushes what nobody commits.
+// # Concurrency
+//
+// A Journal is safe for concurrent use. A Reader belongs to one goroutine. Run periodically flushes uncommitted events.
 package wal

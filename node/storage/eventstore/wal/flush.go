@@ -9,8 +9,9 @@ import (
 	"fengsui/federation/durable"
 )
 
-// Commit returns nil when everything that was appended before the call is on disk. Many share one flush. When the disk does not flush, nobody can say what
-// it holds: the journal takes nothing more until the node starts again, and nothing of what is in doubt is acknowledged.
+// Commit returns nil once everything appended before the call is on disk. Concurrent calls share one flush. After a
+// failed flush the disk's contents are unknown, so the journal accepts no more events until the node restarts, and no
+// event in doubt is acknowledged.
 func (j *Journal) Commit(ctx context.Context) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -36,12 +37,12 @@ func (j *Journal) Commit(ctx context.Context) error {
 	return nil
 }
 
-// flush brings to disk what is written now; called with mu held, which it gives up meanwhile.
+// flush syncs everything written so far to disk. The caller holds mu, which flush releases while it syncs.
 func (j *Journal) flush() {
 	j.flushDone = make(chan struct{})
 	end := j.next
 	var open []*segment
-	var files []*os.File // they stay open: only a round closes them
+	var files []*os.File // they stay open, because only a flush closes them
 	syncDir := false
 	for _, s := range j.segments {
 		if s.file != nil {
@@ -65,7 +66,7 @@ func (j *Journal) flush() {
 		j.flushed = end
 		for i, s := range open {
 			s.dirSynced = true
-			if i < len(open)-1 { // a newer one is written to
+			if i < len(open)-1 { // a newer segment is being written
 				if err := j.closeSegment(s); err != nil {
 					j.cfg.Logger.Warn("a file of the event journal was not closed well", "error", err)
 				}

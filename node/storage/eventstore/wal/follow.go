@@ -11,11 +11,12 @@ import (
 	"fengsui/capture/event"
 )
 
-// followPollInterval is how often a follower looks for more.
+// followPollInterval is how often a follower checks for new batches.
 const followPollInterval = 100 * time.Millisecond
 
-// Follow shows the batches in dir without having part in the journal: a node may be writing there, and does not notice. It begins with the newest batches that
-// hold last events together, shows what comes until ctx ends, and returns ctx's error then. With wait false it returns nil when it has shown what is there.
+// Follow passes the batches in dir to emit, like tail -f. It only reads the files, so a node may be writing to them. It
+// starts with the newest batches that together hold last events, continues until ctx ends, and then returns ctx's
+// error. If wait is false, it returns nil after the existing batches.
 func Follow(ctx context.Context, dir string, key Sealer, last uint64, wait bool, emit func(*event.Batch) error) error {
 	f := &follower{dir: dir, emit: emit, p: batchCodec{sealer: key}}
 	defer f.close()
@@ -67,7 +68,7 @@ func (f *follower) open(s *segment) error {
 	return nil
 }
 
-// seekToLast opens the file that holds the last events, and goes to the first of them.
+// seekToLast opens the segment that holds the start of the last events, and moves to the first of their batches.
 func (f *follower) seekToLast(last uint64) error {
 	list, err := listSegments(f.dir)
 	for i := len(list) - 1; i >= 0 && err == nil; i-- {
@@ -100,7 +101,8 @@ func (f *follower) seekToLast(last uint64) error {
 	return err
 }
 
-// emitNext shows the next batch, or returns io.EOF when there is none yet.
+// emitNext emits the available batches of the current segment and then opens the next segment. It returns io.EOF when
+// there is nothing more to read yet.
 func (f *follower) emitNext() error {
 	list, err := listSegments(f.dir)
 	if err != nil {
@@ -127,7 +129,7 @@ func (f *follower) emitNext() error {
 			f.b.Reset()
 			if err = f.p.unpack(r, f.offset, &h, &f.b); errors.Is(err, errDamaged) {
 				if next == nil {
-					return io.EOF // it is being written
+					return io.EOF // the record is still being written
 				}
 				f.offset++
 				err = nil
@@ -148,7 +150,8 @@ func (f *follower) emitNext() error {
 	return f.open(next)
 }
 
-// find looks for the next record; in the newest file only where it must begin, since nothing may be there yet.
+// find returns the next record header. In an unfinished segment it checks only the current offset, because the record
+// may not be written yet.
 func (f *follower) find(r segmentFile, finished bool) (h header, at int64, err error) {
 	if finished {
 		return r.find(f.offset)

@@ -19,57 +19,59 @@ import (
 const (
 	BytesDefault   = 4 << 30
 	SegmentDefault = 64 << 20
-	// freeBytesMin is left on the disk for everything else: the ledger takes nothing below 256 MiB.
+	// freeBytesMin is the disk space left free for everything else. The ledger stops accepting writes below 256 MiB.
 	freeBytesMin = 512 << 20
-	// allocStepBytes is how much of a file is allocated at a time.
+	// allocStepBytes is how much of a segment is preallocated at a time.
 	allocStepBytes = 4 << 20
-	// restartSequenceGap is how far numbers jump at a start: more than what a power cut can take back, so that a number somebody has seen is not given again.
+	// restartSequenceGap is how far sequence numbers jump at startup. It exceeds the number of events that a power cut
+	// can lose, so a number that was already visible is never reused.
 	restartSequenceGap = 1 << 24
-	// flushInterval bounds what a power cut costs of events that nobody commits, and how long a full disk is not looked at again.
+	// flushInterval bounds how long uncommitted events can be lost to a power cut. It is also the interval at which a
+	// full disk is checked again.
 	flushInterval = time.Second
-	shedKindsMax  = 256 // of events shed; the others are counted together
+	shedKindsMax  = 256 // kinds with their own shed counter; the rest are counted as "other"
 )
 
-// Errors of a journal that takes nothing.
+// Errors returned when the journal does not accept events.
 var (
-	// ErrFull means that there is no room now; Append waits instead of returning it.
+	// ErrFull means that the journal currently has no space. Append waits instead of returning it.
 	ErrFull   = errors.New("the event journal is full")
 	ErrClosed = errors.New("the event journal is closed")
 )
 
-// Config is what a Journal needs.
+// Config configures a Journal.
 type Config struct {
 	Dir          string
-	BytesMax     int64                             // of all its files; 0 = BytesDefault
-	SegmentBytes int64                             // of one file; 0 = SegmentDefault
+	BytesMax     int64                             // total size of all segments; 0 = BytesDefault
+	SegmentBytes int64                             // size of one segment; 0 = SegmentDefault
 	FreeMin      uint64                            // bytes left on the disk for others; 0 = 512 MiB
-	Sign         func(text []byte) ([]byte, error) // manifests of finished files; nil = there are none
-	Sealer       Sealer                            // of batches; nil = they lie in clear
+	Sign         func(text []byte) ([]byte, error) // signs the manifests of finished segments; nil = no manifests
+	Sealer       Sealer                            // encrypts batches; nil = stored in plaintext
 	Logger       *slog.Logger
 }
 
 // Journal is the queue of events on disk.
 type Journal struct {
 	cfg    Config
-	codecs sync.Pool // *packing
+	codecs sync.Pool // *batchCodec
 
 	mu       sync.Mutex
-	segments []*segment // oldest first; only the last is written to, and only if this process began it
-	next     uint64     // the next event's number
-	total    Totals     // events taken since the journal began
+	segments []*segment // oldest first; only the last is written to, and only if this process created it
+	next     uint64     // the next event's sequence number
+	total    Totals     // events accepted since the journal was created
 	bytes    int64      // allocated on disk
 	readers  map[*Reader]bool
-	changed  chan struct{} // closed and replaced when there is something new to read, or new room
+	changed  chan struct{} // closed and replaced when there is new data or free space
 	shed     map[string]uint64
-	fullErr  error // why the last batch was not taken; nil when it was
-	flushErr error // why nothing is taken any more
+	fullErr  error // why the last batch was rejected; nil if it was accepted
+	flushErr error // set by a failed flush; no more events are accepted
 	closed   bool
 
-	flushed   uint64        // everything below this number is on disk
-	flushDone chan struct{} // the flush under way, closed when it ends; shared by everybody who waits for one
+	flushed   uint64        // all events below this sequence number are on disk
+	flushDone chan struct{} // closed when the current flush ends; nil if none is running
 }
 
-// Open reads what the directory holds, and cuts off what a crash has left half written.
+// Open loads the journal in cfg.Dir and truncates any partial record left by a crash.
 func Open(cfg Config) (*Journal, error) {
 	if cfg.BytesMax == 0 {
 		cfg.BytesMax = BytesDefault
@@ -99,8 +101,8 @@ func Open(cfg Config) (*Journal, error) {
 	return j, nil
 }
 
-// Append writes a batch, whose events know their numbers then. While there is no room it waits, and returns ctx's error if that ends first: then nothing was
-// taken. The batch is the caller's again.
+// Append writes a batch and assigns sequence numbers to its events. It blocks while the journal is full. If ctx ends
+// first, it returns ctx's error and nothing was written. The caller may reuse the batch afterwards.
 func (j *Journal) Append(ctx context.Context, b *event.Batch) error {
 	for {
 		changed, err := j.put(b)
@@ -115,7 +117,8 @@ func (j *Journal) Append(ctx context.Context, b *event.Batch) error {
 	}
 }
 
-// Offer is Append for those who cannot wait: what it does not take is counted by kind, and gone.
+// Offer is the non-blocking form of Append, and reports whether the batch was written. Otherwise its events are dropped
+// and counted by kind.
 func (j *Journal) Offer(b *event.Batch) bool {
 	_, err := j.put(b)
 	if err == nil {
@@ -131,7 +134,7 @@ func (j *Journal) Offer(b *event.Batch) bool {
 	return false
 }
 
-// Shed counts events that were given up before they came here.
+// Shed counts events that were dropped before they reached the journal.
 func (j *Journal) Shed(kind string, n uint64) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -145,7 +148,8 @@ func (j *Journal) shedLocked(kind string, n uint64) {
 	j.shed[kind] += n
 }
 
-// put packs a batch in the caller's goroutine and writes it in its turn. When there is no room, changed tells when to try again.
+// put encodes a batch without holding the lock, and then writes it under the lock. If the journal is full, changed is
+// closed when it is worth retrying.
 func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	if b.Len() == 0 {
 		return nil, nil
@@ -168,7 +172,7 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	wasAccepting := j.fullErr == nil
 	if j.fullErr = j.write(&h, p.packed); j.fullErr != nil {
 		if wasAccepting {
-			j.wake() // Run may sleep, and nobody else notices when somebody makes room on the disk
+			j.wake() // Run may be idle, and only Run polls for space freed on the disk
 		}
 		return j.changed, j.fullErr
 	}
@@ -178,7 +182,7 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	return nil, nil
 }
 
-// write puts a record at the end of the newest file, or begins one. An error leaves nothing behind that would be read.
+// write appends a record to the newest segment, or starts a new segment. An error leaves no readable partial record.
 func (j *Journal) write(h *header, record []byte) error {
 	s, err := j.reserveSpace(h, int64(len(record)))
 	if err == nil {
@@ -197,13 +201,14 @@ func (j *Journal) write(h *header, record []byte) error {
 	return fmt.Errorf("write to the event journal: %w", err)
 }
 
-// wake tells everybody who waits to look again.
+// wake notifies all goroutines that wait on j.changed.
 func (j *Journal) wake() {
 	close(j.changed)
 	j.changed = make(chan struct{})
 }
 
-// Run flushes what nobody commits, writes manifests, and looks again for room while there is none, until ctx ends. While nothing happens it sleeps.
+// Run flushes uncommitted events, writes manifests, and polls for free space while the journal is full, until ctx ends.
+// It sleeps while the journal is idle.
 func (j *Journal) Run(ctx context.Context) error {
 	for {
 		if ctx.Err() == nil && j.writeNextManifest() {
@@ -226,7 +231,7 @@ func (j *Journal) Run(ctx context.Context) error {
 			return nil
 		case <-time.After(flushInterval):
 		}
-		_ = j.Commit(ctx) // a journal that is broken says so in its Stats: the node goes on
+		_ = j.Commit(ctx) // Stats reports a failed flush; the node keeps running
 		j.mu.Lock()
 		if j.fullErr != nil {
 			j.wake()
@@ -235,7 +240,7 @@ func (j *Journal) Run(ctx context.Context) error {
 	}
 }
 
-// Close flushes and takes nothing more. Readers can go on. A second call returns nil.
+// Close flushes the journal and rejects further events. Readers can continue. A second call returns nil.
 func (j *Journal) Close() error {
 	j.mu.Lock()
 	if j.closed {
@@ -256,19 +261,19 @@ func (j *Journal) Close() error {
 	return err
 }
 
-// Stats say how the journal is doing.
+// Stats describes the state of the journal.
 type Stats struct {
-	Taken       Totals            // events since it began
-	Next        uint64            // number of the next event
+	Taken       Totals            // events accepted since the journal was created
+	Next        uint64            // sequence number of the next event
 	Bytes       int64             // on disk
-	PinnedBytes int64             // … of files that the store still needs
+	PinnedBytes int64             // size of the segments that the store still needs
 	BytesMax    int64             //
 	Segments    int               //
-	Shed        map[string]uint64 // events given up since the start, by kind
-	Err         error             // why it takes nothing now; nil when it does
+	Shed        map[string]uint64 // events dropped since Open, by kind
+	Err         error             // why the journal currently rejects events; nil if it accepts them
 }
 
-// Stats returns the present numbers.
+// Stats returns the current statistics.
 func (j *Journal) Stats() Stats {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -276,7 +281,7 @@ func (j *Journal) Stats() Stats {
 	if st.Err == nil {
 		st.Err = j.fullErr
 	}
-	for i, s := range j.segments { // who needs a file needs all after it
+	for i, s := range j.segments { // a reader that needs one segment also needs all later ones
 		end := j.total
 		if i+1 < len(j.segments) {
 			end = j.segments[i+1].start
@@ -288,10 +293,10 @@ func (j *Journal) Stats() Stats {
 	return st
 }
 
-// Dir is where the files lie.
+// Dir returns the journal's directory.
 func (j *Journal) Dir() string { return j.cfg.Dir }
 
-// closeSegment closes a file at its true length; called with mu held, when it is flushed.
+// closeSegment truncates a flushed segment to its used size and closes it. The caller holds mu.
 func (j *Journal) closeSegment(s *segment) error {
 	err := errors.Join(s.file.Truncate(s.size), s.file.Close())
 	j.bytes -= s.allocated - s.size

@@ -15,20 +15,21 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// A manifest stands beside each finished file. It says what the file's SM3 is, and is signed: sums find what a disk has damaged, manifests what somebody has changed.
+// Each finished segment has a manifest next to it, which holds the segment's SM3 digest and a signature. Checksums
+// detect disk damage, and manifests detect tampering.
 //
 //	sm3 HEX  NAME
 //	signature BASE64
 const manifestSuffix = ".manifest"
 
-// ManifestLabel says what a node signs there.
+// ManifestLabel is the domain-separation label of manifest signatures.
 const ManifestLabel gmcrypto.Label = "fengsui event journal v1"
 
 func manifestPath(path string) string {
 	return strings.TrimSuffix(path, segmentSuffix) + manifestSuffix
 }
 
-// manifestText is what is signed of a file.
+// manifestText returns the signed part of a segment's manifest.
 func manifestText(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -42,7 +43,8 @@ func manifestText(path string) ([]byte, error) {
 	return fmt.Appendf(nil, "sm3 %x  %s\n", h.Sum(nil), filepath.Base(path)), nil
 }
 
-// writeNextManifest writes the manifest of one finished file that has none; false when there is no such file. It reads the file without holding anybody up.
+// writeNextManifest writes the manifest of one finished segment that lacks one, and reports whether there was such a
+// segment. It reads the segment without holding the lock.
 func (j *Journal) writeNextManifest() bool {
 	if j.cfg.Sign == nil {
 		return false
@@ -51,7 +53,7 @@ func (j *Journal) writeNextManifest() bool {
 	j.mu.Lock()
 	for _, s := range j.segments {
 		if s.file == nil && !s.hasManifest {
-			s.hasManifest = true // one that cannot be read now is told of, and left
+			s.hasManifest = true // a failure is logged and not retried
 			path = s.path
 			break
 		}
@@ -62,7 +64,7 @@ func (j *Journal) writeNextManifest() bool {
 	}
 	text, err := manifestText(path)
 	if errors.Is(err, os.ErrNotExist) {
-		return true // it has made room
+		return true // the segment was removed to free space
 	}
 	var signature []byte
 	if err == nil {
@@ -77,10 +79,10 @@ func (j *Journal) writeNextManifest() bool {
 	return true
 }
 
-// errChanged means that a file is not the one its manifest was made for.
+// errChanged means that a segment does not match its manifest.
 var errChanged = errors.New("the file was changed after it was finished")
 
-// checkManifest compares a file with its manifest; os.ErrNotExist when it has none.
+// checkManifest verifies a segment against its manifest. It returns os.ErrNotExist if there is no manifest.
 func checkManifest(ctx context.Context, path string, verify func(text, signature []byte) error) error {
 	b, err := os.ReadFile(manifestPath(path))
 	if err != nil {

@@ -16,46 +16,47 @@ import (
 
 const positionSuffix = ".position"
 
-// Position is a place between two batches, and the books of who read up to there.
+// Position is a point between two batches, with a reader's counts up to that point.
 type Position struct {
-	Next          uint64 `json:"next"`              // number of the first event after it
-	Before        Totals `json:"before"`            // events taken before it
-	Delivered     uint64 `json:"kept"`              // of those that the reader was to read: arrived where it brings them,
-	Refused       uint64 `json:"refused,omitempty"` // … were not wanted there,
-	Missed        uint64 `json:"missed,omitempty"`  // … or could not be read any more
-	InFlightLimit uint64 `json:"reached,omitempty"` // events before this number may have arrived as well: whoever brings them again should ask
+	Next          uint64 `json:"next"`              // sequence number of the first event after it
+	Before        Totals `json:"before"`            // events accepted before it
+	Delivered     uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
+	Refused       uint64 `json:"refused,omitempty"` // selected events that the destination rejected
+	Missed        uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
+	InFlightLimit uint64 `json:"reached,omitempty"` // unsettled events below this number may have been delivered; check before resending
 }
 
-// reserveAhead is how far MarkInFlight looks ahead, so that it seldom writes.
+// reserveAhead is how far MarkInFlight overshoots, so that it rarely writes to disk.
 const reserveAhead = 1 << 20
 
-// ReaderConfig says what a reader reads.
+// ReaderConfig configures a Reader.
 type ReaderConfig struct {
-	Name       string       // of its position on disk; "" = it has none, and begins anew each time
+	Name       string       // names its position file; "" = the position is not saved
 	Class      *event.Class // only events of this class; nil = all
-	NoTraffic  bool         // without a Class: logs and alerts
-	Pins       bool         // nothing it has not settled is removed to make room: the journal gets full instead
-	StartAtEnd bool         // where there is no position yet, begin with what comes next, not with the oldest
+	NoTraffic  bool         // if Class is nil: only logs and alerts
+	Pins       bool         // unsettled events are never removed; the journal fills up instead
+	StartAtEnd bool         // without a saved position, start at the next new event instead of the oldest
 }
 
-// Reader reads batches in order. What was read is settled later, when it has safely arrived; after a restart, or Rewind, reading begins there again.
+// Reader reads batches in order. The consumer settles (acknowledges) a position once the events before it are safely
+// delivered. After a restart or Rewind, reading resumes at the settled position.
 type Reader struct {
 	j     *Journal
 	cfg   ReaderConfig
 	p     batchCodec
-	mixed event.Batch // a batch of several classes
+	mixed event.Batch // scratch space for a batch with several classes
 
 	file    *os.File
-	segment uint64 // the file's name
+	segment uint64 // the open segment's first sequence number
 	offset  int64
 
-	// Under the journal's mutex:
+	// The fields below are guarded by the journal's mutex.
 	settled  Position
-	current  Position // of what is read next; Kept and Refused are as settled
-	returned uint64   // at.Next when Next last returned
+	current  Position // the next read; Delivered and Refused are only current in settled
+	returned uint64   // current.Next when Next last returned
 }
 
-// Reader begins to read where the reader of that name has settled.
+// Reader returns a reader that resumes at the settled position saved under cfg.Name.
 func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
 	r := &Reader{j: j, cfg: cfg, p: batchCodec{sealer: j.cfg.Sealer}}
 	found := false
@@ -73,10 +74,10 @@ func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
 	if found {
 		return r, nil
 	}
-	return r, r.save(r.settled) // or a restart before anything is settled would begin later
+	return r, r.save(r.settled) // otherwise a restart before the first Settle would start later
 }
 
-// register takes a reader in.
+// register adds the reader to the journal. If no saved position was found, it sets the initial one.
 func (r *Reader) register(found bool) {
 	j := r.j
 	j.mu.Lock()
@@ -87,7 +88,7 @@ func (r *Reader) register(found bool) {
 			if len(j.segments) > 0 {
 				r.settled = Position{Next: j.segments[0].first, Before: j.segments[0].start}
 			}
-			r.settled.Missed = r.countSelected(r.settled.Before) // they were taken, and are gone
+			r.settled.Missed = r.countSelected(r.settled.Before) // accepted earlier and not available to this reader
 		}
 	}
 	r.current, r.returned = r.settled, r.settled.Next
@@ -96,7 +97,7 @@ func (r *Reader) register(found bool) {
 
 func (r *Reader) path() string { return filepath.Join(r.j.cfg.Dir, r.cfg.Name+positionSuffix) }
 
-// readPositions reads the positions of all readers.
+// readPositions reads the saved positions of all readers.
 func readPositions(dir string) ([]Position, error) {
 	names, err := filepath.Glob(filepath.Join(dir, "*"+positionSuffix))
 	var list []Position
@@ -114,7 +115,7 @@ func readPositions(dir string) ([]Position, error) {
 	return list, err
 }
 
-// isPinned tells whether a reader has yet to settle something that was taken before start; called with mu held.
+// isPinned reports whether a pinning reader has unsettled events that were accepted before start. The caller holds mu.
 func (j *Journal) isPinned(start Totals) bool {
 	for r := range j.readers {
 		if r.cfg.Pins && r.countSelected(r.settled.Before) < r.countSelected(start) {
@@ -124,7 +125,7 @@ func (j *Journal) isPinned(start Totals) bool {
 	return false
 }
 
-// countSelected is how many of the events counted the reader is to read.
+// countSelected returns how many of the events in t belong to the reader's classes.
 func (r *Reader) countSelected(t Totals) uint64 {
 	if r.cfg.Class != nil {
 		return t[*r.cfg.Class]
@@ -141,8 +142,8 @@ func (r *Reader) selects(c event.Class) bool {
 	return r.countSelected(one) > 0
 }
 
-// Next puts the next events into b, and returns the position after them. When there are none it waits, and returns ctx's error if that ends: so a ctx that has
-// ended reads what is there.
+// Next reads the next batch into b and returns the position after it. If there is none, it waits, and returns ctx's
+// error if ctx ends. With a ctx that has already ended, Next is a non-blocking read.
 func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 	for {
 		b.Reset()
@@ -162,7 +163,7 @@ func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 	}
 }
 
-// readRecord goes on by one record at most. changed is not nil when there is nothing to read.
+// readRecord advances by at most one record. changed is non-nil if there is nothing to read.
 func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{}, err error) {
 	size, changed, err := r.openSegment()
 	if err != nil || changed != nil {
@@ -179,7 +180,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	}
 	r.offset = at + headerBytes + int64(found.size)
 	if found.next() <= r.current.Next {
-		return nil, nil, nil // settled long ago
+		return nil, nil, nil // before the reader's position
 	}
 	if r.countSelected(found.events) == 0 {
 		r.advancePast(&found, false)
@@ -195,7 +196,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 		if !errors.Is(err, errDamaged) {
 			return nil, nil, err
 		}
-		r.offset = at + 1 // what it says of its size may be as wrong
+		r.offset = at + 1 // the size in its header may be damaged too
 		r.j.cfg.Logger.Error("events in the journal are damaged and skipped", "file", r.file.Name(), "offset", at, "events", found.events.Sum())
 		return nil, nil, nil
 	}
@@ -210,7 +211,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	return &found, nil, nil
 }
 
-// advancePast moves the reader behind a record, and counts what is missing before it.
+// advancePast moves the reader past a record and counts the events missing before it.
 func (r *Reader) advancePast(h *header, returned bool) Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
@@ -221,14 +222,15 @@ func (r *Reader) advancePast(h *header, returned bool) Position {
 	switch {
 	case returned:
 		r.returned = r.current.Next
-	case r.settled.Next == r.returned: // nothing is under way: events of others hold nobody up
+	case r.settled.Next == r.returned: // nothing is in flight, so settle past other classes' events and do not pin them
 		r.current.Delivered, r.current.Refused, r.current.InFlightLimit = r.settled.Delivered, r.settled.Refused, r.settled.InFlightLimit
 		r.settled, r.returned = r.current, r.current.Next
 	}
 	return r.current
 }
 
-// openSegment opens the file to read from. It returns how far that can be read, or what to wait for.
+// openSegment opens the segment to read from. It returns the readable size, or a channel to wait on if there is nothing
+// to read.
 func (r *Reader) openSegment() (size int64, changed <-chan struct{}, err error) {
 	r.j.mu.Lock()
 	var next *segment
@@ -253,7 +255,7 @@ func (r *Reader) openSegment() (size int64, changed <-chan struct{}, err error) 
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
 		r.close()
-		return r.openSegment() // it was removed in this moment
+		return r.openSegment() // the segment was just removed
 	}
 	if err != nil {
 		return 0, nil, err
@@ -270,17 +272,19 @@ func (r *Reader) close() {
 	}
 }
 
-// Settle says that everything before a position has arrived where the reader brings it: kept of it there, and refused not wanted. Then it is on disk.
+// Settle acknowledges all events before a position: delivered of them were accepted by the destination, and refused
+// were rejected. The position is on disk when Settle returns.
 func (r *Reader) Settle(at Position, delivered, refused uint64) error {
 	r.j.mu.Lock()
 	at.Delivered, at.Refused, at.InFlightLimit = r.settled.Delivered+delivered, r.settled.Refused+refused, r.settled.InFlightLimit
 	r.settled = at
-	r.j.wake() // there may be room now
+	r.j.wake() // segments may have become removable
 	r.j.mu.Unlock()
 	return r.save(at)
 }
 
-// MarkInFlight says, before they are brought anywhere, that events before next may arrive there without being settled. Then it is on disk.
+// MarkInFlight durably records that events below next may reach the destination without being settled. Call it before
+// sending them.
 func (r *Reader) MarkInFlight(next uint64) error {
 	r.j.mu.Lock()
 	if next <= r.settled.InFlightLimit {
@@ -293,7 +297,7 @@ func (r *Reader) MarkInFlight(next uint64) error {
 	return r.save(at)
 }
 
-// InFlightLimit returns the number before which events may have arrived.
+// InFlightLimit returns the sequence number below which unsettled events may have been delivered.
 func (r *Reader) InFlightLimit() uint64 {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
@@ -314,7 +318,7 @@ func (r *Reader) save(at Position) error {
 	return nil
 }
 
-// Rewind goes back to where the reader has settled.
+// Rewind moves the reader back to its settled position.
 func (r *Reader) Rewind() {
 	r.close()
 	r.j.mu.Lock()
@@ -322,13 +326,14 @@ func (r *Reader) Rewind() {
 	r.current, r.returned = r.settled, r.settled.Next
 }
 
-// Reconciliation say what became of the events that a reader was to read.
+// Reconciliation counts the outcomes of the events that a reader selects.
 type Reconciliation struct {
 	Delivered, Refused, Missed uint64
 	Waiting                    uint64 // not settled yet
 }
 
-// Reconcile returns how many events the reader was to read since the journal began, and what became of them. Any goroutine may ask.
+// Reconcile returns the number of events in the reader's classes since the journal was created, and their outcomes. It
+// is safe to call from any goroutine.
 func (r *Reader) Reconcile() (taken uint64, b Reconciliation) {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
@@ -337,7 +342,7 @@ func (r *Reader) Reconcile() (taken uint64, b Reconciliation) {
 	return taken, Reconciliation{Delivered: s.Delivered, Refused: s.Refused, Missed: s.Missed, Waiting: taken - r.countSelected(s.Before)}
 }
 
-// Close ends the reader, with its position on disk.
+// Close saves the reader's position and closes the reader.
 func (r *Reader) Close() error {
 	r.close()
 	r.j.mu.Lock()

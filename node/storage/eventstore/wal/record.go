@@ -13,36 +13,37 @@ import (
 	"fengsui/capture/event"
 )
 
-// A record on disk is a head of fixed size and a batch, packed with s2 and then sealed:
+// A record on disk is a fixed-size header followed by a batch, compressed with s2 and then encrypted. The header is:
 //
-//	magic 4 · packed size 4 · CRC of the packed batch 4 · sequence number of its first event 8 · events by class 3 × 4 · events of each class before it 3 × 8 · CRC of the head 4
+//	magic 4 · packed size 4 · CRC of the packed batch 4 · sequence number of its first event 8 ·
+//	events by class 3 × 4 · events of each class before it 3 × 8 · CRC of the header 4
 //
-// Numbers are little-endian. The head has a sum of its own, so that one can go from record to record without reading batches, and damage to a batch costs
-// that batch alone. The sum is over the head's place as well: text in an event that looks like a head is none, and neither is what a disk has left from an
-// older file.
+// Numbers are little-endian. The header has its own checksum, so that records can be skipped without reading their
+// batches, and damage to a batch loses only that batch. The checksum also covers the header's segment and offset, so
+// neither event text that looks like a header nor stale disk data from an older file passes as one.
 const (
 	magic       = "FJ1\x9d"
 	headerBytes = 60
 	// batchBytesMax bounds a batch, packed or not: no length on disk is trusted beyond it.
 	batchBytesMax = 64 << 20
 	classCount    = int(event.ClassAlert) + 1
-	// encryptedFlag in a head's size says that the batch is sealed.
+	// encryptedFlag is set in a header's size field if the batch is encrypted.
 	encryptedFlag = 1 << 31
 )
 
-// Sealer keeps what lies on disk from whoever has the disk: gmcrypto.Sealer.
+// Sealer encrypts data at rest. gmcrypto.Sealer implements it.
 type Sealer interface {
 	Seal(dst, plaintext, aad []byte) []byte
 	Open(dst, sealed, aad []byte) ([]byte, error)
 }
 
-// batchAAD binds sealed batches to this journal.
+// batchAAD is the additional authenticated data that binds encrypted batches to the event journal.
 const batchAAD = "fengsui event journal v1"
 
 // Totals counts events by class.
 type Totals [classCount]uint64
 
-// Sum is how many there are of all classes.
+// Sum returns the total of all classes.
 func (t Totals) Sum() (n uint64) {
 	for _, v := range t {
 		n += v
@@ -60,14 +61,14 @@ func (t Totals) plus(o Totals) Totals {
 	return t
 }
 
-// header is what stands before a batch.
+// header precedes each batch on disk.
 type header struct {
 	sealed   bool
 	size     uint32
 	checksum uint32
 	first    uint64
-	events   Totals // of the batch
-	before   Totals // that the journal had taken before it
+	events   Totals // in this batch
+	before   Totals // accepted by the journal before this batch
 }
 
 // next is the sequence number after the batch.
@@ -75,7 +76,7 @@ func (h *header) next() uint64 { return h.first + h.events.Sum() }
 
 func castagnoli(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
 
-// headerChecksum is the sum of a head that stands at offset in the file of segment.
+// headerChecksum returns the checksum of header bytes b at the given segment and offset.
 func headerChecksum(b []byte, segment uint64, offset int64) uint32 {
 	var place [16]byte
 	binary.LittleEndian.PutUint64(place[:], segment)
@@ -83,7 +84,7 @@ func headerChecksum(b []byte, segment uint64, offset int64) uint32 {
 	return crc32.Update(castagnoli(place[:]), crc32.MakeTable(crc32.Castagnoli), b)
 }
 
-// write fills the first bytes of dst.
+// write encodes the header into the first bytes of dst.
 func (h *header) write(dst []byte, segment uint64, offset int64) {
 	b, size := append(dst[:0], magic...), h.size
 	if h.sealed {
@@ -101,7 +102,7 @@ func (h *header) write(dst []byte, segment uint64, offset int64) {
 	binary.LittleEndian.AppendUint32(b, headerChecksum(b, segment, offset))
 }
 
-// parseHeader reads a head; false when there is none.
+// parseHeader decodes a header and reports whether it is valid.
 func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
 	if len(b) < headerBytes || string(b[:4]) != magic || headerChecksum(b[:headerBytes-4], segment, offset) != binary.LittleEndian.Uint32(b[headerBytes-4:]) {
 		return h, false
@@ -115,14 +116,15 @@ func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
 	return h, h.size <= batchBytesMax
 }
 
-// segmentFile is a file of the journal as it is read.
+// segmentFile is a segment opened for reading.
 type segmentFile struct {
 	io.ReaderAt
-	segment uint64 // its name
+	segment uint64 // its first sequence number, which names the file
 	size    int64
 }
 
-// find returns the first head at or after offset, and where it stands; io.EOF when there is none. After damage it goes on from byte to byte.
+// find returns the first header at or after offset and its position, or io.EOF if there is none. It scans byte by byte
+// past damaged data.
 func (f segmentFile) find(offset int64) (h header, at int64, err error) {
 	var b [headerBytes]byte
 	if offset+headerBytes <= f.size {
@@ -153,16 +155,17 @@ func (f segmentFile) find(offset int64) (h header, at int64, err error) {
 	return h, f.size, io.EOF
 }
 
-// errDamaged means that a batch does not have the sum its head tells.
+// errDamaged means that a batch fails its checksum or cannot be decoded.
 var errDamaged = errors.New("the batch is damaged")
 
-// batchCodec is working memory for one batch on its way to disk or back.
+// batchCodec encodes and decodes batches, reusing its buffers.
 type batchCodec struct {
-	sealer                    Sealer // nil: batches are written in clear
+	sealer                    Sealer // nil: batches are written in plaintext
 	plain, packed, compressed []byte
 }
 
-// pack makes a record of a batch, but for what is known only when it is written: its place among the others.
+// pack encodes a batch as a record. The header fields that depend on the record's position are filled in when it is
+// written.
 func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 	var e event.Event
 	for i := range b.Len() {
@@ -172,7 +175,7 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 		}
 		h.events[e.Class]++
 	}
-	b.Number(0) // on disk they count from the head's
+	b.Number(0) // stored sequence numbers are relative to the header's
 	c.plain = b.AppendBinary(c.plain[:0])
 	if len(c.plain) > batchBytesMax {
 		return h, fmt.Errorf("append events: a batch of %d bytes is larger than %d: make smaller ones", len(c.plain), batchBytesMax)

@@ -15,23 +15,23 @@ import (
 
 const segmentSuffix = ".events"
 
-// segment is one file. It is named after its first event's number.
+// segment is one file of the journal, named after its first event's sequence number.
 type segment struct {
 	path        string
 	first       uint64
-	start       Totals // events taken before it
-	size        int64  // of its records
+	start       Totals // events accepted before it
+	size        int64  // bytes used by records
 	allocated   int64
 	file        *os.File // nil when it is finished
-	dirSynced   bool     // the directory holds its name, whatever happens
-	hasManifest bool     // it has a manifest
+	dirSynced   bool     // its directory entry is durable
+	hasManifest bool     // its manifest was written or attempted
 }
 
 func segmentPath(dir string, first uint64) string {
 	return filepath.Join(dir, fmt.Sprintf("%020d%s", first, segmentSuffix))
 }
 
-// listSegments lists the files of a journal, oldest first, without looking into them.
+// listSegments lists a journal's segments, oldest first, without reading them.
 func listSegments(dir string) ([]*segment, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -46,7 +46,7 @@ func listSegments(dir string) ([]*segment, error) {
 		}
 		info, err := e.Info()
 		if errors.Is(err, os.ErrNotExist) {
-			continue // it has made room since
+			continue // removed meanwhile to free space
 		}
 		if err != nil {
 			return nil, err
@@ -57,13 +57,14 @@ func listSegments(dir string) ([]*segment, error) {
 	return list, nil
 }
 
-// load finds the files and where the journal ended.
+// load finds the segments and the end of the journal.
 func (j *Journal) load() error {
 	list, err := listSegments(j.cfg.Dir)
 	if err != nil {
 		return err
 	}
-	// Newest first: a crash may have left files without events, and the journal ends in the one before them.
+	// Go from newest to oldest, because a crash may have left empty segments, and the journal ends in the one before
+	// them.
 	for _, s := range slices.Backward(list) {
 		if err := j.loadSegment(s, len(j.segments) == 0); err != nil {
 			return fmt.Errorf("read %s: %w", s.path, err)
@@ -71,7 +72,7 @@ func (j *Journal) load() error {
 	}
 	slices.Reverse(j.segments)
 	positions, err := readPositions(j.cfg.Dir)
-	for _, m := range positions { // a reader may have gone on with what a power cut has taken from the disk
+	for _, m := range positions { // a reader may have consumed events that a power cut then erased
 		j.next = max(j.next, m.Next)
 		for c := range m.Before {
 			j.total[c] = max(j.total[c], m.Before[c])
@@ -80,7 +81,8 @@ func (j *Journal) load() error {
 	return err
 }
 
-// loadSegment takes a file of an earlier process. A crash can leave the last one with an end that was never written whole: it is cut off.
+// loadSegment adds a segment written by an earlier process. If a crash left the last segment with a partial record, it
+// is truncated.
 func (j *Journal) loadSegment(s *segment, last bool) error {
 	f, err := os.OpenFile(s.path, os.O_RDWR, 0)
 	if err != nil {
@@ -114,7 +116,7 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 	return nil
 }
 
-// recover reads the newest file, and returns where its last whole record ends.
+// recover scans the newest segment and returns the end of its last complete record.
 func (j *Journal) recover(r segmentFile) (end int64, err error) {
 	var p batchCodec
 	for at := int64(0); ; {
@@ -138,7 +140,7 @@ func (j *Journal) recover(r segmentFile) (end int64, err error) {
 	return end, err
 }
 
-// reserveSpace returns the file that takes a record of n bytes, with its blocks allocated; called with mu held.
+// reserveSpace returns the segment for a record of n bytes, with its blocks allocated. The caller holds mu.
 func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 	var s *segment
 	if len(j.segments) > 0 {
@@ -170,7 +172,7 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 	return s, nil
 }
 
-// freeSpace removes the oldest files that nobody needs until n more bytes fit.
+// freeSpace removes the oldest unpinned segments until n more bytes fit.
 func (j *Journal) freeSpace(n int64) error {
 	for {
 		free, err := durable.FreeSpace(j.cfg.Dir)

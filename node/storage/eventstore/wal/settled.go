@@ -1,6 +1,6 @@
 package wal
 
-// SettledAt returns up to where everything has safely arrived. Any goroutine may ask.
+// SettledAt returns the position up to which all events are settled. It is safe to call from any goroutine.
 func (r *Reader) SettledAt() Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()

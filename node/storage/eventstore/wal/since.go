@@ -9,14 +9,15 @@ import (
 	"fengsui/capture/event"
 )
 
-// Next returns the number that the next event gets.
+// Next returns the sequence number of the next event.
 func (j *Journal) Next() uint64 {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.next
 }
 
-// Since shows the events from number first on that the journal holds now. It skips damaged batches.
+// Since passes the journal's current events to emit, starting with the batch that holds sequence number first. It skips
+// damaged batches.
 func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 	end := j.Next()
 	list, err := listSegments(j.cfg.Dir)
@@ -29,7 +30,7 @@ func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 		if err = f.open(list[i]); err == nil {
 			err = f.emitRange(segmentFile{f.file, f.first, list[i].size}, first, end, emit)
 		}
-		if errors.Is(err, io.EOF) || errors.Is(err, fs.ErrNotExist) { // removed meanwhile to make room
+		if errors.Is(err, io.EOF) || errors.Is(err, fs.ErrNotExist) { // removed meanwhile to free space
 			err = nil
 		}
 	}

@@ -1,11 +1,12 @@
 package wal
 
-// SkipTo settles the reader at the position of another reader of the same events, with that reader's counts, and goes on from there.
+// SkipTo moves the reader to the settled position of another reader of the same events, and adopts that reader's
+// counts.
 func (r *Reader) SkipTo(at Position) error {
 	r.j.mu.Lock()
 	at.InFlightLimit = r.settled.InFlightLimit
 	r.settled = at
-	r.j.wake() // there may be room now
+	r.j.wake() // segments may have become removable
 	r.j.mu.Unlock()
 	r.Rewind()
 	return r.save(at)
@@ -18,7 +19,8 @@ func (r *Reader) Overrun() bool {
 	return len(r.j.segments) > 0 && r.countSelected(r.settled.Before) < r.countSelected(r.j.segments[0].start)
 }
 
-// IsNearEviction reports whether events after this sequence number fill more than half of the journal, so that it will soon be dropped.
+// IsNearEviction reports whether the events after sequence fill more than half of the journal, so that the event will
+// soon be dropped.
 func (j *Journal) IsNearEviction(sequence uint64) bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()

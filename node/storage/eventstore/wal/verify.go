@@ -9,36 +9,36 @@ import (
 	"path/filepath"
 )
 
-// Damage is a place in a file where something was and cannot be read.
+// Damage is a position in a segment at which events are missing or unreadable.
 type Damage struct {
 	File   string `json:"file"`
 	Offset int64  `json:"offset"`
-	Events uint64 `json:"events"` // that should be there
+	Events uint64 `json:"events"` // number of missing events
 }
 
-// Findings are what Verify finds.
+// Findings is the result of Verify.
 type Findings struct {
 	Files   uint64   `json:"files"`
 	Batches uint64   `json:"batches"`
 	Events  uint64   `json:"events"`
 	Bytes   int64    `json:"bytes"`
 	Damaged []Damage `json:"damaged,omitempty"`
-	Signed  uint64   `json:"signed"`            // files that are as their manifests say
-	Changed []string `json:"changed,omitempty"` // files that are not, and why
+	Signed  uint64   `json:"signed"`            // files that match their manifests
+	Changed []string `json:"changed,omitempty"` // files that do not, each with the reason
 }
 
-// Verify reads every batch in dir and compares its sum, and every finished file with its manifest, whose signature signed checks; nil leaves manifests out. It
-// changes nothing, and may run while a node writes there.
+// Verify checks the checksum of every batch in dir. Unless verifySignature is nil, it also checks every finished
+// segment against its signed manifest. It changes nothing, and may run while a node is writing to dir.
 func Verify(ctx context.Context, dir string, verifySignature func(text, signature []byte) error) (out Findings, err error) {
 	list, err := listSegments(dir)
 	if err != nil {
 		return out, fmt.Errorf("verify the event journal: %w", err)
 	}
-	var taken uint64 // by the journal, up to the place that is read
+	var taken uint64 // events that the journal had accepted up to the read position
 	for i, s := range list {
 		err := out.verifyFile(ctx, s, &taken, i == 0)
 		if errors.Is(err, os.ErrNotExist) {
-			continue // removed meanwhile to make room
+			continue // removed meanwhile to free space
 		}
 		if err != nil {
 			return out, fmt.Errorf("verify %s: %w", s.path, err)
@@ -49,15 +49,15 @@ func Verify(ctx context.Context, dir string, verifySignature func(text, signatur
 		switch err := checkManifest(ctx, s.path, verifySignature); {
 		case err == nil:
 			out.Signed++
-		case !errors.Is(err, os.ErrNotExist): // the newest has none yet
+		case !errors.Is(err, os.ErrNotExist): // the newest segment has no manifest yet
 			out.Changed = append(out.Changed, filepath.Base(s.path)+": "+err.Error())
 		}
 	}
 	return out, nil
 }
 
-// verifyFile verifies one file. A hole shows when the next whole batch tells how many events came before it: so the end of the newest file, where a node may be
-// writing, is never taken for damage.
+// verifyFile verifies one segment. A gap is detected only from the count of earlier events in the next intact batch, so
+// the end of the newest segment, where a node may be writing, is never reported as damage.
 func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, oldest bool) error {
 	f, err := os.Open(s.path)
 	if err != nil {
