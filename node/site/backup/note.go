@@ -125,10 +125,10 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 		return nil, fmt.Errorf("its note: %w", err)
 	}
 	if declared.Data > format.Current {
-		return nil, &format.NewerError{What: "the backup", Found: declared.Data, Most: format.Current}
+		return nil, &format.NewerError{What: "the backup", Found: declared.Data, MaxSupported: format.Current}
 	}
 	if declared.Format > manifestFormat {
-		return nil, &format.NewerError{What: "the backup", Found: declared.Format, Most: manifestFormat}
+		return nil, &format.NewerError{What: "the backup", Found: declared.Format, MaxSupported: manifestFormat}
 	}
 	c := &Copy{dir: dir, raw: raw}
 	if err := json.Unmarshal(raw, &c.Note); err != nil {

@@ -25,14 +25,14 @@ const File = "format"
 
 // NewerError says that something was written by a newer release.
 type NewerError struct {
-	What        string // "the data directory /var/lib/fengsui"
-	Found, Most int
+	What                string // "the data directory /var/lib/fengsui"
+	Found, MaxSupported int
 }
 
 // Error says what to do.
 func (e *NewerError) Error() string {
 	return fmt.Sprintf("%s was written by a newer release: it has format %d, this version reads %d and older. Nothing was changed: install the newer release",
-		e.What, e.Found, e.Most)
+		e.What, e.Found, e.MaxSupported)
 }
 
 // Of returns the format that a data directory declares, 0 if it declares none. A newer one is a *NewerError. It writes nothing.
@@ -40,7 +40,7 @@ func Of(dir string) (int, error) {
 	path := filepath.Join(dir, File)
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return 0, checkMember(dir)
+		return 0, checkMemberFile(dir)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("read the format of the data directory: %w", err)
@@ -52,11 +52,11 @@ func Of(dir string) (int, error) {
 	case n > Current:
 		return n, &NewerError{"the data directory " + dir, n, Current}
 	}
-	return n, checkMember(dir)
+	return n, checkMemberFile(dir)
 }
 
-// checkMember refuses a membership file of a newer release. Its own number is 1 in formats 1 and 2. Other faults are reported by whoever uses the file.
-func checkMember(dir string) error {
+// checkMemberFile refuses a membership file of a newer release. Its own number is 1 in formats 1 and 2. Other faults are reported by whoever uses the file.
+func checkMemberFile(dir string) error {
 	path := filepath.Join(dir, "member.json")
 	var m struct {
 		Format int `json:"format"`

@@ -29,7 +29,7 @@ func readDayIndex(dir, name, day string, vault sealfile.Vault) (n dayIndex, err 
 		err = json.Unmarshal(text, &n)
 	}
 	if n.Format > format.Current {
-		err = &format.NewerError{What: "the backup in " + dir, Found: n.Format, Most: format.Current}
+		err = &format.NewerError{What: "the backup in " + dir, Found: n.Format, MaxSupported: format.Current}
 	}
 	return n, err
 }
