@@ -1,7 +1,8 @@
-// Package format numbers the layout of data directories, backups and exports, and refuses those of a newer release.
+// Package format defines the version number of the layout of data directories, backups and exports, and rejects those
+// written by a newer release.
 //
-// Format 1 is the data directory of the first release. Format 2 has the hash-chained journal. A number changes only when an earlier release
-// could no longer read what is written.
+// Format 1 is the data directory of the first release. Format 2 has the hash-chained journal. The number changes only
+// when an earlier release could not read the new layout.
 package format
 
 import (
@@ -23,13 +24,13 @@ const Current = 2
 // File is the name of the file that holds the number in a data directory.
 const File = "format"
 
-// NewerError says that something was written by a newer release.
+// NewerError means that data was written by a newer release.
 type NewerError struct {
-	What                string // "the data directory /var/lib/fengsui"
+	What                string // e.g. "the data directory /var/lib/fengsui"
 	Found, MaxSupported int
 }
 
-// Error says what to do.
+// Error describes the mismatch and how to resolve it.
 func (e *NewerError) Error() string {
 	return fmt.Sprintf("%s was written by a newer release: it has format %d, this version reads %d and older. Nothing was changed: install the newer release",
 		e.What, e.Found, e.MaxSupported)
@@ -55,7 +56,8 @@ func Of(dir string) (int, error) {
 	return n, checkMemberFile(dir)
 }
 
-// checkMemberFile refuses a membership file of a newer release. Its own number is 1 in formats 1 and 2. Other faults are reported by whoever uses the file.
+// checkMemberFile rejects a membership file written by a newer release. That file's own format number is 1 in formats 1
+// and 2. Other errors are left to the code that uses the file.
 func checkMemberFile(dir string) error {
 	path := filepath.Join(dir, "member.json")
 	var m struct {
@@ -73,8 +75,8 @@ func Check(dir string) error {
 	return err
 }
 
-// Mark declares that a data directory has the current format. A file that says so already is left alone: written again by root, it would be
-// unreadable to the node's user.
+// Mark records that a data directory has the current format. It leaves an up-to-date file alone, because a file
+// rewritten by root would be unreadable to the node's user.
 func Mark(dir string) error {
 	if n, err := Of(dir); err == nil && n == Current {
 		return nil
