@@ -227,7 +227,7 @@ func LedgerProblem(err error) error {
 		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "wait, or look at: fengsui node status"), "%v", readOnly)
 	}
 	var code *wire.Error
-	if !errors.As(err, &code) || errors.Is(err, idempotency.ErrDone) || errors.Is(err, idempotency.ErrUnsure) { // Router.Problem converts these
+	if !errors.As(err, &code) || errors.Is(err, idempotency.ErrDone) || errors.Is(err, idempotency.ErrOutcomeUnknown) { // Router.Problem converts these
 		return err
 	}
 	if errors.Is(err, cluster.ErrLowSpace) {

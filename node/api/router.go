@@ -218,8 +218,8 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 		return Problemf(CodeNotAllowed, "sign in the console", "%v", err)
 	case errors.Is(err, idempotency.ErrDone):
 		return Problemf(CodeDone, "look at what is there now", "%v", idempotency.ErrDone)
-	case errors.Is(err, idempotency.ErrUnsure):
-		return Problemf(CodeNoQuorum, "it may have been done: look, or send it again with the same "+HeaderKey, "%v", idempotency.ErrUnsure)
+	case errors.Is(err, idempotency.ErrOutcomeUnknown):
+		return Problemf(CodeNoQuorum, "it may have been done: look, or send it again with the same "+HeaderKey, "%v", idempotency.ErrOutcomeUnknown)
 	case errors.As(err, &readOnly), errors.Is(err, cluster.ErrNoLeader), errors.Is(err, cluster.ErrClosed):
 		return Problemf(CodeNoQuorum, readOnlyHint(readOnly, "wait, or look at: fengsui node status"), "%v", err)
 	case errors.As(err, &refusal) && refusal.Code != ledger.CodePanic:

@@ -104,7 +104,7 @@ func TestAnotherAttemptAtTheSameCall(t *testing.T) {
 				_, err := s.ask(ctx, kindCount, password)
 				return err
 			}
-			if err := attempt("drawn first"); !errors.Is(err, ErrUnsure) {
+			if err := attempt("drawn first"); !errors.Is(err, ErrOutcomeUnknown) {
 				t.Errorf("%+v: %v", c, err)
 			}
 			s.fates = c.second
@@ -132,7 +132,7 @@ func TestTableForgetsAfterADay(t *testing.T) {
 		return ledger.Command{Kind: kindCount, Version: 1, Flags: flagOnce, ID: [16]byte{id}, At: time.Date(2026, 1, 1, hour, 0, 0, 0, time.UTC)}
 	}
 	for i, r := range fsmtest.RoundTripWith(t, specs(), count(1, 0), count(2, 23), count(1, 23), count(3, 25), count(1, 25), count(2, 25)) {
-		if known(r) != (i == 2 || i == 5) {
+		if isDuplicate(r) != (i == 2 || i == 5) {
 			t.Errorf("command %d: %+v", i, r)
 		}
 	}

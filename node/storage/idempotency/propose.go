@@ -18,13 +18,13 @@ import (
 var (
 	// ErrDone says that the command was carried out before, and that the answer to it is lost.
 	ErrDone = errors.New("this was carried out before, and its answer is lost")
-	// ErrUnsure says that the site lost its leader over a command, and found no other in time to say what became of it.
-	ErrUnsure = errors.New("the site lost its leader while this was being committed")
+	// ErrOutcomeUnknown says that the site lost its leader over a command, and found no other in time to say what became of it.
+	ErrOutcomeUnknown = errors.New("the site lost its leader while this was being committed")
 )
 
 const (
-	patience = 15 * time.Second // several elections
-	pause    = 100 * time.Millisecond
+	resolveTimeout = 15 * time.Second // several elections
+	retryDelay     = 100 * time.Millisecond
 )
 
 // call numbers the commands of one request, each kind for itself: a second attempt need not propose quite the same others.
@@ -50,8 +50,8 @@ func (c *call) next(kind uint16) (id [idSize]byte, number int) {
 	return [idSize]byte(sum[:idSize]), c.count[kind]
 }
 
-// giveBack frees the number of a command that was refused: another attempt may meet no refusal, and must give the one that counts the same number.
-func (c *call) giveBack(kind uint16, number int) {
+// releaseNumber frees the number of a command that was refused: another attempt may meet no refusal, and must give the one that counts the same number.
+func (c *call) releaseNumber(kind uint16, number int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.count[kind] == number {
@@ -68,51 +68,51 @@ type Proposer struct {
 
 // Propose implements ledger.Proposer.
 func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Result, error) {
-	of, ok := ctx.Value(callKey{}).(*call)
+	request, ok := ctx.Value(callKey{}).(*call)
 	if !ok || len(cmds) != 1 || cmds[0].ID != [idSize]byte{} { // who stamps an ID does its own retrying
 		return p.Site.Propose(ctx, cmds...)
 	}
 	c := cmds[0]
-	id, number := of.next(c.Kind)
+	id, number := request.next(c.Kind)
 	c.ID, c.Flags = id, c.Flags|flagOnce
 	if slices.Contains(p.Preparing, c.Kind) {
 		_, _ = rand.Read(c.ID[:]) // never fails
 	}
 	results, err := p.Site.Propose(ctx, c)
 	if errors.Is(err, cluster.ErrUnknownOutcome) {
-		results, err = p.settle(ctx, c)
+		results, err = p.resolveOutcome(ctx, c)
 	}
 	switch {
 	case err != nil:
-	case known(results[0]):
+	case isDuplicate(results[0]):
 		return nil, ErrDone
 	case results[0].Err != nil:
-		of.giveBack(c.Kind, number)
+		request.releaseNumber(c.Kind, number)
 	}
 	return results, err
 }
 
-// settle brings a command whose outcome is unknown to a known one.
-func (p Proposer) settle(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// resolveOutcome brings a command whose outcome is unknown to a known one.
+func (p Proposer) resolveOutcome(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()
-	results, err := p.insist(ctx, c)
-	if err != nil || !known(results[0]) {
+	results, err := p.proposeWithRetry(ctx, c)
+	if err != nil || !isDuplicate(results[0]) {
 		return results, err
 	}
-	results, err = p.insist(ctx, ledger.Command{Kind: KindRecall, Body: c.ID[:]})
+	results, err = p.proposeWithRetry(ctx, ledger.Command{Kind: KindRecall, Body: c.ID[:]})
 	if err != nil {
 		return nil, ErrDone
 	}
-	value, ours := bytes.CutPrefix(results[0].Value, mark(&c))
+	value, ours := bytes.CutPrefix(results[0].Value, bodyFingerprint(&c))
 	if !ours {
 		return nil, ErrDone
 	}
 	return []ledger.Result{{Value: value}}, nil
 }
 
-// insist proposes until a leader answers. It does not pass on errors that promise "no effect": that is true of the last try alone.
-func (p Proposer) insist(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
+// proposeWithRetry proposes until a leader answers. It does not pass on errors that promise "no effect": that is true of the last try alone.
+func (p Proposer) proposeWithRetry(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
 	for ctx.Err() == nil {
 		results, err := p.Site.Propose(ctx, c)
 		if err == nil {
@@ -121,7 +121,7 @@ func (p Proposer) insist(ctx context.Context, c ledger.Command) ([]ledger.Result
 		if errors.Is(err, cluster.ErrClosed) {
 			break
 		}
-		time.Sleep(pause)
+		time.Sleep(retryDelay)
 	}
-	return nil, fmt.Errorf("%w: %w", ErrUnsure, cluster.ErrUnknownOutcome)
+	return nil, fmt.Errorf("%w: %w", ErrOutcomeUnknown, cluster.ErrUnknownOutcome)
 }

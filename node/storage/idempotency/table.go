@@ -23,9 +23,9 @@ const (
 
 // File formats too.
 const (
-	tableName = "once"
-	flagOnce  = 1 << 7      // in ledger.Command.Flags
-	codeKnown = 0xFFFF_FF00 // no table's own
+	tableName     = "once"
+	flagOnce      = 1 << 7      // in ledger.Command.Flags
+	codeDuplicate = 0xFFFF_FF00 // no table's own
 
 	prefixAnswer = 'a' // ID → mark ‖ answer
 	prefixQueue  = 'q' // sequence → ID ‖ Unix seconds
@@ -34,20 +34,20 @@ const (
 
 // What is remembered. A retry comes within a minute.
 const (
-	keepFor        = 24 * time.Hour
-	keepMax        = 1 << 15
-	answerBytesMax = 4 << 10
-	forgetEach     = 4 // old ones go with each new one: faster than they come, and never many in one command
+	retention       = 24 * time.Hour
+	entriesMax      = 1 << 15
+	answerBytesMax  = 4 << 10
+	prunePerCommand = 4 // old ones go with each new one: faster than they come, and never many in one command
 )
 
 // Guard returns the tables, made to refuse a command of a Call that they have carried out before, and the table that remembers which those are.
 func Guard(specs []fsm.Spec) []fsm.Spec {
 	specs = slices.Clone(specs)
 	for i, s := range specs {
-		specs[i].Table = guarded{s.Table}
+		specs[i].Table = guardedTable{s.Table}
 		if s.Trail != nil {
 			specs[i].Trail = func(c *ledger.Command, answer ledger.Result) *ledger.Command {
-				if known(answer) {
+				if isDuplicate(answer) {
 					return nil
 				}
 				return s.Trail(c, answer)
@@ -57,25 +57,25 @@ func Guard(specs []fsm.Spec) []fsm.Spec {
 	return append(specs, fsm.Spec{Name: tableName, Kinds: []uint16{KindRemember, KindRecall}, Table: table{}})
 }
 
-func known(r ledger.Result) bool { return errors.Is(r.Err, &ledger.Refusal{Code: codeKnown}) }
+func isDuplicate(r ledger.Result) bool { return errors.Is(r.Err, &ledger.Refusal{Code: codeDuplicate}) }
 
 func answerKey(id []byte) []byte { return append([]byte{prefixAnswer}, id...) }
 
-// mark tells the commands of two attempts at one call apart, which have the same ID.
-func mark(c *ledger.Command) []byte {
+// bodyFingerprint tells the commands of two attempts at one call apart, which have the same ID.
+func bodyFingerprint(c *ledger.Command) []byte {
 	sum := gmcrypto.SM3(c.Body)
 	return sum[:16]
 }
 
-type guarded struct{ fsm.Table }
+type guardedTable struct{ fsm.Table }
 
 // Apply implements fsm.Table.
-func (g guarded) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
+func (g guardedTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Flags&flagOnce == 0 {
 		return g.Table.Apply(tx, c)
 	}
 	if tx.Read(tableName).Get(answerKey(c.ID[:])) != nil {
-		return nil, &ledger.Refusal{Code: codeKnown, Text: "this command was carried out before"}
+		return nil, &ledger.Refusal{Code: codeDuplicate, Text: "this command was carried out before"}
 	}
 	value, err := g.Table.Apply(tx, c)
 	if err != nil {
@@ -83,7 +83,7 @@ func (g guarded) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	}
 	answer := []byte{0} // no mark: done, but the answer is not kept
 	if len(value) <= answerBytesMax {
-		answer = append(mark(c), value...)
+		answer = append(bodyFingerprint(c), value...)
 	}
 	tx.Then(ledger.Command{Kind: KindRemember, Body: slices.Concat(c.ID[:], answer)})
 	return value, nil
@@ -107,15 +107,15 @@ func (table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, errors.Join(
 		b.Put(answerKey(id), bytes.Clone(c.Body[idSize:])),
 		b.Put(binary.BigEndian.AppendUint64([]byte{prefixQueue}, seq), binary.BigEndian.AppendUint64(bytes.Clone(id), uint64(c.At.Unix()))),
-		forget(b, c.At),
+		prune(b, c.At),
 	)
 }
 
-func forget(b *bbolt.Bucket, now time.Time) error {
-	for range forgetEach {
+func prune(b *bbolt.Bucket, now time.Time) error {
+	for range prunePerCommand {
 		k, v := b.Cursor().Seek([]byte{prefixQueue}) // there is one: the newest is never forgotten
 		seq, at := binary.BigEndian.Uint64(k[1:]), time.Unix(int64(binary.BigEndian.Uint64(v[idSize:])), 0)
-		if b.Sequence()-seq < keepMax && now.Sub(at) < keepFor {
+		if b.Sequence()-seq < entriesMax && now.Sub(at) < retention {
 			return nil
 		}
 		if err := errors.Join(b.Delete(answerKey(v[:idSize])), b.Delete(k)); err != nil {
