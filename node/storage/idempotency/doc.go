@@ -1,13 +1,16 @@
-// Package idempotency lets what a person asks for take effect exactly once, though the site's leader changes in the middle of it or the request is sent again.
+// Package idempotency makes a user's request take effect exactly once, even if the site's leader changes during it or
+// the request is sent again.
 //
-// When a leader falls, a proposer cannot know whether its command was committed. So the commands of a Call get IDs that follow from the call's key, and
-// the ledger remembers each such ID with its table's answer, in the transaction that carries the command out. The Proposer simply proposes again: a
-// command that is known has no second effect and no second line in the audit, and the first answer is fetched. Tables know nothing of this: Guard wraps them.
+// When a leader fails, a proposer cannot know whether its command was committed. The commands of a Call therefore get
+// IDs derived from the call's key, and the ledger stores each such ID with the table's result, in the transaction that
+// executes the command. The Proposer simply proposes again. A duplicate command has no second effect and no second
+// audit record, and the first result is fetched. Tables need no support for this, because Guard wraps them.
 //
-// A command that is known at its first proposal belongs to an earlier attempt at the call, at another node or before a restart. What that attempt drew
-// (a password, a token) is not what this one has drawn, so the call is not continued but ends with ErrDone.
+// A command that is a duplicate on its first proposal belongs to an earlier attempt at the call, on another node or
+// before a restart. That attempt generated different random values (a password, a token), so the call ends with ErrDone
+// instead of continuing.
 //
-// It deliberately keeps no HTTP answers, which may hold secrets: node/api does, in memory.
+// The package stores no HTTP responses, which may hold secrets. Package node/api caches those in memory.
 //
-// Concurrency: everything may be used by any number of goroutines.
+// Everything here is safe for concurrent use.
 package idempotency

@@ -16,18 +16,20 @@ import (
 )
 
 var (
-	// ErrDone says that the command was carried out before, and that the answer to it is lost.
+	// ErrDone means that the command was already executed and its result is lost.
 	ErrDone = errors.New("this was carried out before, and its answer is lost")
-	// ErrOutcomeUnknown says that the site lost its leader over a command, and found no other in time to say what became of it.
+	// ErrOutcomeUnknown means that the site lost its leader while committing a command, and no new leader could report
+	// the outcome in time.
 	ErrOutcomeUnknown = errors.New("the site lost its leader while this was being committed")
 )
 
 const (
-	resolveTimeout = 15 * time.Second // several elections
+	resolveTimeout = 15 * time.Second // long enough for several elections
 	retryDelay     = 100 * time.Millisecond
 )
 
-// call numbers the commands of one request, each kind for itself: a second attempt need not propose quite the same others.
+// call numbers the commands of one request. Each kind has its own counter, because a second attempt may not propose
+// exactly the same commands of other kinds.
 type call struct {
 	key string
 
@@ -37,7 +39,8 @@ type call struct {
 
 type callKey struct{}
 
-// Call returns a context whose proposals take effect once. key is the same at every attempt at one request, and that of no other.
+// Call returns a context whose proposals take effect once. key must be unique to the request and the same for every
+// attempt at it.
 func Call(ctx context.Context, key string) context.Context {
 	return context.WithValue(ctx, callKey{}, &call{key: key, count: map[uint16]int{}})
 }
@@ -50,7 +53,8 @@ func (c *call) next(kind uint16) (id [idSize]byte, number int) {
 	return [idSize]byte(sum[:idSize]), c.count[kind]
 }
 
-// releaseNumber frees the number of a command that was refused: another attempt may meet no refusal, and must give the one that counts the same number.
+// releaseNumber frees the number of a refused command. Another attempt may not be refused, and the successful command
+// must get the same number in both attempts.
 func (c *call) releaseNumber(kind uint16, number int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -59,17 +63,18 @@ func (c *call) releaseNumber(kind uint16, number int) {
 	}
 }
 
-// Proposer sees the commands of a Call through a change of leader, and hands all others on as they are.
+// Proposer retries the commands of a Call across a change of leader, and passes all other commands through unchanged.
 type Proposer struct {
 	Site ledger.Proposer
-	// Preparing lists kinds that only lead up to the command that counts. Another attempt at the call makes its own.
+	// Preparing lists the kinds that only prepare for a call's main command. They get random IDs, so that every attempt
+	// at the call runs its own.
 	Preparing []uint16
 }
 
 // Propose implements ledger.Proposer.
 func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Result, error) {
 	request, ok := ctx.Value(callKey{}).(*call)
-	if !ok || len(cmds) != 1 || cmds[0].ID != [idSize]byte{} { // who stamps an ID does its own retrying
+	if !ok || len(cmds) != 1 || cmds[0].ID != [idSize]byte{} { // a caller that sets an ID does its own retries
 		return p.Site.Propose(ctx, cmds...)
 	}
 	c := cmds[0]
@@ -92,7 +97,8 @@ func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 	return results, err
 }
 
-// resolveOutcome brings a command whose outcome is unknown to a known one.
+// resolveOutcome proposes a command with an unknown outcome again. If it was already executed, it fetches the stored
+// result.
 func (p Proposer) resolveOutcome(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()
@@ -111,7 +117,8 @@ func (p Proposer) resolveOutcome(ctx context.Context, c ledger.Command) ([]ledge
 	return []ledger.Result{{Value: value}}, nil
 }
 
-// proposeWithRetry proposes until a leader answers. It does not pass on errors that promise "no effect": that is true of the last try alone.
+// proposeWithRetry proposes until a leader answers. It does not return errors that promise "no effect", because that
+// holds only for the last attempt.
 func (p Proposer) proposeWithRetry(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
 	for ctx.Err() == nil {
 		results, err := p.Site.Propose(ctx, c)

@@ -17,30 +17,31 @@ import (
 
 // The table's commands. The numbers are a file format.
 const (
-	KindRemember uint16 = 522 // ID ‖ mark ‖ answer; follows the command that it is about
-	KindRecall   uint16 = 523 // ID; answers what was remembered behind it
+	KindRemember uint16 = 522 // ID ‖ fingerprint ‖ result; a follow-up of the command that it records
+	KindRecall   uint16 = 523 // ID; returns the fingerprint and result stored for it
 )
 
-// File formats too.
+// These values are file formats too.
 const (
 	tableName     = "once"
 	flagOnce      = 1 << 7      // in ledger.Command.Flags
-	codeDuplicate = 0xFFFF_FF00 // no table's own
+	codeDuplicate = 0xFFFF_FF00 // not used by any table
 
-	prefixAnswer = 'a' // ID → mark ‖ answer
+	prefixAnswer = 'a' // ID → fingerprint ‖ result
 	prefixQueue  = 'q' // sequence → ID ‖ Unix seconds
 	idSize       = 16
 )
 
-// What is remembered. A retry comes within a minute.
+// Limits on stored results. A retry normally comes within a minute.
 const (
 	retention       = 24 * time.Hour
 	entriesMax      = 1 << 15
 	answerBytesMax  = 4 << 10
-	prunePerCommand = 4 // old ones go with each new one: faster than they come, and never many in one command
+	prunePerCommand = 4 // old entries pruned per new one: faster than they arrive, but few per command
 )
 
-// Guard returns the tables, made to refuse a command of a Call that they have carried out before, and the table that remembers which those are.
+// Guard wraps the tables so that they refuse a command of a Call that they have already executed. It appends the table
+// that records those commands.
 func Guard(specs []fsm.Spec) []fsm.Spec {
 	specs = slices.Clone(specs)
 	for i, s := range specs {
@@ -61,7 +62,7 @@ func isDuplicate(r ledger.Result) bool { return errors.Is(r.Err, &ledger.Refusal
 
 func answerKey(id []byte) []byte { return append([]byte{prefixAnswer}, id...) }
 
-// bodyFingerprint tells the commands of two attempts at one call apart, which have the same ID.
+// bodyFingerprint distinguishes the commands of two attempts at one call, which have the same ID.
 func bodyFingerprint(c *ledger.Command) []byte {
 	sum := gmcrypto.SM3(c.Body)
 	return sum[:16]
@@ -79,9 +80,9 @@ func (g guardedTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	}
 	value, err := g.Table.Apply(tx, c)
 	if err != nil {
-		return nil, err // no effect, so a repeat may be judged anew
+		return nil, err // no effect, so a retry may be evaluated again
 	}
-	answer := []byte{0} // no mark: done, but the answer is not kept
+	answer := []byte{0} // no fingerprint: executed, but the result is not stored
 	if len(value) <= answerBytesMax {
 		answer = append(bodyFingerprint(c), value...)
 	}
@@ -113,7 +114,7 @@ func (table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 
 func prune(b *bbolt.Bucket, now time.Time) error {
 	for range prunePerCommand {
-		k, v := b.Cursor().Seek([]byte{prefixQueue}) // there is one: the newest is never forgotten
+		k, v := b.Cursor().Seek([]byte{prefixQueue}) // always found, because the newest entry is never pruned
 		seq, at := binary.BigEndian.Uint64(k[1:]), time.Unix(int64(binary.BigEndian.Uint64(v[idSize:])), 0)
 		if b.Sequence()-seq < entriesMax && now.Sub(at) < retention {
 			return nil
