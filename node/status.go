@@ -28,7 +28,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 		Version: s.Version, Site: s.Site.String(), SiteName: s.SiteName(), Node: s.Config.Node, State: "running", Started: s.Started, PID: os.Getpid(),
 		Listen: s.mesh.Link.Addr().String(), Advertise: s.mesh.Link.Advertise(), Cluster: s.mesh.Status(), Parent: s.tree.ParentStatus(),
 		Capture: s.sensor.Service.Sources(), Inputs: s.collector.InputsStatus(), Detection: s.detection.Status(),
-		Pipeline: api.PipelineStatus{Queued: in.Queued, Spooled: in.Spooled + s.storage.OldSpool.Waiting(), MemoryOnly: in.Exposed, Committed: in.Committed, Shed: in.Shed},
+		Pipeline: api.PipelineStatus{Queued: in.Queued, Spooled: in.Spooled + s.storage.OldSpool.Waiting(), MemoryOnly: in.Unspooled, Committed: in.Committed, Shed: in.Shed},
 		Certificate: api.Certificate{
 			Fingerprint: c.Fingerprint().String(), NotBefore: c.NotBefore(), NotAfter: c.NotAfter(), RenewAt: s.Cred.RenewAt(),
 		},

@@ -69,8 +69,8 @@ func DescribeReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
 	if errors.Is(ro.Err, cluster.ErrNoLeader) {
 		ro = &ledger.ReadOnly{Why: ro.Why + " (" + api.QuorumAdvice + ")", Since: ro.Since}
 	}
-	if in.Exposed > 0 {
-		return fmt.Sprintf("%v; this node's disk takes nothing either: %d records are in memory alone and lost if it stops", ro, in.Exposed)
+	if in.Unspooled > 0 {
+		return fmt.Sprintf("%v; this node's disk takes nothing either: %d records are in memory alone and lost if it stops", ro, in.Unspooled)
 	}
 	return ro.Error()
 }
@@ -99,7 +99,7 @@ func (m *Module) countStorage() {
 	m.Counter("fengsui_intake_shed_total", "Records given up because queue and spool were full.", func() uint64 { return m.Intake.Stats().Shed })
 	m.Counter("fengsui_intake_refused_total", "Records the ledger refused for good.", func() uint64 { return m.Intake.Stats().Refused })
 	m.Gauge("fengsui_intake_queued", "Records waiting in memory.", func() uint64 { return uint64(m.Intake.Stats().Queued) })
-	m.Gauge("fengsui_intake_exposed", "Records in memory alone because the disk takes nothing.", func() uint64 { return m.Intake.Stats().Exposed })
+	m.Gauge("fengsui_intake_exposed", "Records in memory alone because the disk takes nothing.", func() uint64 { return m.Intake.Stats().Unspooled })
 	m.Gauge("fengsui_intake_spooled", "Records waiting on disk.", func() uint64 { return m.Intake.Stats().Spooled })
 	m.Gauge("fengsui_history_segments", "Segments of closed history that the ledger names.", func() uint64 { return m.History.Stats().Usage.Segments })
 	m.Gauge("fengsui_history_bytes", "Size of these segments.", func() uint64 { return m.History.Stats().Usage.Bytes })

@@ -15,14 +15,14 @@ import (
 
 // Limits and times.
 const (
-	QueueDefault  = 8192 // records in memory
-	retryFirst    = 20 * time.Millisecond
-	retryMost     = time.Second
-	spoolAfter    = 100 * time.Millisecond // a proposal without an answer for so long puts everything in memory on disk
-	waitingAfter  = 2 * time.Second        // and for so long says that the ledger does not take records
-	groupBytesMax = 640 << 10              // of one proposal
-	groupMost     = 64                     // batches of one proposal
-	batchRecords  = 256                    // larger batches compress hardly better, and each commit writes the state's last few batches again
+	QueueDefault       = 8192 // records in memory
+	minRetryDelay      = 20 * time.Millisecond
+	maxRetryDelay      = time.Second
+	spoolAfter         = 100 * time.Millisecond // a proposal without an answer for so long puts everything in memory on disk
+	stalledAfter       = 2 * time.Second        // and for so long says that the ledger does not take records
+	proposalBytesMax   = 640 << 10              // of one proposal
+	proposalBatchesMax = 64                     // batches of one proposal
+	batchRecordsMax    = 256                    // larger batches compress hardly better, and each commit writes the state's last few batches again
 )
 
 // ErrStopped is returned by Put once Run has ended.
@@ -57,7 +57,7 @@ type Stats struct {
 	Refused   uint64 // the ledger will never take them
 	Damaged   uint64 // segments of the spool that could not be read
 	Waiting   bool   // the ledger has not answered for a while
-	Exposed   uint64 // in memory alone, because the disk takes nothing: lost if the node ended now
+	Unspooled uint64 // in memory alone, because the disk takes nothing: lost if the node ended now
 	Stall     *Stall // why the ledger takes nothing; nil while it does
 }
 
@@ -77,7 +77,7 @@ type Intake struct {
 	cfg     Config
 	process journal.Process
 	ids     *journal.IDs
-	room    chan struct{} // a record in memory takes one
+	slots   chan struct{} // a record in memory takes one
 	stopped chan struct{}
 	wake    chan struct{}
 
@@ -88,7 +88,7 @@ type Intake struct {
 
 	queued                   atomic.Int64
 	committed, shed, refused atomic.Uint64
-	exposed                  atomic.Uint64
+	unspooled                atomic.Uint64
 	waiting                  atomic.Bool
 	stall                    atomic.Pointer[Stall]
 	all                      Job // everything in memory
@@ -107,7 +107,7 @@ func New(cfg Config) (*Intake, error) {
 	}
 	process := journal.NewProcess(time.Now())
 	return &Intake{
-		cfg: cfg, process: process, ids: journal.NewIDs(process), room: make(chan struct{}, cfg.Queue),
+		cfg: cfg, process: process, ids: journal.NewIDs(process), slots: make(chan struct{}, cfg.Queue),
 		stopped: make(chan struct{}), wake: make(chan struct{}, 1),
 	}, nil
 }
@@ -117,11 +117,11 @@ func (in *Intake) NewID() journal.ID { return in.ids.Next() }
 
 // Offer takes a live record without ever waiting. It returns false when the record had to be shed, or breaks a rule.
 func (in *Intake) Offer(r Record) bool {
-	if !in.fits(r) {
+	if !in.validate(r) {
 		return false
 	}
 	select {
-	case in.room <- struct{}{}:
+	case in.slots <- struct{}{}:
 		if in.add(item{Record: r}) {
 			return true
 		}
@@ -134,17 +134,17 @@ func (in *Intake) Offer(r Record) bool {
 		in.lost = map[wire.Class]uint32{}
 	}
 	in.lost[r.Class]++
-	in.poke()
+	in.wakeRun()
 	return false
 }
 
 // Put takes a record of a job and waits while there is no room.
 func (in *Intake) Put(ctx context.Context, r Record, j *Job) error {
-	if !in.fits(r) {
+	if !in.validate(r) {
 		return nil // counted, and never to be taken
 	}
 	select {
-	case in.room <- struct{}{}:
+	case in.slots <- struct{}{}:
 	case <-in.stopped:
 		return ErrStopped
 	case <-ctx.Done():
@@ -158,8 +158,8 @@ func (in *Intake) Put(ctx context.Context, r Record, j *Job) error {
 	return nil
 }
 
-// fits refuses a bad record alone, before others share a batch with it.
-func (in *Intake) fits(r Record) bool {
+// validate refuses a bad record alone, before others share a batch with it.
+func (in *Intake) validate(r Record) bool {
 	err := r.Check()
 	if err == nil && r.Class.Valid() {
 		return true
@@ -174,17 +174,17 @@ func (in *Intake) add(it item) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.ended {
-		<-in.room
+		<-in.slots
 		return false
 	}
 	in.all.add()
 	in.queued.Add(1)
 	in.inbox = append(in.inbox, it)
-	in.poke()
+	in.wakeRun()
 	return true
 }
 
-func (in *Intake) poke() {
+func (in *Intake) wakeRun() {
 	select {
 	case in.wake <- struct{}{}:
 	default:
@@ -204,7 +204,7 @@ func (in *Intake) Drain(ctx context.Context) error {
 func (in *Intake) Stats() Stats {
 	s := Stats{
 		Queued: int(in.queued.Load()), Committed: in.committed.Load(), Shed: in.shed.Load(), Refused: in.refused.Load(), Waiting: in.waiting.Load(),
-		Exposed: in.exposed.Load(), Stall: in.stall.Load(),
+		Unspooled: in.unspooled.Load(), Stall: in.stall.Load(),
 	}
 	if in.cfg.Spool != nil {
 		s.Spooled, s.Damaged = in.cfg.Spool.Count()

@@ -285,12 +285,12 @@ func TestFullSpoolShedsAndCounts(t *testing.T) {
 		if st.Shed == 0 || uint64(taken)+st.Shed != 20_000 || st.Spooled == 0 || st.Queued > QueueDefault {
 			t.Errorf("taken %d, %+v", taken, st)
 		}
-		if st.Exposed == 0 || st.Exposed > uint64(st.Queued) || st.Stall == nil || st.Stall.Err.Error() != "no leader" || time.Since(st.Stall.Since) < 9*time.Second {
+		if st.Unspooled == 0 || st.Unspooled > uint64(st.Queued) || st.Stall == nil || st.Stall.Err.Error() != "no leader" || time.Since(st.Stall.Since) < 9*time.Second {
 			t.Errorf("does not say what is at stake and why: %+v, %+v", st, st.Stall)
 		}
 		s.set(nil, false)
 		<-time.After(10 * time.Second)
-		if st := in.Stats(); st.Exposed != 0 || st.Stall != nil || s.lost != st.Shed {
+		if st := in.Stats(); st.Unspooled != 0 || st.Stall != nil || s.lost != st.Shed {
 			t.Errorf("with a leader again: %+v, and %d in the books", st, s.lost)
 		}
 		s.check(taken)
@@ -314,7 +314,7 @@ func TestKilledWithAFullDisk(t *testing.T) {
 				})
 				<-time.After(3 * time.Second)
 				st := in.Stats()
-				if st.Exposed == 0 || st.Exposed+st.Spooled != n {
+				if st.Unspooled == 0 || st.Unspooled+st.Spooled != n {
 					t.Fatalf("%+v", st)
 				}
 				left := t.TempDir() // what the disk has at this moment
@@ -323,7 +323,7 @@ func TestKilledWithAFullDisk(t *testing.T) {
 				}
 				stop()
 				s.set(nil, false)
-				want := st.Exposed
+				want := st.Unspooled
 				if !heard {
 					want = 0
 				}
@@ -343,21 +343,21 @@ func TestKilledWithAFullDisk(t *testing.T) {
 
 func FuzzExposures(f *testing.F) {
 	dir := f.TempDir()
-	x, err := openExposed(filepath.Join(dir, exposedFile))
+	x, err := openUnspooledFile(filepath.Join(dir, unspooledFileName))
 	if err != nil {
 		f.Fatal(err)
 	}
-	if err := errors.Join(x.write([]exposure{{wire.ClassAlert, journal.Process{1}, 7, 8}}), x.close()); err != nil {
+	if err := errors.Join(x.write([]unspooledBatch{{wire.ClassAlert, journal.Process{1}, 7, 8}}), x.close()); err != nil {
 		f.Fatal(err)
 	}
-	b, err := os.ReadFile(filepath.Join(dir, exposedFile))
+	b, err := os.ReadFile(filepath.Join(dir, unspooledFileName))
 	if err != nil {
 		f.Fatal(err)
 	}
-	f.Add(b[:exposedHalf])
-	f.Add(b[exposedHalf:])
+	f.Add(b[:unspooledHalfBytes])
+	f.Add(b[unspooledHalfBytes:])
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if list, _, ok := readExposures(b); ok && len(list) > exposuresMax+len(b) {
+		if list, _, ok := parseUnspooled(b); ok && len(list) > unspooledEntriesMax+len(b) {
 			t.Errorf("%d exposures in %d bytes", len(list), len(b))
 		}
 	})

@@ -7,11 +7,11 @@ import (
 
 // Job counts what became of the records that were put for one piece of work, and lets it wait for them.
 type Job struct {
-	mu      sync.Mutex
-	put     uint64
-	settled uint64
-	done    uint64
-	idle    chan struct{} // closed when nothing is outstanding; nil while nobody waits
+	mu        sync.Mutex
+	put       uint64
+	settled   uint64
+	committed uint64
+	idle      chan struct{} // closed when nothing is outstanding; nil while nobody waits
 }
 
 func (j *Job) add() {
@@ -25,7 +25,7 @@ func (j *Job) settle(n uint64, committed bool) {
 	defer j.mu.Unlock()
 	j.settled += n
 	if committed {
-		j.done += n
+		j.committed += n
 	}
 	if j.settled == j.put && j.idle != nil {
 		close(j.idle)
@@ -37,7 +37,7 @@ func (j *Job) settle(n uint64, committed bool) {
 func (j *Job) Counts() (put, committed uint64) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return j.put, j.done
+	return j.put, j.committed
 }
 
 // Wait returns when everything put so far is committed or refused, or left on disk by a node that stops, or ctx ends.

@@ -26,9 +26,9 @@ const (
 	SpoolBytesDefault = 1 << 30
 	segmentBytesMax   = 8 << 20
 	frameBytesMax     = journal.PackedBytesMax + 4096
-	frameHeader       = 8
+	frameHeaderBytes  = 8
 	freeBytesMin      = 64 << 20             // left on the disk for everything else
-	believed          = 365 * 24 * time.Hour // the ledger remembers numbers for 13 months
+	segmentAgeMax     = 365 * 24 * time.Hour // the ledger remembers numbers for 13 months
 )
 
 // ErrSpoolFull means the spool holds as much as it may, or the disk is nearly full.
@@ -37,8 +37,8 @@ var ErrSpoolFull = errors.New("the spool is full")
 // errDamaged means a frame in the middle of a segment cannot be read.
 var errDamaged = errors.New("damaged spool segment")
 
-// ref is where a batch lies in the spool.
-type ref struct {
+// spoolRef is where a batch lies in the spool.
+type spoolRef struct {
 	segment uint64
 	offset  int64
 	size    int
@@ -48,7 +48,7 @@ type ref struct {
 // segment is one file.
 type segment struct {
 	size    int64
-	left    int // batches that the ledger has not answered
+	pending int // batches that the ledger has not answered
 	records uint64
 }
 
@@ -57,19 +57,19 @@ type Spool struct {
 	// Remove deletes a segment that has been delivered. It may be replaced before the spool is used.
 	Remove func(path string) error
 
-	dir  string
-	most int64
-	log  *slog.Logger
+	dir      string
+	bytesMax int64
+	log      *slog.Logger
 
-	mu       sync.Mutex
-	file     *os.File // segment being written; nil between segments
-	number   uint64   // of the newest segment
-	segments map[uint64]*segment
-	bytes    int64
-	records  uint64
-	damaged  uint64
-	found    []ref // from before the start, in the order they were written
-	alone    *exposures
+	mu        sync.Mutex
+	file      *os.File // segment being written; nil between segments
+	number    uint64   // of the newest segment
+	segments  map[uint64]*segment
+	bytes     int64
+	records   uint64
+	damaged   uint64
+	recovered []spoolRef // from before the start, in the order they were written
+	unspooled *unspooledFile
 }
 
 // OpenSpool opens or creates the spool in dir and lists what is in it. bytesMax 0 means SpoolBytesDefault.
@@ -83,7 +83,7 @@ func OpenSpool(dir string, bytesMax int64, clock *clockguard.Guard, log *slog.Lo
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("open spool: %w", err)
 	}
-	s := &Spool{Remove: durable.Remove, dir: dir, most: bytesMax, log: log, segments: map[uint64]*segment{}}
+	s := &Spool{Remove: durable.Remove, dir: dir, bytesMax: bytesMax, log: log, segments: map[uint64]*segment{}}
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("open spool: %w", err)
@@ -103,7 +103,7 @@ func OpenSpool(dir string, bytesMax int64, clock *clockguard.Guard, log *slog.Lo
 		}
 		s.number = n
 	}
-	if s.alone, err = openExposed(filepath.Join(dir, exposedFile)); err != nil {
+	if s.unspooled, err = openUnspooledFile(filepath.Join(dir, unspooledFileName)); err != nil {
 		return nil, fmt.Errorf("open spool: %w", err)
 	}
 	return s, nil
@@ -117,42 +117,42 @@ func (s *Spool) load(n uint64, clock *clockguard.Guard) error {
 	if err != nil {
 		return err
 	}
-	if clock.Age(fi.ModTime()) > believed {
-		return s.aside(n, errors.New("it is older than the ledger's memory of its numbers"))
+	if clock.Age(fi.ModTime()) > segmentAgeMax {
+		return s.quarantine(n, errors.New("it is older than the ledger's memory of its numbers"))
 	}
 	seg := &segment{size: fi.Size()}
 	s.segments[n] = seg
-	err = s.each(n, func(r ref) {
-		seg.left++
+	err = s.forEachFrame(n, func(r spoolRef) {
+		seg.pending++
 		seg.records += uint64(r.records)
-		s.found = append(s.found, r)
+		s.recovered = append(s.recovered, r)
 	})
 	if errors.Is(err, errDamaged) {
 		s.damaged++
 		s.log.Error("a spool segment is damaged: the batches before the damage go into the ledger", "file", s.path(n), "error", err)
-		err = s.keepCopy(n)
+		err = s.linkToQuarantine(n)
 	}
 	s.bytes += seg.size
 	s.records += seg.records
-	if err == nil && seg.left == 0 {
+	if err == nil && seg.pending == 0 {
 		err = s.removeLocked(n)
 	}
 	return err
 }
 
-// aside moves a segment out of the way.
-func (s *Spool) aside(n uint64, why error) error {
+// quarantine moves a segment out of the way.
+func (s *Spool) quarantine(n uint64, reason error) error {
 	s.damaged++
 	to := filepath.Join(s.dir, "quarantine")
-	s.log.Error("a spool segment is set aside", "file", s.path(n), "aside", to, "error", why)
+	s.log.Error("a spool segment is set aside", "file", s.path(n), "aside", to, "error", reason)
 	if err := durable.EnsureDir(to, 0o700); err != nil {
 		return err
 	}
 	return durable.Move(s.path(n), filepath.Join(to, filepath.Base(s.path(n))))
 }
 
-// keepCopy links a damaged segment into the quarantine, so that it is still there when its good part has been used.
-func (s *Spool) keepCopy(n uint64) error {
+// linkToQuarantine links a damaged segment into the quarantine, so that it is still there when its good part has been used.
+func (s *Spool) linkToQuarantine(n uint64) error {
 	to := filepath.Join(s.dir, "quarantine")
 	if err := durable.EnsureDir(to, 0o700); err != nil {
 		return err
@@ -163,18 +163,18 @@ func (s *Spool) keepCopy(n uint64) error {
 	return durable.SyncDir(to)
 }
 
-// each calls f for every frame of a segment.
-func (s *Spool) each(n uint64, f func(ref)) error {
+// forEachFrame calls f for every frame of a segment.
+func (s *Spool) forEachFrame(n uint64, f func(spoolRef)) error {
 	file, err := os.Open(s.path(n))
 	if err != nil {
 		return fmt.Errorf("read spool segment: %w", err)
 	}
 	defer func() { _ = file.Close() }() // only read
 	r := bufio.NewReaderSize(file, 256<<10)
-	var head [frameHeader]byte
+	var head [frameHeaderBytes]byte
 	for offset := int64(0); ; {
 		if _, err := io.ReadFull(r, head[:]); err != nil {
-			return ended(err)
+			return ignoreEOF(err)
 		}
 		size := binary.BigEndian.Uint32(head[:])
 		if size < 4 || size > frameBytesMax {
@@ -182,25 +182,25 @@ func (s *Spool) each(n uint64, f func(ref)) error {
 		}
 		body := make([]byte, size)
 		if _, err := io.ReadFull(r, body); err != nil {
-			return ended(err)
+			return ignoreEOF(err)
 		}
-		if sum(body) != binary.BigEndian.Uint32(head[4:]) {
+		if checksum(body) != binary.BigEndian.Uint32(head[4:]) {
 			return fmt.Errorf("%w: %s: checksum of the frame at %d", errDamaged, file.Name(), offset)
 		}
-		f(ref{segment: n, offset: offset, size: int(size), records: int(binary.BigEndian.Uint32(body))})
-		offset += frameHeader + int64(size)
+		f(spoolRef{segment: n, offset: offset, size: int(size), records: int(binary.BigEndian.Uint32(body))})
+		offset += frameHeaderBytes + int64(size)
 	}
 }
 
-// ended tells the end of a segment, whole or cut short by a crash, from a disk that does not read.
-func ended(err error) error {
+// ignoreEOF tells the end of a segment, whole or cut short by a crash, from a disk that does not read.
+func ignoreEOF(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return nil
 	}
 	return fmt.Errorf("read spool segment: %w", err)
 }
 
-func sum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
+func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
 
 // Count returns how many records wait, and how many segments were found damaged or set aside since the start.
 func (s *Spool) Count() (records, damaged uint64) {
@@ -209,17 +209,17 @@ func (s *Spool) Count() (records, damaged uint64) {
 	return s.records, s.damaged
 }
 
-// left returns what an earlier process left, once.
-func (s *Spool) left() []ref {
+// takeRecovered returns what an earlier process left, once.
+func (s *Spool) takeRecovered() []spoolRef {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	list := s.found
-	s.found = nil
+	list := s.recovered
+	s.recovered = nil
 	return list
 }
 
 // write adds formed batches and flushes them to disk. Fewer than given come with an error.
-func (s *Spool) write(list []*batch) ([]ref, error) {
+func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if free, err := durable.FreeSpace(s.dir); err == nil && free < freeBytesMin {
@@ -229,19 +229,19 @@ func (s *Spool) write(list []*batch) ([]ref, error) {
 		return nil, err
 	}
 	var buf []byte
-	var refs []ref
+	var refs []spoolRef
 	seg := s.segments[s.number]
 	for _, b := range list {
-		if s.bytes+int64(len(buf)+len(b.body))+64 > s.most {
+		if s.bytes+int64(len(buf)+len(b.body))+64 > s.bytesMax {
 			break
 		}
 		at := len(buf)
-		buf = binary.BigEndian.AppendUint32(append(buf, make([]byte, frameHeader)...), uint32(b.records))
+		buf = binary.BigEndian.AppendUint32(append(buf, make([]byte, frameHeaderBytes)...), uint32(b.records))
 		buf = append(buf, b.body...)
-		body := buf[at+frameHeader:]
+		body := buf[at+frameHeaderBytes:]
 		binary.BigEndian.PutUint32(buf[at:], uint32(len(body)))
-		binary.BigEndian.PutUint32(buf[at+4:], sum(body))
-		refs = append(refs, ref{segment: s.number, offset: seg.size + int64(at), size: len(body), records: b.records})
+		binary.BigEndian.PutUint32(buf[at+4:], checksum(body))
+		refs = append(refs, spoolRef{segment: s.number, offset: seg.size + int64(at), size: len(body), records: b.records})
 	}
 	if len(refs) == 0 {
 		return nil, ErrSpoolFull
@@ -257,7 +257,7 @@ func (s *Spool) write(list []*batch) ([]ref, error) {
 	seg.size += int64(len(buf))
 	s.bytes += int64(len(buf))
 	for _, r := range refs {
-		seg.left++
+		seg.pending++
 		seg.records += uint64(r.records)
 		s.records += uint64(r.records)
 	}
@@ -287,31 +287,31 @@ func (s *Spool) startLocked() error {
 }
 
 // read returns a batch as it was written.
-func (s *Spool) read(r ref) ([]byte, error) {
+func (s *Spool) read(r spoolRef) ([]byte, error) {
 	f, err := os.Open(s.path(r.segment))
 	if err != nil {
 		return nil, fmt.Errorf("read spool: %w", err)
 	}
 	defer func() { _ = f.Close() }() // only read
-	b := make([]byte, frameHeader+r.size)
+	b := make([]byte, frameHeaderBytes+r.size)
 	if _, err := f.ReadAt(b, r.offset); err != nil {
 		return nil, fmt.Errorf("read spool: %s at %d: %w", f.Name(), r.offset, err)
 	}
-	if sum(b[frameHeader:]) != binary.BigEndian.Uint32(b[4:]) {
+	if checksum(b[frameHeaderBytes:]) != binary.BigEndian.Uint32(b[4:]) {
 		return nil, fmt.Errorf("%w: %s: checksum of the frame at %d", errDamaged, f.Name(), r.offset)
 	}
-	return b[frameHeader+4:], nil
+	return b[frameHeaderBytes+4:], nil
 }
 
 // done notes that the ledger has answered a batch. A segment goes when all of it is answered.
-func (s *Spool) done(r ref) error {
+func (s *Spool) done(r spoolRef) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	seg := s.segments[r.segment]
-	seg.left--
+	seg.pending--
 	seg.records -= uint64(r.records)
 	s.records -= uint64(r.records)
-	if seg.left > 0 {
+	if seg.pending > 0 {
 		return nil
 	}
 	if s.file != nil && r.segment == s.number {
@@ -347,5 +347,5 @@ func (s *Spool) finishLocked() error {
 func (s *Spool) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return errors.Join(s.finishLocked(), s.alone.close())
+	return errors.Join(s.finishLocked(), s.unspooled.close())
 }
