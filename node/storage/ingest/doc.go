@@ -1,29 +1,32 @@
-// Package ingest carries records from this node's detectors into the site's ledger: it forms batches, numbers them, and offers them until the ledger
-// answers; what has no answer in a tenth of a second is on disk.
+// Package ingest delivers records from this node's detectors to the site's ledger. It groups them into numbered batches
+// and proposes each until the ledger answers. Batches that have no answer within 100 ms are spooled to disk.
 //
-// # What it guarantees
+// # Guarantees
 //
-// A batch is formed once, and numbered for its class in the name of this process (cascade/journal). The ledger takes each number once, so a batch
-// may be offered again after any error, by this process or by a later one that finds it in the spool. What is lost when the machine dies is what came
-// in while the last proposal was on its way, for a tenth of a second at most. What is shed because memory and spool are full, and what was in memory
-// alone when the process was killed, is a gap in the site's own lane: the books say how much.
+// A batch is built once and numbered per class under this process's ID (cascade/journal). The ledger accepts each
+// number once, so a batch may be proposed again after any error, by this process or by a later one that finds it in the
+// spool. If the machine dies, only the records that arrived while the last proposal was in flight are lost, at most 100
+// ms of them. Records that are shed because memory and spool are full, and records that were only in memory when the
+// process was killed, become a gap in the site's own stream. Reconciliation reports its size.
 //
-// A record that breaks a rule is refused alone, before a batch is formed.
+// An invalid record is rejected individually, before it joins a batch.
 //
-// # What it does not do
+// # Out of scope
 //
-// It does not know who the leader is, and decides nothing about classes.
+// The package does not track the leader, and does not assign classes to records.
 //
 // # Concurrency
 //
-// Offer and Put may be called by any goroutine. Run forms, numbers, spools and chooses what is offered next, the most urgent class first; each class has
-// at most one proposal under way, of all that has gathered since the one before.
+// Offer and Put are safe for concurrent use. Run builds, numbers and spools batches and schedules proposals, the most
+// urgent class first. Each class has at most one proposal in flight, which carries the records that arrived since the
+// previous one.
 //
 // # Layout on disk
 //
 //	<dir>/NNNNNNNN.seg   frames: u32 length, u32 CRC-32C of the rest, u32 records, formed batch (cascade/journal), big endian
-//	<dir>/exposed        how many records are in memory alone, while the disk takes no batch (exposed.go)
-//	<dir>/quarantine/    segments with a damaged middle, or older than the ledger's memory of their numbers, kept for a person
+//	<dir>/exposed        counts of records that are only in memory, while the disk accepts no batches (unspooled.go)
+//	<dir>/quarantine/    segments damaged in the middle, or too old for the ledger to deduplicate, kept for an operator
 //
-// A segment is deleted when the ledger has all of it. A frame cut short at the end of a segment is a write that a crash interrupted; it is dropped.
+// A segment is deleted once the ledger has all its batches. A truncated frame at the end of a segment comes from a
+// write interrupted by a crash, and is dropped.
 package ingest

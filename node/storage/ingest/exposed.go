@@ -12,10 +12,11 @@ import (
 	"fengsui/federation/durable"
 )
 
-// A full disk takes no batch, but it takes a word about them: the file of exposures has its room from the start, and is written over in place, one half
-// after the other. So the books know of records that were in memory alone when a process was killed.
+// When the disk is too full for batches, their numbers and sizes are recorded in a preallocated file, whose two halves
+// are overwritten alternately. Reconciliation can then account for records that were only in memory when a process was
+// killed.
 //
-//	half = u32 CRC-32C of the rest ‖ u64 number of the writing ‖ u16 exposures ‖ each: class u8 ‖ process 10 ‖ u64 number ‖ u32 records
+//	half = u32 CRC-32C of the rest ‖ u64 write counter ‖ u16 entries ‖ each: class u8 ‖ process 10 ‖ u64 number ‖ u32 records
 
 const (
 	unspooledFileName   = "exposed"
@@ -24,7 +25,7 @@ const (
 	unspooledEntriesMax = (unspooledHalfBytes - 14) / unspooledEntryBytes
 )
 
-// unspooledBatch is a batch that is in memory alone.
+// unspooledBatch describes a batch that is only in memory.
 type unspooledBatch struct {
 	class   wire.Class
 	process journal.Process
@@ -32,7 +33,7 @@ type unspooledBatch struct {
 	records uint32
 }
 
-// unspooledFile is the file. Run alone uses it.
+// unspooledFile lists the batches that are only in memory. Only Run uses it.
 type unspooledFile struct {
 	file   *os.File
 	writes uint64
@@ -51,7 +52,7 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 		return nil, errors.Join(fmt.Errorf("reading the file of exposures: %w", err), f.Close())
 	}
 	if n < len(b) && durable.Allocate(f, 0, 2*unspooledHalfBytes) != nil {
-		_, _ = f.WriteAt(b, 0) // a file system that cannot allocate; when it is full already, the first exposure says so
+		_, _ = f.WriteAt(b, 0) // the file system cannot preallocate; if it is already full, the first write reports that
 	}
 	for _, half := range [][]byte{b[:unspooledHalfBytes], b[unspooledHalfBytes:]} {
 		if list, writes, ok := parseUnspooled(half); ok && writes > x.writes {
@@ -61,7 +62,7 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 	return x, nil
 }
 
-// parseUnspooled reads a half; one that was never written, or only in part, is none.
+// parseUnspooled decodes one half of the file. ok is false if that half was never written, or only partly.
 func parseUnspooled(b []byte) (list []unspooledBatch, writes uint64, ok bool) {
 	if len(b) < 14 || binary.BigEndian.Uint32(b) != checksum(b[4:]) {
 		return nil, 0, false
@@ -82,7 +83,7 @@ func parseUnspooled(b []byte) (list []unspooledBatch, writes uint64, ok bool) {
 	return list, writes, true
 }
 
-// write replaces what the file says. Where there are too many batches, the last of a class and process stands for those after it.
+// write replaces the file's list with one of at most unspooledEntriesMax entries.
 func (f *unspooledFile) write(list []unspooledBatch) error {
 	f.writes++
 	b := binary.BigEndian.AppendUint64(make([]byte, 4, unspooledHalfBytes), f.writes)
@@ -106,14 +107,15 @@ func (f *unspooledFile) close() error {
 	return nil
 }
 
-// takeUnspooled returns what an earlier process had in memory alone, once.
+// takeUnspooled returns the batches that an earlier process had only in memory. Later calls return nil.
 func (s *Spool) takeUnspooled() []unspooledBatch {
 	list := s.unspooled.found
 	s.unspooled.found = nil
 	return list
 }
 
-// recordUnspooled says which batches are in memory alone.
+// recordUnspooled records the batches that are only in memory. If there are too many, the last entry of each class and
+// process also covers the batches after it.
 func (s *Spool) recordUnspooled(batches []*batch) error {
 	var list []unspooledBatch
 	for _, b := range batches {

@@ -13,55 +13,56 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Limits and times.
+// Limits and timeouts.
 const (
 	QueueDefault       = 8192 // records in memory
 	minRetryDelay      = 20 * time.Millisecond
 	maxRetryDelay      = time.Second
-	spoolAfter         = 100 * time.Millisecond // a proposal without an answer for so long puts everything in memory on disk
-	stalledAfter       = 2 * time.Second        // and for so long says that the ledger does not take records
-	proposalBytesMax   = 640 << 10              // of one proposal
-	proposalBatchesMax = 64                     // batches of one proposal
-	batchRecordsMax    = 256                    // larger batches compress hardly better, and each commit writes the state's last few batches again
+	spoolAfter         = 100 * time.Millisecond // a proposal unanswered for this long causes all records in memory to be spooled
+	stalledAfter       = 2 * time.Second        // a proposal unanswered for this long sets Stats.Waiting
+	proposalBytesMax   = 640 << 10
+	proposalBatchesMax = 64
+	batchRecordsMax    = 256 // larger batches hardly compress better, and each commit rewrites the state's last few batches
 )
 
 // ErrStopped is returned by Put once Run has ended.
 var ErrStopped = errors.New("the node is stopping and takes no further records")
 
-// Record is a record with the class under which it is kept and sent.
+// Record is a record with the class under which it is stored and sent.
 type Record struct {
 	Class wire.Class
 	journal.Record
 }
 
-// Config is what an Intake needs. All but Queue, Spool and Logger are required.
+// Config configures an Intake. All fields except Queue, Spool and Logger are required.
 type Config struct {
 	Site   identity.Site
 	Codec  *journal.Codec
-	Sealer journal.Sealer // seals batches with the site's data key
-	// Append offers batches of one class, in order, and returns the ledger's answer to each (the value of journal.KindAppend). It may be called
-	// again with the same batches after any error. Errors for which Permanent is true mean that the first of them will never be accepted.
+	Sealer journal.Sealer // encrypts batches with the site's data key
+	// Append proposes batches of one class, in order, and returns the ledger's answer to each (the value of
+	// journal.KindAppend). It may be called again with the same batches after any error. An error for which Permanent
+	// is true means that the first batch will never be accepted.
 	Append    func(ctx context.Context, batches [][]byte) ([]journal.Answer, error)
 	Permanent func(error) bool
 	Queue     int    // records in memory; 0 = QueueDefault
-	Spool     *Spool // nil = none: what does not fit into memory is shed
+	Spool     *Spool // nil = no spool; records that do not fit in memory are shed
 	Logger    *slog.Logger
 }
 
-// Stats counts since New.
+// Stats holds the current queue sizes and the counters since New.
 type Stats struct {
 	Queued    int    // records in memory now
 	Spooled   uint64 // on disk now
 	Committed uint64
 	Shed      uint64 // offered while memory and spool were full
-	Refused   uint64 // the ledger will never take them
+	Refused   uint64 // permanently rejected
 	Damaged   uint64 // segments of the spool that could not be read
 	Waiting   bool   // the ledger has not answered for a while
-	Unspooled uint64 // in memory alone, because the disk takes nothing: lost if the node ended now
-	Stall     *Stall // why the ledger takes nothing; nil while it does
+	Unspooled uint64 // records only in memory because the disk is full or failing; lost if the node stops
+	Stall     *Stall // why the ledger is not accepting records; nil while it is
 }
 
-// Stall is the ledger's last refusal while records wait.
+// Stall holds the ledger's latest error while records are waiting.
 type Stall struct {
 	Since time.Time
 	Err   error
@@ -72,26 +73,26 @@ type item struct {
 	job *Job // nil for live records
 }
 
-// Intake is the way into the ledger.
+// Intake batches records and commits them to the ledger.
 type Intake struct {
 	cfg     Config
 	process journal.Process
 	ids     *journal.IDs
-	slots   chan struct{} // a record in memory takes one
+	slots   chan struct{} // semaphore; each record in memory holds one slot
 	stopped chan struct{}
 	wake    chan struct{}
 
 	mu    sync.Mutex
 	inbox []item
-	lost  map[wire.Class]uint32 // shed, and not in the books yet
-	ended bool                  // nobody adds any more
+	lost  map[wire.Class]uint32 // shed records not yet reported to the ledger
+	ended bool                  // Run has stopped accepting records
 
 	queued                   atomic.Int64
 	committed, shed, refused atomic.Uint64
 	unspooled                atomic.Uint64
 	waiting                  atomic.Bool
 	stall                    atomic.Pointer[Stall]
-	all                      Job // everything in memory
+	all                      Job // tracks all records in memory
 }
 
 // New returns an Intake. Nothing is committed before Run.
@@ -112,10 +113,10 @@ func New(cfg Config) (*Intake, error) {
 	}, nil
 }
 
-// NewID returns the id of a new record. Those of one process lie close together, so that a range finds them.
+// NewID returns an ID for a new record. The IDs of one process are close together, so that a range query finds them.
 func (in *Intake) NewID() journal.ID { return in.ids.Next() }
 
-// Offer takes a live record without ever waiting. It returns false when the record had to be shed, or breaks a rule.
+// Offer queues a live record without blocking. It returns false if the record was shed or is invalid.
 func (in *Intake) Offer(r Record) bool {
 	if !in.validate(r) {
 		return false
@@ -138,10 +139,10 @@ func (in *Intake) Offer(r Record) bool {
 	return false
 }
 
-// Put takes a record of a job and waits while there is no room.
+// Put queues a record of a job, blocking while the queue is full.
 func (in *Intake) Put(ctx context.Context, r Record, j *Job) error {
 	if !in.validate(r) {
-		return nil // counted, and never to be taken
+		return nil // counted as refused; a retry would not help
 	}
 	select {
 	case in.slots <- struct{}{}:
@@ -158,7 +159,8 @@ func (in *Intake) Put(ctx context.Context, r Record, j *Job) error {
 	return nil
 }
 
-// validate refuses a bad record alone, before others share a batch with it.
+// validate reports whether a record is valid, and counts and logs it if not. This keeps a bad record from failing a
+// whole batch.
 func (in *Intake) validate(r Record) bool {
 	err := r.Check()
 	if err == nil && r.Class.Valid() {
@@ -169,7 +171,7 @@ func (in *Intake) validate(r Record) bool {
 	return false
 }
 
-// add puts an item, for which there is room, into the inbox.
+// add puts an item into the inbox. The caller has acquired a slot for it.
 func (in *Intake) add(it item) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -191,8 +193,8 @@ func (in *Intake) wakeRun() {
 	}
 }
 
-// Drain returns when everything taken so far is in the ledger or on disk, or ctx ends. Without a quorum it does not wait: Run puts the rest on disk
-// when its context ends.
+// Drain waits until all records queued so far are in the ledger or on disk, or ctx ends. Without a quorum it returns
+// immediately, and Run spools the rest when its context ends.
 func (in *Intake) Drain(ctx context.Context) error {
 	if in.waiting.Load() {
 		return nil

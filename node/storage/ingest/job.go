@@ -5,13 +5,13 @@ import (
 	"sync"
 )
 
-// Job counts what became of the records that were put for one piece of work, and lets it wait for them.
+// Job tracks the outcome of the records queued for one piece of work, so that the caller can wait for them.
 type Job struct {
 	mu        sync.Mutex
 	put       uint64
 	settled   uint64
 	committed uint64
-	idle      chan struct{} // closed when nothing is outstanding; nil while nobody waits
+	idle      chan struct{} // closed when no records are outstanding; nil if there is no waiter
 }
 
 func (j *Job) add() {
@@ -40,7 +40,8 @@ func (j *Job) Counts() (put, committed uint64) {
 	return j.put, j.committed
 }
 
-// Wait returns when everything put so far is committed or refused, or left on disk by a node that stops, or ctx ends.
+// Wait blocks until every record put so far is committed, refused, or left on disk by a stopping node, or until ctx
+// ends.
 func (j *Job) Wait(ctx context.Context) error {
 	j.mu.Lock()
 	if j.settled == j.put {

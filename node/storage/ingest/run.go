@@ -9,32 +9,32 @@ import (
 	"fengsui/federation/task"
 )
 
-// batch is a formed batch that the ledger has not answered.
+// batch is an encoded batch that the ledger has not answered yet.
 type batch struct {
-	body        []byte    // nil while it lies only on disk
-	ref         *spoolRef // nil while it lies only in memory
+	body        []byte    // nil while it is only on disk
+	ref         *spoolRef // nil while it is only in memory
 	class       wire.Class
 	process     journal.Process
 	number      uint64
 	records     int
-	lost        uint32 // records that were in it and are gone; the books say so when the ledger takes it
+	lost        uint32 // number of lost records that it replaces; reconciliation counts them once it is committed
 	jobs        map[*Job]uint64
 	jobsSettled bool // its jobs no longer wait for it
 }
 
-// stream is what waits of one class. Only Run touches it.
+// stream holds the pending records and batches of one class. Only Run accesses it.
 type stream struct {
 	class    wire.Class
-	number   uint64 // of the last batch formed
-	waiting  []item // not formed yet; a part of buffer
+	number   uint64 // number of the last batch formed
+	waiting  []item // not yet in a batch; a slice of buffer
 	buffer   []item
 	lost     uint32 // shed since the last batch was formed
 	batches  []*batch
-	inFlight int       // how many of the first are under way
-	since    time.Time // when they set out first
+	inFlight int       // number of leading batches in the current proposal
+	since    time.Time // when the current proposal was first sent
 }
 
-// push adds a record to those that wait. It allocates only when more wait than ever before.
+// push adds a waiting record. It allocates only when the backlog reaches a new maximum.
 func (s *stream) push(it item) {
 	if len(s.waiting) == cap(s.waiting) {
 		if len(s.waiting) >= len(s.buffer)/2 {
@@ -46,29 +46,29 @@ func (s *stream) push(it item) {
 	s.waiting = append(s.waiting, it)
 }
 
-// proposalResult is the end of a proposal.
+// proposalResult is the outcome of one proposal.
 type proposalResult struct {
 	s       *stream
 	answers []journal.Answer
 	err     error
 }
 
-// runner is the state of Run.
+// runner holds the state of Run.
 type runner struct {
 	*Intake
 	streams           []*stream // the most urgent first
 	results           chan proposalResult
 	proposalsInFlight int
-	spoolFailedAt     time.Time // when the spool took nothing; it is tried again a second later
-	hasUnspooledList  bool      // the spool says what is in memory alone
+	spoolFailedAt     time.Time // last failed write to the spool; it is retried a second later
+	hasUnspooledList  bool      // the spool's list of batches that are only in memory is not empty
 
-	// Empty, and kept for their memory.
+	// These are empty, and reused to avoid allocations.
 	spare   []item
 	records []journal.Record
 }
 
-// Run forms batches and offers them until ctx ends, then puts on disk what has no answer, and returns nil. What comes back wrong from the spool's
-// disk is counted and logged, never fatal.
+// Run forms and proposes batches until ctx ends. It then spools the unanswered ones and returns nil. Damaged data in
+// the spool is counted and logged, and is never fatal.
 func (in *Intake) Run(ctx context.Context) error {
 	r := &runner{Intake: in, results: make(chan proposalResult)}
 	r.resume()
@@ -106,7 +106,8 @@ func (in *Intake) Run(ctx context.Context) error {
 	return nil
 }
 
-// resume lists what an earlier process left in the spool. Its numbers are its own, and come first.
+// resume queues the batches that an earlier process left in the spool. They keep that process's numbers and are
+// proposed first.
 func (r *runner) resume() {
 	if r.cfg.Spool == nil {
 		return
@@ -124,7 +125,8 @@ func (r *runner) resume() {
 		s := r.stream(f.Class)
 		s.batches = append(s.batches, &batch{ref: &at, class: f.Class, process: f.Process, number: f.Number, records: at.records, jobsSettled: true})
 	}
-	// What that process had in memory alone is gone. If the ledger had taken it all the same, it knows the number.
+	// The batches that the process had only in memory are lost. If the ledger did commit one, it recognizes the
+	// placeholder's number as a duplicate.
 	for _, e := range r.cfg.Spool.takeUnspooled() {
 		s := r.stream(e.class)
 		s.batches = append(s.batches, r.placeholder(e.class, e.process, e.number, e.records))
@@ -133,7 +135,7 @@ func (r *runner) resume() {
 	}
 }
 
-// placeholder is a batch in the place of records that are gone.
+// placeholder returns an empty batch that uses up a number and reports lost records.
 func (r *runner) placeholder(class wire.Class, process journal.Process, number uint64, lost uint32) *batch {
 	return &batch{body: journal.Void(r.cfg.Site, class, process, number, lost), class: class, process: process, number: number, lost: lost, jobsSettled: true}
 }
@@ -153,7 +155,7 @@ func (r *runner) stream(class wire.Class) *stream {
 	return s
 }
 
-// collect empties the inbox.
+// collect moves the records in the inbox to their streams.
 func (r *runner) collect() {
 	r.mu.Lock()
 	list, lost := r.inbox, r.lost
@@ -169,9 +171,9 @@ func (r *runner) collect() {
 	r.spare = list[:0]
 }
 
-// formBatch makes a batch of the records that have waited longest.
+// formBatch makes a batch from the oldest waiting records.
 func (r *runner) formBatch(s *stream) {
-	if s.lost > 0 { // the place of what was shed is before what came later
+	if s.lost > 0 { // the placeholder for shed records precedes later records
 		if last := len(s.batches) - 1; last >= s.inFlight && s.batches[last].ref == nil && s.batches[last].lost > 0 && s.batches[last].process == r.process {
 			s.batches[last] = r.placeholder(s.class, r.process, s.batches[last].number, s.batches[last].lost+s.lost)
 		} else {
@@ -200,7 +202,7 @@ func (r *runner) formBatch(s *stream) {
 	formed, err := r.cfg.Codec.Form(records)
 	clear(records)
 	r.records = records[:0]
-	if err != nil { // each was checked: this is a fault of ours
+	if err != nil { // every record was validated, so this is a bug
 		r.cfg.Logger.Error("a batch cannot be formed", "records", n, "error", err)
 		r.refused.Add(uint64(n))
 		b := &batch{records: n, jobs: jobs}
@@ -213,7 +215,7 @@ func (r *runner) formBatch(s *stream) {
 	s.batches = append(s.batches, &batch{body: f.Encode(), class: s.class, process: r.process, number: s.number, records: n, jobs: jobs})
 }
 
-// propose offers what has gathered, unless a proposal of the class is under way.
+// propose starts a proposal with the stream's pending records, unless one is already in flight.
 func (r *runner) propose(ctx context.Context, s *stream) {
 	if s.inFlight > 0 {
 		return
@@ -262,7 +264,7 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 	}()
 }
 
-// recordStall notes why the ledger takes nothing, and keeps since when.
+// recordStall stores the ledger's latest error, keeping the time of the first one.
 func (in *Intake) recordStall(err error) {
 	now := &Stall{Since: time.Now(), Err: err}
 	if before := in.stall.Load(); before != nil {
@@ -271,7 +273,7 @@ func (in *Intake) recordStall(err error) {
 	in.stall.Store(now)
 }
 
-// handleResult takes the answers to a proposal.
+// handleResult processes the ledger's answers to a proposal.
 func (r *runner) handleResult(l proposalResult) {
 	s := l.s
 	r.proposalsInFlight--
@@ -286,7 +288,7 @@ func (r *runner) handleResult(l proposalResult) {
 	}
 	r.waiting.Store(false)
 	r.stall.Store(nil)
-	r.unspooled.Store(0) // what is still in memory alone is counted again when it is late
+	r.unspooled.Store(0) // records still only in memory are counted again when they are overdue
 	done := 0
 	for ; done < min(inFlight, len(l.answers)); done++ {
 		if l.answers[done].Verdict == journal.Early {
@@ -302,7 +304,7 @@ func (r *runner) handleResult(l proposalResult) {
 	}
 }
 
-// unspooledBatches lists batches that are in memory only.
+// unspooledBatches lists the batches that are only in memory.
 func (r *runner) unspooledBatches() (list []*batch) {
 	for _, s := range r.streams {
 		for _, b := range s.batches {
@@ -314,7 +316,8 @@ func (r *runner) unspooledBatches() (list []*batch) {
 	return list
 }
 
-// replaceWithPlaceholder gives up a batch that can be neither read nor taken. Its number is spent all the same, or none after it would ever be taken.
+// replaceWithPlaceholder gives up a batch that is unreadable or permanently rejected. Its number must still be used, or
+// the ledger would accept no later batch.
 func (r *runner) replaceWithPlaceholder(s *stream, b *batch) {
 	r.refused.Add(uint64(b.records))
 	if b.body != nil {
@@ -325,18 +328,19 @@ func (r *runner) replaceWithPlaceholder(s *stream, b *batch) {
 	b.body, b.records = journal.Void(r.cfg.Site, s.class, b.process, b.number, b.lost), 0
 }
 
-// fillMissingNumbers spends the numbers before the first batch, from one on: the spool that held them was damaged or is gone.
+// fillMissingNumbers inserts placeholders for the numbers from from up to the first batch. The spool that held those
+// batches was damaged or deleted.
 func (r *runner) fillMissingNumbers(s *stream, from uint64) {
 	first := s.batches[0]
 	r.cfg.Logger.Error("batches of an earlier time are gone: those after them go into the ledger", "class", s.class.Word(), "missing", first.number-from)
 	var missing []*batch
 	for n := from; n < first.number; n++ {
-		missing = append(missing, r.placeholder(s.class, first.process, n, 0)) // nobody knows what was in it
+		missing = append(missing, r.placeholder(s.class, first.process, n, 0)) // its record count is unknown
 	}
 	s.batches = append(missing, s.batches...)
 }
 
-// completeBatch ends a batch that the ledger has.
+// completeBatch releases a batch that the ledger has committed.
 func (r *runner) completeBatch(b *batch, committed bool) {
 	r.committed.Add(uint64(b.records))
 	if b.body != nil {
@@ -350,7 +354,7 @@ func (r *runner) completeBatch(b *batch, committed bool) {
 	}
 }
 
-// release gives back the memory of a batch.
+// release frees a batch's body and queue slots.
 func (r *runner) release(b *batch) {
 	b.body = nil
 	r.queued.Add(-int64(b.records))
@@ -360,7 +364,7 @@ func (r *runner) release(b *batch) {
 	r.all.settle(uint64(b.records), true)
 }
 
-// settleJobs tells the jobs what became of their records.
+// settleJobs reports the outcome of a batch to the jobs that own its records.
 func (r *runner) settleJobs(b *batch, committed bool) {
 	if b.jobsSettled {
 		return
@@ -371,7 +375,7 @@ func (r *runner) settleJobs(b *batch, committed bool) {
 	}
 }
 
-// deadline is when to look after a proposal that has had no answer.
+// deadline returns when to call handleOverdue for an unanswered proposal.
 func (r *runner) deadline() (at time.Time, ok bool) {
 	needsSpool := false
 	for _, s := range r.streams {
@@ -393,7 +397,7 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 	return at, ok
 }
 
-// handleOverdue puts on disk what is in memory, and after a longer while says that the ledger does not answer.
+// handleOverdue spools the records in memory. After stalledAfter it also reports that the ledger is not answering.
 func (r *runner) handleOverdue(now time.Time) {
 	r.spill()
 	for _, s := range r.streams {
@@ -441,7 +445,7 @@ func (r *runner) spill() {
 	}
 }
 
-// recordUnspooled writes down which batches are in memory alone, into room that was taken before the disk was full.
+// recordUnspooled records which batches are only in memory, in space that was allocated before the disk filled up.
 func (r *runner) recordUnspooled(list []*batch) {
 	if len(list) == 0 && !r.hasUnspooledList {
 		return
@@ -453,7 +457,7 @@ func (r *runner) recordUnspooled(list []*batch) {
 	r.hasUnspooledList = len(list) > 0
 }
 
-// shedRemaining counts what neither the ledger nor the disk took before the node stopped.
+// shedRemaining counts as shed the records that reached neither the ledger nor the disk before the node stopped.
 func (r *runner) shedRemaining() {
 	for _, s := range r.streams {
 		for len(s.waiting) > 0 {

@@ -28,16 +28,16 @@ const (
 	frameBytesMax     = journal.PackedBytesMax + 4096
 	frameHeaderBytes  = 8
 	freeBytesMin      = 64 << 20             // left on the disk for everything else
-	segmentAgeMax     = 365 * 24 * time.Hour // the ledger remembers numbers for 13 months
+	segmentAgeMax     = 365 * 24 * time.Hour // the ledger remembers batch numbers for 13 months
 )
 
-// ErrSpoolFull means the spool holds as much as it may, or the disk is nearly full.
+// ErrSpoolFull means that the spool has reached its size limit, or the disk is nearly full.
 var ErrSpoolFull = errors.New("the spool is full")
 
 // errDamaged means a frame in the middle of a segment cannot be read.
 var errDamaged = errors.New("damaged spool segment")
 
-// spoolRef is where a batch lies in the spool.
+// spoolRef locates a batch in the spool.
 type spoolRef struct {
 	segment uint64
 	offset  int64
@@ -52,7 +52,7 @@ type segment struct {
 	records uint64
 }
 
-// Spool keeps formed batches on disk, as they will be offered. Safe for concurrent use.
+// Spool stores encoded batches on disk, in the form in which they are proposed. It is safe for concurrent use.
 type Spool struct {
 	// Remove deletes a segment that has been delivered. It may be replaced before the spool is used.
 	Remove func(path string) error
@@ -68,11 +68,11 @@ type Spool struct {
 	bytes     int64
 	records   uint64
 	damaged   uint64
-	recovered []spoolRef // from before the start, in the order they were written
+	recovered []spoolRef // batches left by an earlier process, in the order written
 	unspooled *unspooledFile
 }
 
-// OpenSpool opens or creates the spool in dir and lists what is in it. bytesMax 0 means SpoolBytesDefault.
+// OpenSpool opens or creates the spool in dir and lists its batches. A bytesMax of 0 means SpoolBytesDefault.
 func OpenSpool(dir string, bytesMax int64, clock *clockguard.Guard, log *slog.Logger) (*Spool, error) {
 	if bytesMax == 0 {
 		bytesMax = SpoolBytesDefault
@@ -111,7 +111,8 @@ func OpenSpool(dir string, bytesMax int64, clock *clockguard.Guard, log *slog.Lo
 
 func (s *Spool) path(n uint64) string { return filepath.Join(s.dir, fmt.Sprintf("%08d.seg", n)) }
 
-// load lists the batches of a segment. One that cannot be believed is set aside for a person; what can be read of a damaged one stays in use.
+// load lists the batches of a segment. A segment older than segmentAgeMax is quarantined for an operator. The readable
+// part of a damaged segment stays in use.
 func (s *Spool) load(n uint64, clock *clockguard.Guard) error {
 	fi, err := os.Stat(s.path(n))
 	if err != nil {
@@ -140,7 +141,7 @@ func (s *Spool) load(n uint64, clock *clockguard.Guard) error {
 	return err
 }
 
-// quarantine moves a segment out of the way.
+// quarantine moves a segment to the quarantine directory.
 func (s *Spool) quarantine(n uint64, reason error) error {
 	s.damaged++
 	to := filepath.Join(s.dir, "quarantine")
@@ -151,7 +152,8 @@ func (s *Spool) quarantine(n uint64, reason error) error {
 	return durable.Move(s.path(n), filepath.Join(to, filepath.Base(s.path(n))))
 }
 
-// linkToQuarantine links a damaged segment into the quarantine, so that it is still there when its good part has been used.
+// linkToQuarantine hard-links a damaged segment into the quarantine directory, so that it survives the delivery of its
+// readable part.
 func (s *Spool) linkToQuarantine(n uint64) error {
 	to := filepath.Join(s.dir, "quarantine")
 	if err := durable.EnsureDir(to, 0o700); err != nil {
@@ -192,7 +194,7 @@ func (s *Spool) forEachFrame(n uint64, f func(spoolRef)) error {
 	}
 }
 
-// ignoreEOF tells the end of a segment, whole or cut short by a crash, from a disk that does not read.
+// ignoreEOF returns nil at the end of a segment, even one truncated by a crash, and wraps any other read error.
 func ignoreEOF(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return nil
@@ -202,14 +204,14 @@ func ignoreEOF(err error) error {
 
 func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
 
-// Count returns how many records wait, and how many segments were found damaged or set aside since the start.
+// Count returns the number of spooled records, and the number of segments found damaged or quarantined since the start.
 func (s *Spool) Count() (records, damaged uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.records, s.damaged
 }
 
-// takeRecovered returns what an earlier process left, once.
+// takeRecovered returns the batches left by an earlier process. Later calls return nil.
 func (s *Spool) takeRecovered() []spoolRef {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -218,7 +220,7 @@ func (s *Spool) takeRecovered() []spoolRef {
 	return list
 }
 
-// write adds formed batches and flushes them to disk. Fewer than given come with an error.
+// write appends batches and flushes them to disk. If it writes only some of them, it also returns an error.
 func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -251,7 +253,7 @@ func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 		err = s.file.Sync()
 	}
 	if err != nil {
-		// What follows goes into a new segment, so that a half-written frame is always the last of its file.
+		// Later writes go to a new segment, so that a partial frame is always the last in its file.
 		return nil, errors.Join(fmt.Errorf("write spool: %w", err), s.finishLocked())
 	}
 	seg.size += int64(len(buf))
@@ -303,7 +305,8 @@ func (s *Spool) read(r spoolRef) ([]byte, error) {
 	return b[frameHeaderBytes+4:], nil
 }
 
-// done notes that the ledger has answered a batch. A segment goes when all of it is answered.
+// done records that the ledger has answered a batch, and deletes its segment once all of that segment's batches are
+// answered.
 func (s *Spool) done(r spoolRef) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
