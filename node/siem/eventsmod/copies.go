@@ -60,14 +60,14 @@ func (m *Module) openCopies() (err error) {
 			}
 			return m.Store.For(m.Site.String() + "/" + origin)
 		},
-		Refused: isRefusal,
+		IsRejected: isRefusal,
 		Stored: func() uint64 {
 			accounts := m.Pump.Accounts()
 			logs, alerts := accounts[event.ClassLog], accounts[event.ClassAlert]
 			return logs.Taken - logs.Waiting + alerts.Taken - alerts.Waiting
 		},
-		Hold: victorialogs.Hold, Keep: m.Store.Kept(event.ClassLog),
-		Wait: m.Config.Store.CopyWait, Off: m.Config.Store.CopyOff, Adopt: m.Config.Store.Adopt, Logger: m.Log.With("part", "log copies"),
+		StoreFlushDelay: victorialogs.Hold, Keep: m.Store.Kept(event.ClassLog),
+		Wait: m.Config.Store.CopyWait, Disabled: m.Config.Store.CopyOff, Adopt: m.Config.Store.Adopt, Logger: m.Log.With("part", "log copies"),
 	}
 	if m.Config.Store.IsExternal() {
 		cfg.Keep = externalStoreCopyTTL
@@ -90,7 +90,7 @@ func (m *Module) openCopies() (err error) {
 	m.Gauge("fengsui_log_copy_bytes", "Disk that copies of logs take on this node.", func() uint64 { return uint64(m.copies.Status().Bytes) })
 	m.AddFamily(telemetry.Family{
 		Name: "fengsui_log_copy_timeouts_total", Help: "Acknowledgements given before a second node had the logs.", Kind: telemetry.Counter,
-		Read: func(emit func(float64, ...string)) { emit(float64(m.copies.Status().Single)) },
+		Read: func(emit func(float64, ...string)) { emit(float64(m.copies.Status().UncopiedCommits)) },
 	})
 	return nil
 }

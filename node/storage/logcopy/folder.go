@@ -17,22 +17,22 @@ import (
 )
 
 const (
-	fileEnd = ".logs"
-	markEnd = ".restore"
-	// checkedAtStart is how many of a folder's newest files a crash can have left unfinished.
-	checkedAtStart = 3
+	fileSuffix   = ".logs"
+	markerSuffix = ".restore"
+	// filesCheckedAtStart is how many of a folder's newest files a crash can have left unfinished.
+	filesCheckedAtStart = 3
 )
 
-// sizes are files by name.
-type sizes map[string]int64
+// fileSizes are files by name.
+type fileSizes map[string]int64
 
 func fileName(begun time.Time, origin string) string {
-	return fmt.Sprintf("%019d-%s%s", begun.UnixNano(), origin, fileEnd)
+	return fmt.Sprintf("%019d-%s%s", begun.UnixNano(), origin, fileSuffix)
 }
 
 // parseName also decides whether a name that another node sent may become a path.
 func parseName(name string) (begun time.Time, origin string, ok bool) {
-	stem, ok := strings.CutSuffix(name, fileEnd)
+	stem, ok := strings.CutSuffix(name, fileSuffix)
 	digits, origin, _ := strings.Cut(stem, "-")
 	n, err := strconv.ParseUint(digits, 10, 63)
 	return time.Unix(0, int64(n)), origin, ok && err == nil && isNodeName(origin)
@@ -51,8 +51,8 @@ type folder struct {
 
 func (f *folder) path(name string) string { return filepath.Join(f.dir, name) }
 
-func (f *folder) markPath(name string) string {
-	return f.path(strings.TrimSuffix(name, fileEnd) + markEnd)
+func (f *folder) markerPath(name string) string {
+	return f.path(strings.TrimSuffix(name, fileSuffix) + markerSuffix)
 }
 
 func (f *folder) infos() ([]fs.FileInfo, error) {
@@ -75,30 +75,30 @@ func (f *folder) infos() ([]fs.FileInfo, error) {
 	return list, nil
 }
 
-func (f *folder) list() (sizes, error) {
+func (f *folder) list() (fileSizes, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	infos, err := f.infos()
-	files := sizes{}
+	files := fileSizes{}
 	for _, info := range infos {
 		files[info.Name()] = info.Size()
 	}
 	return files, err
 }
 
-// cutTails removes what a crash left half written, or the rest of the file would be appended behind a hole.
-func (f *folder) cutTails() error {
+// truncatePartialRecords removes what a crash left half written, or the rest of the file would be appended behind a hole.
+func (f *folder) truncatePartialRecords() error {
 	infos, err := f.infos()
 	if err != nil {
 		return err
 	}
 	slices.SortFunc(infos, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-	for _, info := range infos[:min(len(infos), checkedAtStart)] {
+	for _, info := range infos[:min(len(infos), filesCheckedAtStart)] {
 		file, err := os.ReadFile(f.path(info.Name()))
 		if err != nil {
 			return err
 		}
-		if _, end, _ := split(file); end < len(file) {
+		if _, end, _ := splitRecords(file); end < len(file) {
 			if err := os.Truncate(f.path(info.Name()), int64(end)); err != nil {
 				return err
 			}
@@ -168,7 +168,7 @@ func (f *folder) read(name string, offset, n int64) ([]byte, error) {
 func (f *folder) remove(name string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, path := range []string{f.path(name), f.markPath(name)} {
+	for _, path := range []string{f.path(name), f.markerPath(name)} {
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -176,23 +176,23 @@ func (f *folder) remove(name string) error {
 	return nil
 }
 
-// mark notes on disk that a file's logs have to be given to the store.
-func (f *folder) mark(name string) error {
+// markForRestore notes on disk that a file's logs have to be given to the store.
+func (f *folder) markForRestore(name string) error {
 	if err := f.create(); err != nil {
 		return err
 	}
-	return durable.WriteFile(f.markPath(name), nil, 0o600)
+	return durable.WriteFile(f.markerPath(name), nil, 0o600)
 }
 
-// marked lists the files that have a mark, the newest first.
-func (f *folder) marked() (names []string, err error) {
+// listMarked lists the files that have a mark, the newest first.
+func (f *folder) listMarked() (names []string, err error) {
 	entries, err := os.ReadDir(f.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	for _, e := range slices.Backward(entries) {
-		if stem, ok := strings.CutSuffix(e.Name(), markEnd); ok {
-			names = append(names, stem+fileEnd)
+		if stem, ok := strings.CutSuffix(e.Name(), markerSuffix); ok {
+			names = append(names, stem+fileSuffix)
 		}
 	}
 	return names, err

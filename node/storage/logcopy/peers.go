@@ -19,14 +19,14 @@ func (s *Service) setPeers() []*peer {
 		if i := slices.IndexFunc(s.peers, func(p *peer) bool { return p.name == name }); i >= 0 {
 			peers = append(peers, s.peers[i])
 		} else {
-			peers = append(peers, &peer{name: name, turn: make(chan struct{}, 1), has: sizes{}, heard: time.Now()})
+			peers = append(peers, &peer{name: name, callLock: make(chan struct{}, 1), files: fileSizes{}, lastSeen: time.Now()})
 		}
 	}
 	if !slices.Equal(peers, s.peers) {
 		s.peers = peers
 		s.broadcastLocked()
-		kick(s.wakeRepair)
-		kick(s.wakeRestore)
+		notify(s.wakeRepair)
+		notify(s.wakeRestore)
 	}
 	return peers
 }
@@ -50,7 +50,7 @@ func (s *Service) watchPeers(ctx context.Context) {
 			if running[p] == nil {
 				ctx, stop := context.WithCancel(ctx)
 				running[p] = stop
-				all.Go(func() { s.survey(ctx, p) })
+				all.Go(func() { s.pollPeer(ctx, p) })
 			}
 		}
 		if !task.Sleep(ctx, time.Second/4) {
@@ -59,27 +59,27 @@ func (s *Service) watchPeers(ctx context.Context) {
 	}
 }
 
-// survey asks a peer what it holds of this node: every minute, and soon after a call has failed.
-func (s *Service) survey(ctx context.Context, p *peer) {
+// pollPeer asks a peer what it holds of this node: every minute, and soon after a call has failed.
+func (s *Service) pollPeer(ctx context.Context, p *peer) {
 	defer func() {
-		p.turn <- struct{}{}
+		p.callLock <- struct{}{}
 		if p.conn != nil {
 			_ = p.conn.Close() // nothing is under way
 			p.conn = nil
 		}
-		<-p.turn
+		<-p.callLock
 	}()
 	retry := task.Backoff{First: time.Second / 4, Max: 15 * time.Second}
 	for ctx.Err() == nil {
-		err := s.call(ctx, p, head{Op: opList, Owner: s.cfg.Node}, nil, func(_ head, body []byte) error {
+		err := s.call(ctx, p, header{Op: opList, Owner: s.cfg.Node}, nil, func(_ header, body []byte) error {
 			files, err := parseList(body)
 			if err == nil {
-				p.has, p.up = files, true
+				p.files, p.up = files, true
 			}
 			return err
 		})
 		if err == nil {
-			s.noteLost(p)
+			s.findMissing(p)
 		}
 		s.mu.Lock()
 		p.tried = true
@@ -89,10 +89,10 @@ func (s *Service) survey(ctx context.Context, p *peer) {
 			continue
 		}
 		retry.Reset()
-		kick(s.wakeShip)
-		kick(s.wakeRepair)
-		kick(s.wakeRestore)
-		for next := time.Now().Add(listEvery); task.Sleep(ctx, retryEvery) && s.isUp(p) && time.Now().Before(next); {
+		notify(s.wakeShip)
+		notify(s.wakeRepair)
+		notify(s.wakeRestore)
+		for next := time.Now().Add(listInterval); task.Sleep(ctx, retryInterval) && s.isUp(p) && time.Now().Before(next); {
 			continue
 		}
 	}
@@ -110,13 +110,13 @@ func (s *Service) peersUp() []*peer {
 	return slices.DeleteFunc(slices.Clone(s.peers), func(p *peer) bool { return !p.up })
 }
 
-// holder is the reachable peer that has most of a file, and how much; nil when none is reachable.
-func (s *Service) holder(name string) (best *peer, size int64) {
+// bestHolder is the reachable peer that has most of a file, and how much; nil when none is reachable.
+func (s *Service) bestHolder(name string) (best *peer, size int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, p := range s.peers {
-		if p.up && (best == nil || p.has[name] > size) {
-			best, size = p, p.has[name]
+		if p.up && (best == nil || p.files[name] > size) {
+			best, size = p, p.files[name]
 		}
 	}
 	return best, size

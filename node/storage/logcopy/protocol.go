@@ -19,15 +19,15 @@ const (
 	opRead   = "read"
 	opRemove = "remove"
 
-	headMax     = 4 << 10
-	pieceBytes  = 512 << 10
-	listBytes   = 64 << 20
-	callTimeout = 3 * time.Second
-	listTimeout = 30 * time.Second
-	idleTimeout = 5 * listEvery
+	headerBytesMax = 4 << 10
+	pieceBytes     = 512 << 10
+	listBytesMax   = 64 << 20
+	callTimeout    = 3 * time.Second
+	listTimeout    = 30 * time.Second
+	idleTimeout    = 5 * listInterval
 )
 
-type head struct {
+type header struct {
 	Op     string `json:"op,omitempty"`
 	Owner  string `json:"owner,omitempty"`
 	Name   string `json:"name,omitempty"`
@@ -36,7 +36,7 @@ type head struct {
 	Error  string `json:"error,omitempty"`
 }
 
-func writeFrame(w io.Writer, h head, body []byte) error {
+func writeFrame(w io.Writer, h header, body []byte) error {
 	text, err := json.Marshal(h)
 	if err != nil {
 		return err
@@ -47,13 +47,13 @@ func writeFrame(w io.Writer, h head, body []byte) error {
 	return err
 }
 
-func readFrame(r io.Reader, bodyMax uint32) (h head, body []byte, err error) {
+func readFrame(r io.Reader, bodyMax uint32) (h header, body []byte, err error) {
 	var size [8]byte
 	if _, err := io.ReadFull(r, size[:]); err != nil {
 		return h, nil, err
 	}
 	n, m := binary.LittleEndian.Uint32(size[:]), binary.LittleEndian.Uint32(size[4:])
-	if n > headMax || m > bodyMax {
+	if n > headerBytesMax || m > bodyMax {
 		return h, nil, fmt.Errorf("a frame of %d and %d bytes is too large", n, m)
 	}
 	frame := make([]byte, n+m)
@@ -73,10 +73,10 @@ func (s *Service) Serve(ctx context.Context, from string, conn net.Conn) {
 		if err != nil {
 			return
 		}
-		var answer head
-		if answer.Size, body, err = s.answer(from, request, body); err != nil {
+		var answer header
+		if answer.Size, body, err = s.handleRequest(from, request, body); err != nil {
 			text := err.Error()
-			answer.Error, body = text[:min(len(text), headMax/8)], nil
+			answer.Error, body = text[:min(len(text), headerBytesMax/8)], nil
 		}
 		if writeFrame(conn, answer, body) != nil {
 			return
@@ -84,7 +84,7 @@ func (s *Service) Serve(ctx context.Context, from string, conn net.Conn) {
 	}
 }
 
-func (s *Service) answer(from string, h head, data []byte) (size int64, body []byte, err error) {
+func (s *Service) handleRequest(from string, h header, data []byte) (size int64, body []byte, err error) {
 	if !isNodeName(h.Owner) || h.Owner == s.cfg.Node {
 		return 0, nil, fmt.Errorf("there are no copies for %q here", h.Owner)
 	}
@@ -99,18 +99,18 @@ func (s *Service) answer(from string, h head, data []byte) (size int64, body []b
 	f := s.folder(h.Owner)
 	switch h.Op {
 	case opList:
-		var files sizes
+		var files fileSizes
 		if files, err = f.list(); err == nil {
 			body, err = json.Marshal(files)
 		}
 	case opAppend:
 		size, err = f.append(h.Name, h.Offset, data)
-		s.noteOwner(h.Owner)
+		s.addOwner(h.Owner)
 	case opRead:
 		body, err = f.read(h.Name, h.Offset, pieceBytes)
 	case opRemove:
 		err = f.remove(h.Name)
-		kick(s.wakeRepair)
+		notify(s.wakeRepair)
 	default:
 		err = fmt.Errorf("unknown request %q", h.Op)
 	}
@@ -119,26 +119,26 @@ func (s *Service) answer(from string, h head, data []byte) (size int64, body []b
 
 // peer is another node of the site.
 type peer struct {
-	name string
-	turn chan struct{} // one call at a time
-	conn net.Conn      // belongs to who has the turn
+	name     string
+	callLock chan struct{} // one call at a time
+	conn     net.Conn      // belongs to who has the turn
 
 	// Under the service's mutex:
-	has   sizes     // of this node's files, as it last said
-	up    bool      // it has answered a listing, and every call since
-	tried bool      // it was asked at least once
-	heard time.Time // when it last answered, or became known
-	fault error
+	files    fileSizes // of this node's files, as it last said
+	up       bool      // it has answered a listing, and every call since
+	tried    bool      // it was asked at least once
+	lastSeen time.Time // when it last answered, or became known
+	err      error
 }
 
 // call makes one request. then runs under the service's mutex before the next call begins, so that what is known of the peer changes in order.
-func (s *Service) call(ctx context.Context, p *peer, h head, data []byte, then func(head, []byte) error) error {
+func (s *Service) call(ctx context.Context, p *peer, h header, data []byte, onSuccess func(header, []byte) error) error {
 	select {
-	case p.turn <- struct{}{}:
+	case p.callLock <- struct{}{}:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	defer func() { <-p.turn }()
+	defer func() { <-p.callLock }()
 	answer, body, err := s.exchange(ctx, p, h, data)
 	if err != nil && p.conn != nil {
 		_ = p.conn.Close() // it has failed already
@@ -149,20 +149,20 @@ func (s *Service) call(ctx context.Context, p *peer, h head, data []byte, then f
 	refused := err == nil && answer.Error != ""
 	if refused {
 		err = errors.New(answer.Error)
-	} else if err == nil && then != nil {
-		err = then(answer, body)
+	} else if err == nil && onSuccess != nil {
+		err = onSuccess(answer, body)
 	}
 	if err == nil {
-		p.heard = time.Now()
+		p.lastSeen = time.Now()
 		return nil
 	}
 	if !refused || h.Owner == s.cfg.Node {
-		p.up, p.fault = false, err
+		p.up, p.err = false, err
 	}
 	return fmt.Errorf("%s: %w", p.name, err)
 }
 
-func (s *Service) exchange(ctx context.Context, p *peer, h head, data []byte) (answer head, body []byte, err error) {
+func (s *Service) exchange(ctx context.Context, p *peer, h header, data []byte) (answer header, body []byte, err error) {
 	if p.conn == nil {
 		dial, cancel := context.WithTimeout(ctx, callTimeout)
 		conn, err := s.cfg.Dial(dial, p.name)
@@ -183,16 +183,16 @@ func (s *Service) exchange(ctx context.Context, p *peer, h head, data []byte) (a
 	if err := writeFrame(conn, h, data); err != nil {
 		return answer, nil, err
 	}
-	return readFrame(conn, listBytes)
+	return readFrame(conn, listBytesMax)
 }
 
-func parseList(body []byte) (sizes, error) {
-	files := sizes{}
+func parseList(body []byte) (fileSizes, error) {
+	files := fileSizes{}
 	if err := json.Unmarshal(body, &files); err != nil {
 		return nil, fmt.Errorf("read a list of copies: %w", err)
 	}
 	if files == nil {
-		return sizes{}, nil
+		return fileSizes{}, nil
 	}
 	for name := range files {
 		if _, _, ok := parseName(name); !ok {

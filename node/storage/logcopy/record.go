@@ -15,10 +15,10 @@ import (
 
 // A record is magic 4 · size 4 · CRC-32 of the body 4 · body, little-endian. The body is a batch, compressed with zstd and then encrypted.
 const (
-	magic        = "FC1\x9d"
-	headBytes    = 12
-	plainMax     = 128 << 20
-	recordSealed = "fengsui log copy v1"
+	magic             = "FC1\x9d"
+	recordHeaderBytes = 12
+	decodedBytesMax   = 128 << 20
+	recordAAD         = "fengsui log copy v1"
 )
 
 // codec makes and reads records. A node without peers never pays for its compressor.
@@ -35,7 +35,7 @@ func newCodec(sealer wal.Sealer) codec {
 			return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(1<<20))
 		}),
 		decoder: sync.OnceValues(func() (*zstd.Decoder, error) {
-			return zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(plainMax))
+			return zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(decodedBytesMax))
 		}),
 	}
 }
@@ -45,9 +45,9 @@ func (c codec) encode(b *event.Batch) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	record := c.sealer.Seal(append([]byte(magic), 0, 0, 0, 0, 0, 0, 0, 0), z.EncodeAll(b.AppendBinary(nil), nil), []byte(recordSealed))
-	binary.LittleEndian.PutUint32(record[4:], uint32(len(record)-headBytes))
-	binary.LittleEndian.PutUint32(record[8:], crc32.ChecksumIEEE(record[headBytes:]))
+	record := c.sealer.Seal(append([]byte(magic), 0, 0, 0, 0, 0, 0, 0, 0), z.EncodeAll(b.AppendBinary(nil), nil), []byte(recordAAD))
+	binary.LittleEndian.PutUint32(record[4:], uint32(len(record)-recordHeaderBytes))
+	binary.LittleEndian.PutUint32(record[8:], crc32.ChecksumIEEE(record[recordHeaderBytes:]))
 	return record, nil
 }
 
@@ -56,7 +56,7 @@ func (c codec) decode(body []byte, b *event.Batch) error {
 	if err != nil {
 		return err
 	}
-	packed, err := c.sealer.Open(nil, body, []byte(recordSealed))
+	packed, err := c.sealer.Open(nil, body, []byte(recordAAD))
 	if err != nil {
 		return fmt.Errorf("decrypt logs: %w", err)
 	}
@@ -68,20 +68,20 @@ func (c codec) decode(body []byte, b *event.Batch) error {
 	return b.Decode(plain)
 }
 
-// split returns the bodies of a file's intact records, where the last of them ends, and how many bytes before that belong to none.
-func split(file []byte) (bodies [][]byte, end, damaged int) {
+// splitRecords returns the bodies of a file's intact records, where the last of them ends, and how many bytes before that belong to none.
+func splitRecords(file []byte) (bodies [][]byte, end, damaged int) {
 	for at := 0; ; {
 		n := bytes.Index(file[at:], []byte(magic))
-		if at += n; n < 0 || len(file)-at < headBytes {
+		if at += n; n < 0 || len(file)-at < recordHeaderBytes {
 			return bodies, end, damaged
 		}
-		size, body := uint64(binary.LittleEndian.Uint32(file[at+4:])), file[at+headBytes:]
+		size, body := uint64(binary.LittleEndian.Uint32(file[at+4:])), file[at+recordHeaderBytes:]
 		if size == 0 || size > uint64(len(body)) || crc32.ChecksumIEEE(body[:size]) != binary.LittleEndian.Uint32(file[at+8:]) {
 			at++
 			continue
 		}
 		bodies, damaged = append(bodies, body[:size]), damaged+at-end
-		at += headBytes + int(size)
+		at += recordHeaderBytes + int(size)
 		end = at
 	}
 }

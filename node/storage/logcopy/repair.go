@@ -10,15 +10,15 @@ import (
 
 // repair gives every file of this node one whole copy, and removes what is past its retention.
 func (s *Service) repair(ctx context.Context) {
-	for pause(ctx, s.wakeRepair, listEvery) {
-		s.expireHeld()
+	for sleepOrWake(ctx, s.wakeRepair, listInterval) {
+		s.expireOrphans()
 		files, err := s.own.list()
 		if err != nil {
 			s.cfg.Logger.Error("the copies of logs cannot be listed", "error", err)
 			continue
 		}
 		s.trim(ctx, files)
-		kick(s.wakeShip) // the node that held the newest file may have lost it
+		notify(s.wakeShip) // the node that held the newest file may have lost it
 		for _, name := range s.uncopied(files) {
 			err := s.send(ctx, name, files[name])
 			if errors.Is(err, errNoPeer) || ctx.Err() != nil {
@@ -36,7 +36,7 @@ func (s *Service) repair(ctx context.Context) {
 }
 
 // uncopied lists the files that no peer has whole, the newest first, and counts their bytes as the backlog. A peer that is away for a short while still counts.
-func (s *Service) uncopied(files sizes) (names []string) {
+func (s *Service) uncopied(files fileSizes) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.backlog = 0
@@ -45,9 +45,9 @@ func (s *Service) uncopied(files sizes) (names []string) {
 	}
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(files))) {
 		held := slices.ContainsFunc(s.peers, func(p *peer) bool {
-			return (p.up || time.Since(p.heard) < absence) && (p.has[name] >= files[name] || !p.tried)
+			return (p.up || time.Since(p.lastSeen) < peerDownGracePeriod) && (p.files[name] >= files[name] || !p.tried)
 		})
-		if !held && files[name] > 0 && !s.expired(name) && !s.isPendingLocked(name) {
+		if !held && files[name] > 0 && !s.isExpired(name) && !s.isPendingLocked(name) {
 			names, s.backlog = append(names, name), s.backlog+files[name]
 		}
 	}
@@ -55,13 +55,13 @@ func (s *Service) uncopied(files sizes) (names []string) {
 }
 
 func (s *Service) isPendingLocked(name string) bool {
-	return slices.ContainsFunc(s.pending, func(t *tail) bool { return t.name == name })
+	return slices.ContainsFunc(s.pending, func(t *pendingFile) bool { return t.name == name })
 }
 
 // trim removes expired files here and at the peers, and the further copies that were made while a node was away.
-func (s *Service) trim(ctx context.Context, files sizes) {
+func (s *Service) trim(ctx context.Context, files fileSizes) {
 	for name := range files {
-		if s.expired(name) {
+		if s.isExpired(name) {
 			if err := s.own.remove(name); err != nil {
 				s.cfg.Logger.Warn("an expired copy of logs cannot be removed", "error", err)
 			}
@@ -69,14 +69,14 @@ func (s *Service) trim(ctx context.Context, files sizes) {
 	}
 	for _, p := range s.peersUp() {
 		s.mu.Lock()
-		has := maps.Clone(p.has)
+		has := maps.Clone(p.files)
 		s.mu.Unlock()
 		for name, size := range has {
-			if !s.expired(name) && !s.surplus(p, name, size, files[name]) {
+			if !s.isExpired(name) && !s.isRedundant(p, name, size, files[name]) {
 				continue
 			}
-			err := s.call(ctx, p, head{Op: opRemove, Owner: s.cfg.Node, Name: name}, nil, func(head, []byte) error {
-				delete(p.has, name)
+			err := s.call(ctx, p, header{Op: opRemove, Owner: s.cfg.Node, Name: name}, nil, func(header, []byte) error {
+				delete(p.files, name)
 				return nil
 			})
 			if err != nil {
@@ -86,22 +86,22 @@ func (s *Service) trim(ctx context.Context, files sizes) {
 	}
 }
 
-// surplus says whether both this node and a peer before p have all that p has of a finished file.
-func (s *Service) surplus(p *peer, name string, has, own int64) bool {
-	best, size := s.holder(name)
+// isRedundant says whether both this node and a peer before p have all that p has of a finished file.
+func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) bool {
+	best, size := s.bestHolder(name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return best != nil && best != p && size >= own && own >= has && !s.isPendingLocked(name) && !s.restoring[name]
+	return best != nil && best != p && size >= ownSize && ownSize >= peerSize && !s.isPendingLocked(name) && !s.restoring[name]
 }
 
-// expireHeld counts what lies on this disk, and expires the files of nodes that were removed: other owners do that themselves, by their own retention.
-func (s *Service) expireHeld() {
+// expireOrphans counts what lies on this disk, and expires the files of nodes that were removed: other owners do that themselves, by their own retention.
+func (s *Service) expireOrphans() {
 	peers, owners := s.cfg.Peers(), map[string]bool{}
 	var bytes int64
 	for owner, f := range s.foldersOnDisk() {
 		files, err := f.list()
 		for name, size := range files {
-			if owner != s.cfg.Node && !slices.Contains(peers, owner) && s.expired(name) {
+			if owner != s.cfg.Node && !slices.Contains(peers, owner) && s.isExpired(name) {
 				err = errors.Join(err, f.remove(name))
 				continue
 			}

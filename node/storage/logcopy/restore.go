@@ -16,27 +16,27 @@ import (
 )
 
 const (
-	askMost = 1 << 16 // numbers that the store is asked about at once
-	// restoreGroup is how many files are given to the store before their marks are removed.
-	restoreGroup = 32
+	lookupRangeSize = 1 << 16 // numbers that the store is asked about at once
+	// restoreBatchFiles is how many files are given to the store before their marks are removed.
+	restoreBatchFiles = 32
 )
 
 // restore fetches the files that this node lacks, and gives their logs to the store.
 func (s *Service) restore(ctx context.Context) {
-	for wait := time.Duration(0); pause(ctx, s.wakeRestore, wait); {
-		err := errors.Join(s.markAll(), s.fetchLost(ctx), s.adopt(ctx))
+	for wait := time.Duration(0); sleepOrWake(ctx, s.wakeRestore, wait); {
+		err := errors.Join(s.markAll(), s.fetchMissing(ctx), s.adopt(ctx))
 		err = errors.Join(err, s.storeMarked(ctx))
 		if ctx.Err() != nil {
 			return
 		}
 		s.mu.Lock()
-		if err != nil && s.restoreFault == nil {
+		if err != nil && s.restoreErr == nil {
 			s.cfg.Logger.Warn("logs wait to be restored from their copy", "error", err)
 		}
-		s.restoreFault = err
+		s.restoreErr = err
 		s.mu.Unlock()
-		if wait = listEvery; err != nil {
-			wait = retryEvery
+		if wait = listInterval; err != nil {
+			wait = retryInterval
 		}
 	}
 }
@@ -45,12 +45,12 @@ func (s *Service) restore(ctx context.Context) {
 // restore survives a crash after which the store no longer looks empty.
 func (s *Service) StoreLost() {
 	s.mu.Lock()
-	s.unmarked = true
+	s.needsMarking = true
 	s.mu.Unlock()
 	if err := s.markAll(); err != nil {
 		s.cfg.Logger.Error("the event store is empty, and its logs cannot be restored yet", "error", err)
 	}
-	kick(s.wakeRestore)
+	notify(s.wakeRestore)
 }
 
 // markAll marks every file, if StoreLost has asked for it.
@@ -58,7 +58,7 @@ func (s *Service) markAll() error {
 	s.marking.Lock()
 	defer s.marking.Unlock()
 	s.mu.Lock()
-	wanted := s.unmarked
+	wanted := s.needsMarking
 	s.mu.Unlock()
 	if !wanted {
 		return nil
@@ -77,20 +77,20 @@ func (s *Service) markAll() error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.unmarked = false
+	s.needsMarking = false
 	return nil
 }
 
-// noteLost returns the files of which a peer has more than this node, and counts them as being restored.
-func (s *Service) noteLost(p *peer) sizes {
+// findMissing returns the files of which a peer has more than this node, and counts them as being restored.
+func (s *Service) findMissing(p *peer) fileSizes {
 	s.mu.Lock()
-	has := maps.Clone(p.has) // before the own list, which is then no older
+	has := maps.Clone(p.files) // before the own list, which is then no older
 	s.mu.Unlock()
 	own, err := s.own.list()
 	if err != nil {
 		return nil // repair reports it
 	}
-	maps.DeleteFunc(has, func(name string, size int64) bool { return size <= own[name] || s.expired(name) })
+	maps.DeleteFunc(has, func(name string, size int64) bool { return size <= own[name] || s.isExpired(name) })
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for name := range has {
@@ -99,11 +99,11 @@ func (s *Service) noteLost(p *peer) sizes {
 	return has
 }
 
-func (s *Service) fetchLost(ctx context.Context) (err error) {
+func (s *Service) fetchMissing(ctx context.Context) (err error) {
 	for _, p := range s.peersUp() {
-		for name, size := range s.noteLost(p) {
-			if fault := s.fetch(ctx, p, s.cfg.Node, name, size); fault != nil {
-				if err = fault; !s.isUp(p) {
+		for name, size := range s.findMissing(p) {
+			if fetchErr := s.fetch(ctx, p, s.cfg.Node, name, size); fetchErr != nil {
+				if err = fetchErr; !s.isUp(p) {
 					break
 				}
 			}
@@ -117,7 +117,7 @@ func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size i
 	have, err := s.beginRestore(name)
 	for err == nil && have < size {
 		var data []byte
-		err = s.call(ctx, p, head{Op: opRead, Owner: owner, Name: name, Offset: have}, nil, func(_ head, body []byte) error {
+		err = s.call(ctx, p, header{Op: opRead, Owner: owner, Name: name, Offset: have}, nil, func(_ header, body []byte) error {
 			if data = body; len(data) == 0 {
 				return fmt.Errorf("it sent nothing of %s", name)
 			}
@@ -138,7 +138,7 @@ func (s *Service) beginRestore(name string) (size int64, err error) {
 	if info, err := os.Stat(s.own.path(name)); err == nil {
 		size = info.Size()
 	}
-	return size, s.own.mark(name)
+	return size, s.own.markForRestore(name)
 }
 
 // adopt makes the files of removed nodes this node's own. They leave their holders, so that a later node of the same name does not restore them again.
@@ -147,7 +147,7 @@ func (s *Service) adopt(ctx context.Context) (err error) {
 		if !isNodeName(owner) || owner == s.cfg.Node || slices.Contains(s.cfg.Peers(), owner) {
 			continue
 		}
-		err = errors.Join(err, s.adoptHeld(s.folder(owner)))
+		err = errors.Join(err, s.adoptLocal(s.folder(owner)))
 		for _, p := range s.peersUp() {
 			err = errors.Join(err, s.adoptFrom(ctx, p, owner))
 		}
@@ -155,7 +155,7 @@ func (s *Service) adopt(ctx context.Context) (err error) {
 	return err
 }
 
-func (s *Service) adoptHeld(f *folder) error {
+func (s *Service) adoptLocal(f *folder) error {
 	files, err := f.list()
 	if err != nil {
 		return err
@@ -171,14 +171,14 @@ func (s *Service) adoptHeld(f *folder) error {
 		if err != nil {
 			return err
 		}
-		kick(s.wakeRepair)
+		notify(s.wakeRepair)
 	}
 	return nil
 }
 
 func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
-	var files sizes
-	err := s.call(ctx, p, head{Op: opList, Owner: owner}, nil, func(_ head, body []byte) (err error) {
+	var files fileSizes
+	err := s.call(ctx, p, header{Op: opList, Owner: owner}, nil, func(_ header, body []byte) (err error) {
 		files, err = parseList(body)
 		return err
 	})
@@ -192,7 +192,7 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 		if err := s.send(ctx, name, size); err != nil { // never fewer than two copies
 			return err
 		}
-		if err := s.call(ctx, p, head{Op: opRemove, Owner: owner, Name: name}, nil, nil); err != nil {
+		if err := s.call(ctx, p, header{Op: opRemove, Owner: owner, Name: name}, nil, nil); err != nil {
 			return err
 		}
 	}
@@ -202,9 +202,9 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 // storeMarked gives the marked files to the store. A mark goes when the store's engine has lived long enough to have written the logs.
 func (s *Service) storeMarked(ctx context.Context) (err error) {
 	s.marking.Lock()
-	marked, err := s.own.marked()
+	marked, err := s.own.listMarked()
 	if err == nil {
-		s.forget(marked)
+		s.pruneRestoring(marked)
 	}
 	s.marking.Unlock()
 	if err != nil || len(marked) == 0 {
@@ -215,21 +215,21 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	for taken := s.taken(); s.cfg.Stored() < taken; {
+	for taken := s.acceptedLogs(); s.cfg.Stored() < taken; {
 		if !task.Sleep(ctx, time.Second) {
 			return ctx.Err()
 		}
 	}
 	store := s.cfg.Store(s.cfg.Node)
-	lives := func() [2]uint64 {
+	generations := func() [2]uint64 {
 		return [2]uint64{store.Generation(event.ClassLog), store.Generation(event.ClassAlert)}
 	}
-	for group := range slices.Chunk(marked, restoreGroup) {
-		before := lives()
+	for group := range slices.Chunk(marked, restoreBatchFiles) {
+		before := generations()
 		var done []string
 		for _, name := range group {
-			if fault := s.storeFile(ctx, name, files[name]); fault != nil {
-				err = fmt.Errorf("restore %s: %w", name, fault)
+			if storeErr := s.storeFile(ctx, name, files[name]); storeErr != nil {
+				err = fmt.Errorf("restore %s: %w", name, storeErr)
 				continue
 			}
 			done = append(done, name)
@@ -238,35 +238,35 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 		if len(done) == 0 {
 			continue
 		}
-		if !task.Sleep(ctx, s.cfg.Hold) {
+		if !task.Sleep(ctx, s.cfg.StoreFlushDelay) {
 			return ctx.Err()
 		}
-		if slices.Contains(before[:], 0) || lives() != before {
+		if slices.Contains(before[:], 0) || generations() != before {
 			s.setRestoring(true, done...)
 			return errors.New("the store's engine has started again")
 		}
 		for _, name := range done {
-			err = errors.Join(err, durable.Remove(s.own.markPath(name)))
+			err = errors.Join(err, durable.Remove(s.own.markerPath(name)))
 		}
 	}
 	return err
 }
 
-// forget stops waiting for files that have no mark and that no peer has more of.
-func (s *Service) forget(marked []string) {
+// pruneRestoring stops waiting for files that have no mark and that no peer has more of.
+func (s *Service) pruneRestoring(marked []string) {
 	own, _ := s.own.list() // without it nothing is forgotten that a peer has
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.restoring, func(name string, _ bool) bool {
-		return !slices.Contains(marked, name) && !slices.ContainsFunc(s.peers, func(p *peer) bool { return p.has[name] > own[name] })
+		return !slices.Contains(marked, name) && !slices.ContainsFunc(s.peers, func(p *peer) bool { return p.files[name] > own[name] })
 	})
 }
 
-func (s *Service) setRestoring(yes bool, names ...string) {
+func (s *Service) setRestoring(restoring bool, names ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, name := range names {
-		if s.restoring[name] = true; !yes {
+		if s.restoring[name] = true; !restoring {
 			delete(s.restoring, name)
 		}
 	}
@@ -278,7 +278,7 @@ func (s *Service) storeFile(ctx context.Context, name string, size int64) error 
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a mark is written before its file
 		return err
 	}
-	bodies, _, damaged := split(file[:min(size, int64(len(file)))])
+	bodies, _, damaged := splitRecords(file[:min(size, int64(len(file)))])
 	if damaged > 0 {
 		s.cfg.Logger.Error("a copy of logs is damaged: what can be read is restored", "file", name, "bytes", damaged)
 	}
@@ -292,11 +292,11 @@ func (s *Service) storeFile(ctx context.Context, name string, size int64) error 
 
 // storeClass relies on numbers that only rise within a file.
 func (s *Service) storeClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
-	oldest := s.cfg.Clock.Now().Add(fileAge - s.cfg.Keep).UnixNano() // the store would file older ones under today
+	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Keep).UnixNano() // the store would file older ones under today
 	var all, missing event.Batch
 	var e event.Event
-	var held []uint64
-	var asked uint64 // held is known below this number
+	var stored []uint64
+	var checkedUpTo uint64 // held is known below this number
 	for _, body := range bodies {
 		if err := s.codec.decode(body, &all); err != nil {
 			return err
@@ -305,13 +305,13 @@ func (s *Service) storeClass(ctx context.Context, store Store, class event.Class
 			if all.Event(i, &e); e.Class != class {
 				continue
 			}
-			if e.Sequence >= asked {
-				asked = e.Sequence + askMost
-				if held, err = store.Has(ctx, class, e.Sequence, asked-1); err != nil {
+			if e.Sequence >= checkedUpTo {
+				checkedUpTo = e.Sequence + lookupRangeSize
+				if stored, err = store.Has(ctx, class, e.Sequence, checkedUpTo-1); err != nil {
 					return err
 				}
 			}
-			if _, has := slices.BinarySearch(held, e.Sequence); !has && max(e.Time, e.Ingest) > oldest {
+			if _, has := slices.BinarySearch(stored, e.Sequence); !has && max(e.Time, e.Ingest) > oldest {
 				missing.Add(&e)
 			}
 		}
@@ -331,7 +331,7 @@ func (s *Service) insert(ctx context.Context, store Store, class event.Class, b 
 		return nil
 	}
 	err := store.Insert(ctx, class, b)
-	if err == nil || !s.cfg.Refused(err) {
+	if err == nil || !s.cfg.IsRejected(err) {
 		return err
 	}
 	if b.Len() == 1 {

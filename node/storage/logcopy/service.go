@@ -20,12 +20,12 @@ import (
 const (
 	fileBytesDefault = 32 << 20
 	freeMinDefault   = 1536 << 20 // the store stops at 1 GiB, and goes first
-	fileAge          = 24 * time.Hour
-	lateAfter        = 5 * time.Second // health tolerates so long without a copy, however short the wait
-	retryEvery       = 2 * time.Second
-	listEvery        = time.Minute
-	// absence is how long a node may be away before the copies that it holds are made again elsewhere.
-	absence = 10 * time.Minute
+	fileAgeMax       = 24 * time.Hour
+	minCopyDeadline  = 5 * time.Second // health tolerates so long without a copy, however short the wait
+	retryInterval    = 2 * time.Second
+	listInterval     = time.Minute
+	// peerDownGracePeriod is how long a node may be away before the copies that it holds are made again elsewhere.
+	peerDownGracePeriod = 10 * time.Minute
 )
 
 // Store is what a restore needs of the event store, for the logs that one node took.
@@ -37,22 +37,22 @@ type Store interface {
 
 // Config is what a Service needs.
 type Config struct {
-	Dir     string
-	Node    string
-	Journal *wal.Journal
-	Clock   *clockguard.Guard
-	Sealer  wal.Sealer
-	Peers   func() []string // the site's other nodes, also those that are down
-	Dial    func(ctx context.Context, node string) (net.Conn, error)
-	Store   func(origin string) Store
-	Refused func(error) bool // the store will never take that batch
-	Stored  func() uint64    // how many of the journal's logs and alerts the pump is done with
-	Hold    time.Duration    // until the store has written what it took
-	Keep    time.Duration    // of logs
-	Wait    time.Duration    // of Commit for the copy
-	Off     bool             // this node's logs are not copied; it still holds those of others
-	Adopt   []string         // removed nodes whose logs this one takes over
-	Logger  *slog.Logger
+	Dir             string
+	Node            string
+	Journal         *wal.Journal
+	Clock           *clockguard.Guard
+	Sealer          wal.Sealer
+	Peers           func() []string // the site's other nodes, also those that are down
+	Dial            func(ctx context.Context, node string) (net.Conn, error)
+	Store           func(origin string) Store
+	IsRejected      func(error) bool // the store will never take that batch
+	Stored          func() uint64    // how many of the journal's logs and alerts the pump is done with
+	StoreFlushDelay time.Duration    // until the store has written what it took
+	Keep            time.Duration    // of logs
+	Wait            time.Duration    // of Commit for the copy
+	Disabled        bool             // this node's logs are not copied; it still holds those of others
+	Adopt           []string         // removed nodes whose logs this one takes over
+	Logger          *slog.Logger
 
 	FileBytes int64  // 0 = 32 MiB
 	FreeMin   uint64 // left on the disk; 0 = 1.5 GiB
@@ -74,21 +74,21 @@ type Service struct {
 	owners  map[string]bool // other nodes whose files lie here
 	peers   []*peer         // in the order in which they are asked to hold copies
 	reader  *wal.Reader
-	pending []*tail       // files of this run that are written to or lack their copy, oldest first
-	copied  uint64        // so many of the journal's logs have a copy
-	due     time.Time     // when the copy of the first dueFor logs is late; zero when they have it
-	dueFor  uint64        //
-	changed chan struct{} // closed and replaced when copied or peers change
+	pending []*pendingFile // files of this run that are written to or lack their copy, oldest first
+	copied  uint64         // so many of the journal's logs have a copy
+	due     time.Time      // when the copy of the first dueLogs logs is late; zero when they have it
+	dueLogs uint64         //
+	changed chan struct{}  // closed and replaced when copied or peers change
 
-	backlog, bytes           int64
-	restoring                map[string]bool // files whose logs are not all in the store
-	unmarked                 bool            // the store was lost, and not every file has its mark yet
-	single                   uint64          // commits that did not wait for the copy
-	writeFault, restoreFault error
+	backlog, bytes       int64
+	restoring            map[string]bool // files whose logs are not all in the store
+	needsMarking         bool            // the store was lost, and not every file has its mark yet
+	uncopiedCommits      uint64          // commits that did not wait for the copy
+	writeErr, restoreErr error
 }
 
-// tail is how far a file is written, and how many of the journal's logs had been written then.
-type tail struct {
+// pendingFile is how far a file is written, and how many of the journal's logs had been written then.
+type pendingFile struct {
 	name string
 	size int64
 	logs uint64
@@ -103,7 +103,7 @@ func Open(cfg Config) (*Service, error) {
 	}
 	s.own = s.folder(cfg.Node)
 	for _, f := range s.foldersOnDisk() {
-		if err := f.cutTails(); err != nil {
+		if err := f.truncatePartialRecords(); err != nil {
 			cfg.Logger.Error("copies of logs cannot be checked", "dir", f.dir, "error", err)
 		}
 	}
@@ -111,7 +111,7 @@ func Open(cfg Config) (*Service, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the copies of logs: %w", err)
 	}
-	marked, err := s.own.marked()
+	marked, err := s.own.listMarked()
 	if err != nil {
 		return nil, fmt.Errorf("open the copies of logs: %w", err)
 	}
@@ -119,7 +119,7 @@ func Open(cfg Config) (*Service, error) {
 	for _, name := range marked {
 		s.restoring[name] = true
 	}
-	s.expireHeld()
+	s.expireOrphans()
 	s.setPeers()
 	return s, nil
 }
@@ -144,7 +144,7 @@ func (s *Service) foldersOnDisk() map[string]*folder {
 	return all
 }
 
-func (s *Service) noteOwner(owner string) {
+func (s *Service) addOwner(owner string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.owners[owner] = true
@@ -166,12 +166,12 @@ func (s *Service) Run(ctx context.Context) error {
 // Config.Wait it returns nil too, and later calls do not wait until the copy has caught up.
 func (s *Service) Commit(ctx context.Context) error {
 	s.mu.Lock()
-	alone := len(s.peers) == 0 || s.cfg.Off
+	alone := len(s.peers) == 0 || s.cfg.Disabled
 	s.mu.Unlock()
 	if alone {
 		return s.cfg.Journal.Commit(ctx)
 	}
-	want := s.taken()
+	want := s.acceptedLogs()
 	if err := s.cfg.Journal.Commit(ctx); err != nil {
 		return err
 	}
@@ -179,10 +179,10 @@ func (s *Service) Commit(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for s.copied < want && len(s.peers) > 0 {
-		s.expectLocked(want)
+		s.startDeadlineLocked(want)
 		left, changed := min(time.Until(limit), time.Until(s.due)), s.changed
 		if left <= 0 {
-			s.single++
+			s.uncopiedCommits++
 			return nil
 		}
 		s.mu.Unlock()
@@ -199,20 +199,20 @@ func (s *Service) Commit(ctx context.Context) error {
 	return nil
 }
 
-func (s *Service) taken() uint64 { return logsOf(s.cfg.Journal.Stats().Taken) }
+func (s *Service) acceptedLogs() uint64 { return countLogs(s.cfg.Journal.Stats().Taken) }
 
-// logsOf counts what is copied: the alerts in the journal are lines that devices sent, and are in no ledger.
-func logsOf(t wal.Totals) uint64 { return t.Of(event.ClassLog) + t.Of(event.ClassAlert) }
+// countLogs counts what is copied: the alerts in the journal are lines that devices sent, and are in no ledger.
+func countLogs(t wal.Totals) uint64 { return t.Of(event.ClassLog) + t.Of(event.ClassAlert) }
 
-// expectLocked starts the clock for the copy of so many logs, unless it runs for earlier ones.
-func (s *Service) expectLocked(logs uint64) {
+// startDeadlineLocked starts the clock for the copy of so many logs, unless it runs for earlier ones.
+func (s *Service) startDeadlineLocked(logs uint64) {
 	if s.due.IsZero() && s.copied < logs {
-		s.due, s.dueFor = time.Now().Add(max(s.cfg.Wait, lateAfter)), logs
+		s.due, s.dueLogs = time.Now().Add(max(s.cfg.Wait, minCopyDeadline)), logs
 	}
 }
 
-func (s *Service) copiedLocked(logs uint64) {
-	if s.copied = max(s.copied, logs); s.copied >= s.dueFor {
+func (s *Service) setCopiedLocked(logs uint64) {
+	if s.copied = max(s.copied, logs); s.copied >= s.dueLogs {
 		s.due = time.Time{}
 	}
 	s.broadcastLocked()
@@ -223,15 +223,15 @@ func (s *Service) broadcastLocked() {
 	s.changed = make(chan struct{})
 }
 
-func kick(c chan struct{}) {
+func notify(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:
 	}
 }
 
-// pause waits for a kick or for d, and returns false when ctx has ended.
-func pause(ctx context.Context, wake <-chan struct{}, d time.Duration) bool {
+// sleepOrWake waits for a kick or for d, and returns false when ctx has ended.
+func sleepOrWake(ctx context.Context, wake <-chan struct{}, d time.Duration) bool {
 	select {
 	case <-ctx.Done():
 	case <-wake:
@@ -240,8 +240,8 @@ func pause(ctx context.Context, wake <-chan struct{}, d time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-// expired says whether every log of a file is past its retention.
-func (s *Service) expired(name string) bool {
+// isExpired says whether every log of a file is past its retention.
+func (s *Service) isExpired(name string) bool {
 	begun, _, _ := parseName(name)
-	return s.cfg.Clock.Age(begun) > s.cfg.Keep+fileAge
+	return s.cfg.Clock.Age(begun) > s.cfg.Keep+fileAgeMax
 }

@@ -26,7 +26,7 @@ func TestEachDiskIsLostInTurnRightAfterTheAcknowledgement(t *testing.T) {
 			s.whole()
 		}
 		for _, n := range []*node{n1, n2, n3} {
-			if all := n1.held(n.name) + n2.held(n.name) + n3.held(n.name); all != 2*n.held(n.name) || n.Status().Single > 0 {
+			if all := n1.held(n.name) + n2.held(n.name) + n3.held(n.name); all != 2*n.held(n.name) || n.Status().UncopiedCommits > 0 {
 				s.t.Errorf("%s has %d bytes, and the site %d of them: %+v", n.name, n.held(n.name), all, n.Status())
 			}
 		}
@@ -43,7 +43,7 @@ func TestCopiesAreEncrypted(t *testing.T) {
 		}
 		file, err := os.ReadFile(names[0])
 		s.must(err)
-		bodies, _, _ := split(file)
+		bodies, _, _ := splitRecords(file)
 		var b event.Batch
 		if s.must(n2.codec.decode(bodies[0], &b)); b.Len() != 10 || bytes.Contains(file, []byte("13812345678")) {
 			s.t.Errorf("%d events in %q", b.Len(), file)
@@ -56,21 +56,21 @@ func TestAnotherNodeStepsInForASilentOne(t *testing.T) {
 		s.pass(time.Second)
 		n1.take(8)
 		s.change(func() { n2.stalled = true })
-		if took := n1.take(3); took > callTimeout+time.Second || n1.Status().Single > 0 {
+		if took := n1.take(3); took > callTimeout+time.Second || n1.Status().UncopiedCommits > 0 {
 			s.t.Errorf("it took %s: %+v", took, n1.Status())
 		}
 		n2.off()
-		if s.pass(absence / 2); n3.held("n1") == n1.held("n1") {
+		if s.pass(peerDownGracePeriod / 2); n3.held("n1") == n1.held("n1") {
 			s.t.Error("everything was copied again after a short absence")
 		}
-		if s.pass(absence); n3.held("n1") != n1.held("n1") {
+		if s.pass(peerDownGracePeriod); n3.held("n1") != n1.held("n1") {
 			s.t.Errorf("after a long absence the third node has %d of %d bytes", n3.held("n1"), n1.held("n1"))
 		}
 		s.change(func() { n2.stalled = false })
 		n1.off()
 		n2.on()
 		n1.on()
-		if s.pass(2 * listEvery); n2.held("n1")+n3.held("n1") != n1.held("n1") {
+		if s.pass(2 * listInterval); n2.held("n1")+n3.held("n1") != n1.held("n1") {
 			s.t.Errorf("%d and %d bytes are held for %d", n2.held("n1"), n3.held("n1"), n1.held("n1"))
 		}
 		n1.destroy()
@@ -93,7 +93,7 @@ func TestInputsGoOnWithoutAPeerAndTheCopyCatchesUp(t *testing.T) {
 				if took := n1.take(5); took < 5*time.Second || took > 6*time.Second {
 					s.t.Errorf("five commits took %s, not one wait", took)
 				}
-				if st := n1.Status(); st.Waiting != 50 || st.Single != 5 || !strings.Contains(st.Problem, "50 logs are on this node only") || !strings.Contains(st.Problem, "n2: ") {
+				if st := n1.Status(); st.Waiting != 50 || st.UncopiedCommits != 5 || !strings.Contains(st.Problem, "50 logs are on this node only") || !strings.Contains(st.Problem, "n2: ") {
 					s.t.Errorf("%+v", st)
 				}
 				n1.off() // what waits is not forgotten
@@ -136,7 +136,7 @@ func TestARestoreSurvivesCrashesAndSearchesArePartialMeanwhile(t *testing.T) {
 		n1.store.crash()
 		s.pass(time.Minute)
 		s.whole()
-		if marked, _ := n1.own.marked(); len(marked) > 0 {
+		if marked, _ := n1.own.listMarked(); len(marked) > 0 {
 			s.t.Errorf("marks are left: %q", marked)
 		}
 	})
@@ -197,7 +197,7 @@ func TestCopiesExpireWithTheirLogs(t *testing.T) {
 	inSite(t, func(s *site, n1, n2, n3 *node) {
 		s.pass(time.Second)
 		n1.take(1)
-		for i, d := range []time.Duration{keep, 2 * fileAge} {
+		for i, d := range []time.Duration{keep, 2 * fileAgeMax} {
 			s.end()
 			s.pass(d)
 			n1.on()
@@ -232,7 +232,7 @@ func TestASingleNodeWaitsForNothingAndCopiesWhenItGetsAPeer(t *testing.T) {
 
 func TestANodeReachesOnlyItsOwnCopies(t *testing.T) {
 	inSite(t, func(s *site, n1, _, _ *node) {
-		for _, h := range []head{
+		for _, h := range []header{
 			{Op: opRemove, Owner: "n3", Name: "1-n3.logs"},
 			{Op: opList, Owner: "n1"},
 			{Op: opList, Owner: ".."},
@@ -241,7 +241,7 @@ func TestANodeReachesOnlyItsOwnCopies(t *testing.T) {
 			{Op: opRead, Owner: "n2", Name: "../n3/1-n3.logs"},
 			{Op: "other", Owner: "n2", Name: "1-n2.logs"},
 		} {
-			if _, _, err := n1.answer("n2", h, []byte("x")); err == nil {
+			if _, _, err := n1.handleRequest("n2", h, []byte("x")); err == nil {
 				s.t.Errorf("%+v was accepted", h)
 			}
 		}
@@ -250,14 +250,14 @@ func TestANodeReachesOnlyItsOwnCopies(t *testing.T) {
 
 func FuzzFilesAndFrames(f *testing.F) {
 	const record = magic + "\x01\x00\x00\x00\x43\xbe\xb7\xe8a"
-	if bodies, end, damaged := split([]byte(record + magic + "xx" + record + "\x00")); len(bodies) != 2 || end != 32 || damaged != 6 {
+	if bodies, end, damaged := splitRecords([]byte(record + magic + "xx" + record + "\x00")); len(bodies) != 2 || end != 32 || damaged != 6 {
 		f.Fatalf("%q, end %d, %d damaged", bodies, end, damaged)
 	}
 	f.Add([]byte(record + record))
 	f.Add([]byte("\x02\x00\x00\x00\x01\x00\x00\x00{}a"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		bodies, end, damaged := split(data)
-		if size := len(bytes.Join(bodies, nil)) + len(bodies)*headBytes + damaged; size != end || end > len(data) {
+		bodies, end, damaged := splitRecords(data)
+		if size := len(bytes.Join(bodies, nil)) + len(bodies)*recordHeaderBytes + damaged; size != end || end > len(data) {
 			t.Errorf("%d bytes are accounted for, up to %d of %d", size, end, len(data))
 		}
 		if _, body, err := readFrame(bytes.NewReader(data), 64); err == nil && len(body) > 64 {

@@ -135,9 +135,9 @@ func (n *node) on(change ...func(*Config)) *node {
 	journal, store := n.journal, n.store
 	cfg := Config{
 		Dir: filepath.Join(n.dir, "copies"), Node: n.name, Journal: journal, Sealer: n.site.sealer, Peers: n.peers, Dial: n.dial,
-		Store: func(origin string) Store { return storeView{store, origin} }, Refused: func(error) bool { return false },
-		Stored: func() uint64 { return journal.Stats().Taken.Sum() },
-		Hold:   15 * time.Second, Keep: keep, Wait: 5 * time.Second, FileBytes: 600, FreeMin: 1, Logger: slog.New(slog.DiscardHandler),
+		Store: func(origin string) Store { return storeView{store, origin} }, IsRejected: func(error) bool { return false },
+		Stored:          func() uint64 { return journal.Stats().Taken.Sum() },
+		StoreFlushDelay: 15 * time.Second, Keep: keep, Wait: 5 * time.Second, FileBytes: 600, FreeMin: 1, Logger: slog.New(slog.DiscardHandler),
 	}
 	for _, f := range change {
 		f(&cfg)

@@ -10,46 +10,46 @@ import (
 
 // Status says how the copies stand.
 type Status struct {
-	Active    bool   // there are other nodes, or files
-	Waiting   uint64 // logs of this run without a copy
-	Backlog   int64  // bytes of earlier files without a whole copy
-	Uncopied  uint64 // logs that left the journal before they were read
-	Restoring int    // files
-	Bytes     int64  // on this disk, counted every minute
-	Single    uint64 // commits that returned before the copy was made
-	Problem   string // "" = healthy
+	Active          bool   // there are other nodes, or files
+	Waiting         uint64 // logs of this run without a copy
+	Backlog         int64  // bytes of earlier files without a whole copy
+	Uncopied        uint64 // logs that left the journal before they were read
+	Restoring       int    // files
+	Bytes           int64  // on this disk, counted every minute
+	UncopiedCommits uint64 // commits that returned before the copy was made
+	Problem         string // "" = healthy
 }
 
 // Status returns the present numbers.
 func (s *Service) Status() Status {
-	taken, missing := s.taken(), s.Missing()
+	taken, missing := s.acceptedLogs(), s.Missing()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st := Status{Active: len(s.peers) > 0 || s.bytes > 0, Backlog: s.backlog, Restoring: len(s.restoring), Bytes: s.bytes, Single: s.single}
+	st := Status{Active: len(s.peers) > 0 || s.bytes > 0, Backlog: s.backlog, Restoring: len(s.restoring), Bytes: s.bytes, UncopiedCommits: s.uncopiedCommits}
 	if s.reader != nil && len(s.peers) > 0 {
 		_, account := s.reader.Reconcile()
 		st.Waiting, st.Uncopied = taken-min(taken, s.copied), account.Missed
 	}
 	switch {
-	case (len(s.restoring) > 0 || s.unmarked) && s.restoreFault != nil:
-		st.Problem = fmt.Sprintf("%s: %v", missing, s.restoreFault)
+	case (len(s.restoring) > 0 || s.needsMarking) && s.restoreErr != nil:
+		st.Problem = fmt.Sprintf("%s: %v", missing, s.restoreErr)
 	case len(s.restoring) > 0 || len(s.orphansLocked(s.peerNamesLocked())) > 0:
 		st.Problem = missing
 	case len(s.peers) == 0:
-	case s.writeFault != nil:
-		st.Problem = fmt.Sprintf("%d logs are on this node only: %v", st.Waiting, s.writeFault)
+	case s.writeErr != nil:
+		st.Problem = fmt.Sprintf("%d logs are on this node only: %v", st.Waiting, s.writeErr)
 	case !s.due.IsZero() && !time.Now().Before(s.due):
-		st.Problem = fmt.Sprintf("%d logs are on this node only, and senders are acknowledged without a copy%s", st.Waiting, s.faultsLocked())
+		st.Problem = fmt.Sprintf("%d logs are on this node only, and senders are acknowledged without a copy%s", st.Waiting, s.peerErrorsLocked())
 	case s.backlog > 0:
-		st.Problem = fmt.Sprintf("%d KiB of earlier logs are on this node only, until they are copied again%s", (s.backlog+1023)>>10, s.faultsLocked())
+		st.Problem = fmt.Sprintf("%d KiB of earlier logs are on this node only, until they are copied again%s", (s.backlog+1023)>>10, s.peerErrorsLocked())
 	}
 	return st
 }
 
-func (s *Service) faultsLocked() (text string) {
+func (s *Service) peerErrorsLocked() (text string) {
 	for _, p := range s.peers {
-		if p.fault != nil {
-			text += fmt.Sprintf("; %s: %v", p.name, p.fault)
+		if p.err != nil {
+			text += fmt.Sprintf("; %s: %v", p.name, p.err)
 		}
 	}
 	return text
@@ -75,7 +75,7 @@ func (s *Service) Missing() string {
 	if len(s.restoring) > 0 {
 		return fmt.Sprintf("%d files of logs are being restored from their copies", len(s.restoring))
 	}
-	if s.unmarked {
+	if s.needsMarking {
 		return "the event store was lost, and its logs are not yet restored from their copies"
 	}
 	if orphans := s.orphansLocked(peers); len(orphans) > 0 {

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	recordBytes = 1 << 20 // batches that wait are joined up to this size, which compresses better
-	settleEvery = 5 * time.Second
+	recordBytes    = 1 << 20 // batches that wait are joined up to this size, which compresses better
+	settleInterval = 5 * time.Second
 )
 
 var errNoPeer = errors.New("no other node can be reached")
@@ -23,38 +23,38 @@ var errNoPeer = errors.New("no other node can be reached")
 // writer appends the journal's logs to this node's own files.
 type writer struct {
 	*Service
-	from    *wal.Reader
-	file    *tail
+	source  *wal.Reader
+	file    *pendingFile
 	begun   time.Time
 	at      wal.Position // behind what is written
 	settled time.Time
 }
 
 func (s *Service) write(ctx context.Context) {
-	if s.cfg.Off {
+	if s.cfg.Disabled {
 		return
 	}
 	w := &writer{Service: s}
 	defer w.close()
 	for s.awaitPeers(ctx) {
-		err := w.step(ctx)
+		err := w.writeRecord(ctx)
 		if ctx.Err() != nil {
 			return
 		}
-		if s.writeFailed(err); err != nil {
+		if s.setWriteError(err); err != nil {
 			w.close() // reading begins again behind what is written
-			task.Sleep(ctx, retryEvery)
+			task.Sleep(ctx, retryInterval)
 		}
 	}
 }
 
-func (s *Service) writeFailed(err error) {
+func (s *Service) setWriteError(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err != nil && s.writeFault == nil {
+	if err != nil && s.writeErr == nil {
 		s.cfg.Logger.Error("logs cannot be copied", "error", err)
 	}
-	s.writeFault = err
+	s.writeErr = err
 }
 
 func (s *Service) awaitPeers(ctx context.Context) bool {
@@ -75,27 +75,27 @@ func (s *Service) awaitPeers(ctx context.Context) bool {
 
 // open begins to read. The reader does not hold the journal: a full disk for copies must not stop the inputs.
 func (w *writer) open() (err error) {
-	if w.from, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true}); err != nil {
+	if w.source, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true}); err != nil {
 		return err
 	}
-	taken, account := w.from.Reconcile()
+	taken, account := w.source.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.reader == nil { // the files of an earlier run are left to repair
-		w.copiedLocked(taken - account.Waiting)
+		w.setCopiedLocked(taken - account.Waiting)
 	}
-	w.reader = w.from
+	w.reader = w.source
 	return nil
 }
 
 func (w *writer) close() {
-	if w.from == nil {
+	if w.source == nil {
 		return
 	}
-	if err := errors.Join(w.settle(), w.from.Close()); err != nil {
+	if err := errors.Join(w.settle(), w.source.Close()); err != nil {
 		w.cfg.Logger.Warn("some logs will be copied twice, and restored once", "error", err)
 	}
-	w.from = nil
+	w.source = nil
 }
 
 func (w *writer) settle() error {
@@ -104,26 +104,26 @@ func (w *writer) settle() error {
 	}
 	at := w.at
 	w.at, w.settled = wal.Position{}, time.Now()
-	return w.from.Settle(at, 0, 0)
+	return w.source.Settle(at, 0, 0)
 }
 
-// step waits for logs, and writes one record.
-func (w *writer) step(ctx context.Context) error {
-	if w.from == nil {
+// writeRecord waits for logs, and writes one record.
+func (w *writer) writeRecord(ctx context.Context) error {
+	if w.source == nil {
 		if err := w.open(); err != nil {
 			return err
 		}
 	}
 	var all, more event.Batch
-	at, err := w.from.Next(ctx, &all)
+	at, err := w.source.Next(ctx, &all)
 	if err != nil {
 		return err
 	}
-	ended, end := context.WithCancel(ctx)
-	end() // so Next returns only what is there
+	canceled, cancel := context.WithCancel(ctx)
+	cancel() // so Next returns only what is there
 	var e event.Event
 	for all.Size() < recordBytes {
-		next, err := w.from.Next(ended, &more)
+		next, err := w.source.Next(canceled, &more)
 		if errors.Is(err, context.Canceled) {
 			break
 		}
@@ -144,10 +144,10 @@ func (w *writer) step(ctx context.Context) error {
 	if err := w.cfg.Journal.Commit(ctx); err != nil {
 		return err
 	}
-	if err := w.append(record, logsOf(at.Before)); err != nil {
+	if err := w.append(record, countLogs(at.Before)); err != nil {
 		return err
 	}
-	if w.at = at; time.Since(w.settled) < settleEvery {
+	if w.at = at; time.Since(w.settled) < settleInterval {
 		return nil
 	}
 	return w.settle()
@@ -155,9 +155,9 @@ func (w *writer) step(ctx context.Context) error {
 
 func (w *writer) append(record []byte, logs uint64) error {
 	file := w.file
-	if file == nil || file.size >= w.cfg.FileBytes || time.Since(w.begun) >= fileAge {
+	if file == nil || file.size >= w.cfg.FileBytes || time.Since(w.begun) >= fileAgeMax {
 		w.begun = time.Now()
-		file = &tail{name: fileName(w.begun, w.cfg.Node)}
+		file = &pendingFile{name: fileName(w.begun, w.cfg.Node)}
 	}
 	size, err := w.own.append(file.name, file.size, record)
 	if err == nil && size != file.size+int64(len(record)) {
@@ -175,14 +175,14 @@ func (w *writer) append(record []byte, logs uint64) error {
 		w.file, w.pending = file, append(w.pending, file)
 	}
 	file.size, file.logs = size, logs
-	w.expectLocked(logs)
-	kick(w.wakeShip)
+	w.startDeadlineLocked(logs)
+	notify(w.wakeShip)
 	return nil
 }
 
 // ship sends what the writer appends, in order, and lets the commits go that waited for it.
 func (s *Service) ship(ctx context.Context) {
-	for pause(ctx, s.wakeShip, listEvery) {
+	for sleepOrWake(ctx, s.wakeShip, listInterval) {
 		for s.shipOldest(ctx) {
 			continue
 		}
@@ -199,14 +199,14 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 	t, finished := *s.pending[0], len(s.pending) > 1
 	s.mu.Unlock()
 	err := s.send(ctx, t.name, t.size)
-	if gone := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF); err != nil && (!gone || !finished) {
+	if deleted := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF); err != nil && (!deleted || !finished) {
 		return false
-	} else if gone { // it must not hold up all later files
+	} else if deleted { // it must not hold up all later files
 		s.cfg.Logger.Error("a file of logs was cut or deleted before it was copied", "file", t.name, "error", err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.copiedLocked(t.logs); finished {
+	if s.setCopiedLocked(t.logs); finished {
 		s.pending = s.pending[1:]
 	}
 	return finished
@@ -215,7 +215,7 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 // send sees to it that a reachable peer has the first size bytes of a file. When one fails, the next is taken.
 func (s *Service) send(ctx context.Context, name string, size int64) error {
 	for ctx.Err() == nil {
-		p, has := s.holder(name)
+		p, has := s.bestHolder(name)
 		if p == nil {
 			return errNoPeer
 		}
@@ -226,11 +226,11 @@ func (s *Service) send(ctx context.Context, name string, size int64) error {
 		if err != nil {
 			return err
 		}
-		err = s.call(ctx, p, head{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: has}, data, func(answer head, _ []byte) error {
+		err = s.call(ctx, p, header{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: has}, data, func(answer header, _ []byte) error {
 			if answer.Size == has || answer.Size < 0 {
 				return fmt.Errorf("it took nothing of %s", name)
 			}
-			p.has[name], p.fault = answer.Size, nil
+			p.files[name], p.err = answer.Size, nil
 			return nil
 		})
 		if err != nil && ctx.Err() == nil {
