@@ -1,11 +1,12 @@
-// Package logcopy keeps a node's logs on a second node of its site, so that the loss of one disk loses none.
+// Package logcopy replicates a node's logs to a second node of its site, so that they survive the loss of one disk.
 //
-// A node appends the logs of its event journal to compressed, encrypted files, and mirrors each file to one other node. The files only grow, so a copy is
-// always a prefix, and names and sizes are all that two nodes compare:
+// A node appends the logs in its event journal to compressed, encrypted files, and mirrors each file to one other node.
+// The files are append-only, so a copy is always a prefix, and nodes only need to compare names and sizes:
 //
-//	copies/OWNER/BEGUN-ORIGIN.logs     BEGUN in nanoseconds; ORIGIN took the logs, and is the OWNER unless it was adopted
-//	copies/OWNER/BEGUN-ORIGIN.restore  its logs may be missing from the store: it came from another node, or the store was lost
+//	copies/OWNER/BEGUN-ORIGIN.logs     BEGUN in nanoseconds; ORIGIN received the logs, and is the OWNER unless the file was adopted
+//	copies/OWNER/BEGUN-ORIGIN.restore  marker: the logs may be missing from the store (fetched from a peer, or the store was lost)
 //
-// An owner whose file has no whole copy sends it again. An owner that lacks a file fetches it, and gives the store those logs that the store does not have,
-// under their old numbers. Copies are never in the store of the node that holds them, so no search or count sees a log twice.
+// If a file has no complete copy, its owner sends it again. If the owner lacks a file, it fetches the file and inserts
+// the missing logs into the event store under their original sequence numbers. A node never inserts the copies that it
+// holds for others into its own store, so no search or count sees a log twice.
 package logcopy

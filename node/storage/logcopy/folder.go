@@ -23,14 +23,14 @@ const (
 	filesCheckedAtStart = 3
 )
 
-// fileSizes are files by name.
+// fileSizes maps file names to their sizes.
 type fileSizes map[string]int64
 
 func fileName(begun time.Time, origin string) string {
 	return fmt.Sprintf("%019d-%s%s", begun.UnixNano(), origin, fileSuffix)
 }
 
-// parseName also decides whether a name that another node sent may become a path.
+// parseName parses a file name. It also validates names received from other nodes before they are used as paths.
 func parseName(name string) (begun time.Time, origin string, ok bool) {
 	stem, ok := strings.CutSuffix(name, fileSuffix)
 	digits, origin, _ := strings.Cut(stem, "-")
@@ -46,7 +46,7 @@ func isNodeName(s string) bool {
 type folder struct {
 	dir     string
 	freeMin uint64
-	mu      sync.Mutex // a size is told only when its bytes are on disk
+	mu      sync.Mutex // ensures that a size is reported only once its bytes are on disk
 }
 
 func (f *folder) path(name string) string { return filepath.Join(f.dir, name) }
@@ -86,7 +86,7 @@ func (f *folder) list() (fileSizes, error) {
 	return files, err
 }
 
-// truncatePartialRecords removes what a crash left half written, or the rest of the file would be appended behind a hole.
+// truncatePartialRecords removes partial records left by a crash, so that later data is not appended after a hole.
 func (f *folder) truncatePartialRecords() error {
 	infos, err := f.infos()
 	if err != nil {
@@ -107,7 +107,7 @@ func (f *folder) truncatePartialRecords() error {
 	return nil
 }
 
-// append writes data if the file ends at offset, and returns the size that is on disk then.
+// append writes data only if the file ends at offset. It returns the resulting size on disk.
 func (f *folder) append(name string, offset int64, data []byte) (size int64, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -176,7 +176,7 @@ func (f *folder) remove(name string) error {
 	return nil
 }
 
-// markForRestore notes on disk that a file's logs have to be given to the store.
+// markForRestore durably records that a file's logs must be inserted into the store.
 func (f *folder) markForRestore(name string) error {
 	if err := f.create(); err != nil {
 		return err
@@ -184,7 +184,7 @@ func (f *folder) markForRestore(name string) error {
 	return durable.WriteFile(f.markerPath(name), nil, 0o600)
 }
 
-// listMarked lists the files that have a mark, the newest first.
+// listMarked lists the files marked for restore, newest first.
 func (f *folder) listMarked() (names []string, err error) {
 	entries, err := os.ReadDir(f.dir)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -8,7 +8,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// setPeers follows the site's membership. The nodes after this one by name come first, so that each holds the copies of one other.
+// setPeers updates the peers from the site's membership. They are ordered by name, starting after this node, so that
+// each node holds the copies of one other.
 func (s *Service) setPeers() []*peer {
 	names := slices.Sorted(slices.Values(s.cfg.Peers()))
 	after, _ := slices.BinarySearch(names, s.cfg.Node)
@@ -31,7 +32,7 @@ func (s *Service) setPeers() []*peer {
 	return peers
 }
 
-// watchPeers runs survey for every other node of the site.
+// watchPeers runs pollPeer for every other node of the site.
 func (s *Service) watchPeers(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	all := task.Group{Stop: cancel}
@@ -59,12 +60,12 @@ func (s *Service) watchPeers(ctx context.Context) {
 	}
 }
 
-// pollPeer asks a peer what it holds of this node: every minute, and soon after a call has failed.
+// pollPeer lists the files that a peer holds for this node, every minute and soon after a failed call.
 func (s *Service) pollPeer(ctx context.Context, p *peer) {
 	defer func() {
 		p.callLock <- struct{}{}
 		if p.conn != nil {
-			_ = p.conn.Close() // nothing is under way
+			_ = p.conn.Close() // no call is in progress
 			p.conn = nil
 		}
 		<-p.callLock
@@ -110,7 +111,8 @@ func (s *Service) peersUp() []*peer {
 	return slices.DeleteFunc(slices.Clone(s.peers), func(p *peer) bool { return !p.up })
 }
 
-// bestHolder is the reachable peer that has most of a file, and how much; nil when none is reachable.
+// bestHolder returns the reachable peer with the longest copy of a file, and that copy's size. It returns nil if no
+// peer is reachable.
 func (s *Service) bestHolder(name string) (best *peer, size int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -12,10 +12,10 @@ import (
 	"time"
 )
 
-// A request and its answer are one frame each: size of the head 4 · size of the body 4 · head as JSON · body.
+// A request and its response are one frame each: header size 4 · body size 4 · header as JSON · body.
 const (
-	opList   = "list"   // the answer's body is the owner's files with their sizes, as JSON
-	opAppend = "append" // the answer's Size is on disk
+	opList   = "list"   // the response's body is the owner's files with their sizes, as JSON
+	opAppend = "append" // the response's Size is the file's durable size
 	opRead   = "read"
 	opRemove = "remove"
 
@@ -64,7 +64,8 @@ func readFrame(r io.Reader, bodyMax uint32) (h header, body []byte, err error) {
 	return h, frame[n:], err
 }
 
-// Serve answers another node of the site, whose name the link has checked, until the connection or ctx ends.
+// Serve handles requests from another node of the site until the connection or ctx ends. The link has already
+// authenticated the name in from.
 func (s *Service) Serve(ctx context.Context, from string, conn net.Conn) {
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
@@ -88,7 +89,7 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 	if !isNodeName(h.Owner) || h.Owner == s.cfg.Node {
 		return 0, nil, fmt.Errorf("there are no copies for %q here", h.Owner)
 	}
-	if h.Owner != from { // only to adopt a node that was removed
+	if h.Owner != from { // allowed only for adopting the files of a removed node
 		if peers := s.cfg.Peers(); h.Op == opAppend || len(peers) == 0 || slices.Contains(peers, h.Owner) {
 			return 0, nil, fmt.Errorf("the copies of %s are not for %s", h.Owner, from)
 		}
@@ -121,17 +122,18 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 type peer struct {
 	name     string
 	callLock chan struct{} // one call at a time
-	conn     net.Conn      // belongs to who has the turn
+	conn     net.Conn      // guarded by callLock
 
-	// Under the service's mutex:
-	files    fileSizes // of this node's files, as it last said
-	up       bool      // it has answered a listing, and every call since
+	// The fields below are guarded by the service's mutex.
+	files    fileSizes // this node's files on the peer, as last reported
+	up       bool      // it answered a list request and every call since
 	tried    bool      // it was asked at least once
-	lastSeen time.Time // when it last answered, or became known
+	lastSeen time.Time // when it last answered, or was added
 	err      error
 }
 
-// call makes one request. then runs under the service's mutex before the next call begins, so that what is known of the peer changes in order.
+// call sends one request. onSuccess runs under the service's mutex before the next call begins, so that the peer's
+// state is updated in order.
 func (s *Service) call(ctx context.Context, p *peer, h header, data []byte, onSuccess func(header, []byte) error) error {
 	select {
 	case p.callLock <- struct{}{}:
@@ -141,7 +143,7 @@ func (s *Service) call(ctx context.Context, p *peer, h header, data []byte, onSu
 	defer func() { <-p.callLock }()
 	answer, body, err := s.exchange(ctx, p, h, data)
 	if err != nil && p.conn != nil {
-		_ = p.conn.Close() // it has failed already
+		_ = p.conn.Close() // the connection has already failed
 		p.conn = nil
 	}
 	s.mu.Lock()

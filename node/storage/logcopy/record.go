@@ -21,7 +21,7 @@ const (
 	recordAAD         = "fengsui log copy v1"
 )
 
-// codec makes and reads records. A node without peers never pays for its compressor.
+// codec encodes and decodes records. The zstd state is created lazily, so a node without peers never allocates it.
 type codec struct {
 	sealer  wal.Sealer
 	encoder func() (*zstd.Encoder, error)
@@ -68,7 +68,8 @@ func (c codec) decode(body []byte, b *event.Batch) error {
 	return b.Decode(plain)
 }
 
-// splitRecords returns the bodies of a file's intact records, where the last of them ends, and how many bytes before that belong to none.
+// splitRecords returns the bodies of a file's intact records, the end of the last one, and the number of damaged bytes
+// before that end.
 func splitRecords(file []byte) (bodies [][]byte, end, damaged int) {
 	for at := 0; ; {
 		n := bytes.Index(file[at:], []byte(magic))

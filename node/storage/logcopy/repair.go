@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// repair gives every file of this node one whole copy, and removes what is past its retention.
+// repair ensures that every file of this node has one complete copy, and removes expired files.
 func (s *Service) repair(ctx context.Context) {
 	for sleepOrWake(ctx, s.wakeRepair, listInterval) {
 		s.expireOrphans()
@@ -35,7 +35,8 @@ func (s *Service) repair(ctx context.Context) {
 	}
 }
 
-// uncopied lists the files that no peer has whole, the newest first, and counts their bytes as the backlog. A peer that is away for a short while still counts.
+// uncopied lists the files of which no peer has a complete copy, newest first, and sets the backlog to their size. The
+// copies on a peer that is only briefly down still count.
 func (s *Service) uncopied(files fileSizes) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -58,7 +59,7 @@ func (s *Service) isPendingLocked(name string) bool {
 	return slices.ContainsFunc(s.pending, func(t *pendingFile) bool { return t.name == name })
 }
 
-// trim removes expired files here and at the peers, and the further copies that were made while a node was away.
+// trim removes expired files here and on the peers, and the extra copies that were made while a node was down.
 func (s *Service) trim(ctx context.Context, files fileSizes) {
 	for name := range files {
 		if s.isExpired(name) {
@@ -80,13 +81,14 @@ func (s *Service) trim(ctx context.Context, files fileSizes) {
 				return nil
 			})
 			if err != nil {
-				break // the next listing shows what is left
+				break // the next listing shows the remaining files
 			}
 		}
 	}
 }
 
-// isRedundant says whether both this node and a peer before p have all that p has of a finished file.
+// isRedundant reports whether p's copy of a finished file can be removed, because both this node and a preferred peer
+// have all of it.
 func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) bool {
 	best, size := s.bestHolder(name)
 	s.mu.Lock()
@@ -94,7 +96,8 @@ func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) boo
 	return best != nil && best != p && size >= ownSize && ownSize >= peerSize && !s.isPendingLocked(name) && !s.restoring[name]
 }
 
-// expireOrphans counts what lies on this disk, and expires the files of nodes that were removed: other owners do that themselves, by their own retention.
+// expireOrphans removes the expired files of removed nodes, and recounts the bytes and owners on this disk. Other
+// owners expire their files themselves, by their own retention.
 func (s *Service) expireOrphans() {
 	peers, owners := s.cfg.Peers(), map[string]bool{}
 	var bytes int64

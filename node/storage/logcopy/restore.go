@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	lookupRangeSize = 1 << 16 // numbers that the store is asked about at once
-	// restoreBatchFiles is how many files are given to the store before their marks are removed.
+	lookupRangeSize = 1 << 16 // sequence numbers looked up in the store at once
+	// restoreBatchFiles is how many files are inserted into the store before their markers are removed.
 	restoreBatchFiles = 32
 )
 
-// restore fetches the files that this node lacks, and gives their logs to the store.
+// restore fetches the files that this node lacks, and inserts their logs into the store.
 func (s *Service) restore(ctx context.Context) {
 	for wait := time.Duration(0); sleepOrWake(ctx, s.wakeRestore, wait); {
 		err := errors.Join(s.markAll(), s.fetchMissing(ctx), s.adopt(ctx))
@@ -41,8 +41,9 @@ func (s *Service) restore(ctx context.Context) {
 	}
 }
 
-// StoreLost has all files of this node given to the store again. Call it before the store's engine starts: the marks are on disk when it returns, so the
-// restore survives a crash after which the store no longer looks empty.
+// StoreLost schedules all files of this node to be inserted into the store again. Call it before the store's engine
+// starts. The markers are on disk when it returns, so the restore survives a crash after which the store no longer
+// looks empty.
 func (s *Service) StoreLost() {
 	s.mu.Lock()
 	s.needsMarking = true
@@ -53,7 +54,7 @@ func (s *Service) StoreLost() {
 	notify(s.wakeRestore)
 }
 
-// markAll marks every file, if StoreLost has asked for it.
+// markAll marks every file for restore, if StoreLost has requested that.
 func (s *Service) markAll() error {
 	s.marking.Lock()
 	defer s.marking.Unlock()
@@ -81,10 +82,10 @@ func (s *Service) markAll() error {
 	return nil
 }
 
-// findMissing returns the files of which a peer has more than this node, and counts them as being restored.
+// findMissing returns the files that are longer on a peer than on this node, and records them as being restored.
 func (s *Service) findMissing(p *peer) fileSizes {
 	s.mu.Lock()
-	has := maps.Clone(p.files) // before the own list, which is then no older
+	has := maps.Clone(p.files) // read before the local list, so that the local list is not older
 	s.mu.Unlock()
 	own, err := s.own.list()
 	if err != nil {
@@ -112,7 +113,7 @@ func (s *Service) fetchMissing(ctx context.Context) (err error) {
 	return err
 }
 
-// fetch appends to this node's file what a peer has more of it.
+// fetch appends the missing part of a file from a peer's copy.
 func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size int64) error {
 	have, err := s.beginRestore(name)
 	for err == nil && have < size {
@@ -130,7 +131,7 @@ func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size i
 	return err
 }
 
-// beginRestore marks a file, and returns how much of it this node has.
+// beginRestore marks a file for restore and returns its local size.
 func (s *Service) beginRestore(name string) (size int64, err error) {
 	s.mu.Lock()
 	s.restoring[name] = true
@@ -141,7 +142,8 @@ func (s *Service) beginRestore(name string) (size int64, err error) {
 	return size, s.own.markForRestore(name)
 }
 
-// adopt makes the files of removed nodes this node's own. They leave their holders, so that a later node of the same name does not restore them again.
+// adopt takes ownership of the files of removed nodes. The copies are deleted under the old owner's name, so that a
+// later node of the same name does not restore them again.
 func (s *Service) adopt(ctx context.Context) (err error) {
 	for _, owner := range s.cfg.Adopt {
 		if !isNodeName(owner) || owner == s.cfg.Node || slices.Contains(s.cfg.Peers(), owner) {
@@ -199,7 +201,8 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 	return nil
 }
 
-// storeMarked gives the marked files to the store. A mark goes when the store's engine has lived long enough to have written the logs.
+// storeMarked inserts the marked files into the store. A marker is removed once the store's engine has run long enough,
+// without a restart, to have written the logs.
 func (s *Service) storeMarked(ctx context.Context) (err error) {
 	s.marking.Lock()
 	marked, err := s.own.listMarked()
@@ -210,7 +213,8 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 	if err != nil || len(marked) == 0 {
 		return err
 	}
-	// The pump may still be bringing the same logs. What a file gains from here on is left to it.
+	// The pump (the reader that moves events from the journal to the store) may still be inserting the same logs, so
+	// wait for it. Data appended to a file after this listing is left to the pump.
 	files, err := s.own.list()
 	if err != nil {
 		return err
@@ -252,9 +256,9 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 	return err
 }
 
-// pruneRestoring stops waiting for files that have no mark and that no peer has more of.
+// pruneRestoring removes from s.restoring the files that are neither marked nor longer on a peer.
 func (s *Service) pruneRestoring(marked []string) {
-	own, _ := s.own.list() // without it nothing is forgotten that a peer has
+	own, _ := s.own.list() // on an error, every file that a peer has stays in s.restoring
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.restoring, func(name string, _ bool) bool {
@@ -275,7 +279,7 @@ func (s *Service) setRestoring(restoring bool, names ...string) {
 // storeFile inserts those logs in the first size bytes of a file that the store lacks.
 func (s *Service) storeFile(ctx context.Context, name string, size int64) error {
 	file, err := os.ReadFile(s.own.path(name))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a mark is written before its file
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a marker is written before its file
 		return err
 	}
 	bodies, _, damaged := splitRecords(file[:min(size, int64(len(file)))])
@@ -290,13 +294,13 @@ func (s *Service) storeFile(ctx context.Context, name string, size int64) error 
 	return s.storeClass(ctx, store, event.ClassAlert, bodies)
 }
 
-// storeClass relies on numbers that only rise within a file.
+// storeClass inserts the missing logs of one class. It relies on sequence numbers increasing within a file.
 func (s *Service) storeClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
-	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Keep).UnixNano() // the store would file older ones under today
+	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Keep).UnixNano() // the store would put older logs under today's date
 	var all, missing event.Batch
 	var e event.Event
 	var stored []uint64
-	var checkedUpTo uint64 // held is known below this number
+	var checkedUpTo uint64 // stored is valid below this sequence number
 	for _, body := range bodies {
 		if err := s.codec.decode(body, &all); err != nil {
 			return err
@@ -325,7 +329,8 @@ func (s *Service) storeClass(ctx context.Context, store Store, class event.Class
 	return s.insert(ctx, store, class, &missing)
 }
 
-// insert halves a batch that is refused for good, until the log is found that is to blame.
+// insert inserts a batch. If the store permanently rejects it, insert bisects the batch and skips only the offending
+// logs.
 func (s *Service) insert(ctx context.Context, store Store, class event.Class, b *event.Batch) error {
 	if b.Len() == 0 {
 		return nil

@@ -19,38 +19,39 @@ import (
 
 const (
 	fileBytesDefault = 32 << 20
-	freeMinDefault   = 1536 << 20 // the store stops at 1 GiB, and goes first
+	freeMinDefault   = 1536 << 20 // above the store's 1 GiB limit, so that the store has priority
 	fileAgeMax       = 24 * time.Hour
-	minCopyDeadline  = 5 * time.Second // health tolerates so long without a copy, however short the wait
+	minCopyDeadline  = 5 * time.Second // the health check tolerates a missing copy this long, even if Config.Wait is shorter
 	retryInterval    = 2 * time.Second
 	listInterval     = time.Minute
-	// peerDownGracePeriod is how long a node may be away before the copies that it holds are made again elsewhere.
+	// peerDownGracePeriod is how long a node may be down before the copies that it holds are made again elsewhere.
 	peerDownGracePeriod = 10 * time.Minute
 )
 
-// Store is what a restore needs of the event store, for the logs that one node took.
+// Store is the part of the event store that a restore uses, for the logs of one origin node. Generation changes when
+// the store's engine restarts.
 type Store interface {
 	Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error)
 	Generation(c event.Class) uint64
 }
 
-// Config is what a Service needs.
+// Config configures a Service.
 type Config struct {
 	Dir             string
 	Node            string
 	Journal         *wal.Journal
 	Clock           *clockguard.Guard
 	Sealer          wal.Sealer
-	Peers           func() []string // the site's other nodes, also those that are down
+	Peers           func() []string // the site's other nodes, including those that are down
 	Dial            func(ctx context.Context, node string) (net.Conn, error)
 	Store           func(origin string) Store
-	IsRejected      func(error) bool // the store will never take that batch
-	Stored          func() uint64    // how many of the journal's logs and alerts the pump is done with
-	StoreFlushDelay time.Duration    // until the store has written what it took
-	Keep            time.Duration    // of logs
-	Wait            time.Duration    // of Commit for the copy
-	Disabled        bool             // this node's logs are not copied; it still holds those of others
+	IsRejected      func(error) bool // reports whether the store has permanently rejected a batch
+	Stored          func() uint64    // how many of the journal's logs and alerts have been handed to the store or skipped
+	StoreFlushDelay time.Duration    // time until the store has written inserted logs to disk
+	Keep            time.Duration    // how long logs are kept
+	Wait            time.Duration    // how long Commit waits for the copy
+	Disabled        bool             // this node's logs are not copied; it still holds copies for others
 	Adopt           []string         // removed nodes whose logs this one takes over
 	Logger          *slog.Logger
 
@@ -58,12 +59,12 @@ type Config struct {
 	FreeMin   uint64 // left on the disk; 0 = 1.5 GiB
 }
 
-// Service copies this node's logs, holds those of others, and restores.
+// Service copies this node's logs, holds copies for other nodes, and restores lost logs.
 type Service struct {
 	cfg   Config
 	codec codec
 	own   *folder
-	fresh bool // it began without files: its disk may be new
+	fresh bool // it started without files, so its disk may be new
 
 	wakeShip, wakeRepair, wakeRestore chan struct{}
 
@@ -71,30 +72,30 @@ type Service struct {
 
 	mu      sync.Mutex
 	folders map[string]*folder
-	owners  map[string]bool // other nodes whose files lie here
+	owners  map[string]bool // other nodes whose files are stored here
 	peers   []*peer         // in the order in which they are asked to hold copies
 	reader  *wal.Reader
-	pending []*pendingFile // files of this run that are written to or lack their copy, oldest first
-	copied  uint64         // so many of the journal's logs have a copy
-	due     time.Time      // when the copy of the first dueLogs logs is late; zero when they have it
+	pending []*pendingFile // files of this run that are still being written or lack a copy, oldest first
+	copied  uint64         // number of the journal's logs that have a copy
+	due     time.Time      // deadline for copying the first dueLogs logs; zero once they are copied
 	dueLogs uint64         //
 	changed chan struct{}  // closed and replaced when copied or peers change
 
 	backlog, bytes       int64
 	restoring            map[string]bool // files whose logs are not all in the store
-	needsMarking         bool            // the store was lost, and not every file has its mark yet
+	needsMarking         bool            // the store was lost, and not every file is marked for restore yet
 	uncopiedCommits      uint64          // commits that did not wait for the copy
 	writeErr, restoreErr error
 }
 
-// pendingFile is how far a file is written, and how many of the journal's logs had been written then.
+// pendingFile is a file's current size and the number of the journal's logs written up to that size.
 type pendingFile struct {
 	name string
 	size int64
 	logs uint64
 }
 
-// Open looks at the files of an earlier run. It makes none: a node without peers leaves no trace.
+// Open checks the files of an earlier run. It creates none, so a node without peers writes nothing.
 func Open(cfg Config) (*Service, error) {
 	cfg.FileBytes, cfg.FreeMin = cmp.Or(cfg.FileBytes, fileBytesDefault), cmp.Or(cfg.FreeMin, freeMinDefault)
 	s := &Service{
@@ -134,7 +135,7 @@ func (s *Service) folder(owner string) *folder {
 }
 
 func (s *Service) foldersOnDisk() map[string]*folder {
-	entries, _ := os.ReadDir(s.cfg.Dir) // there is none before the first copy; other faults show at the next write
+	entries, _ := os.ReadDir(s.cfg.Dir) // the directory is missing before the first copy; other errors show at the next write
 	all := map[string]*folder{}
 	for _, e := range entries {
 		if e.IsDir() {
@@ -150,7 +151,7 @@ func (s *Service) addOwner(owner string) {
 	s.owners[owner] = true
 }
 
-// Run works until ctx ends.
+// Run copies, repairs and restores logs until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -162,8 +163,9 @@ func (s *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// Commit returns nil when every log that was appended to the journal before is on this node's disk and on another's. When the copy takes longer than
-// Config.Wait it returns nil too, and later calls do not wait until the copy has caught up.
+// Commit returns nil once every log already appended to the journal is on the disks of this node and one other. It also
+// returns nil if the copy takes longer than Config.Wait. Once the copy is overdue, calls stop waiting until it has
+// caught up.
 func (s *Service) Commit(ctx context.Context) error {
 	s.mu.Lock()
 	alone := len(s.peers) == 0 || s.cfg.Disabled
@@ -201,10 +203,12 @@ func (s *Service) Commit(ctx context.Context) error {
 
 func (s *Service) acceptedLogs() uint64 { return countLogs(s.cfg.Journal.Stats().Taken) }
 
-// countLogs counts what is copied: the alerts in the journal are lines that devices sent, and are in no ledger.
+// countLogs returns the number of events in t that are copied. That includes alerts, because those in the journal are
+// lines sent by devices and are not in the ledger.
 func countLogs(t wal.Totals) uint64 { return t.Of(event.ClassLog) + t.Of(event.ClassAlert) }
 
-// startDeadlineLocked starts the clock for the copy of so many logs, unless it runs for earlier ones.
+// startDeadlineLocked sets the deadline for copying the given number of logs, unless one is already set for earlier
+// logs.
 func (s *Service) startDeadlineLocked(logs uint64) {
 	if s.due.IsZero() && s.copied < logs {
 		s.due, s.dueLogs = time.Now().Add(max(s.cfg.Wait, minCopyDeadline)), logs
@@ -230,7 +234,7 @@ func notify(c chan struct{}) {
 	}
 }
 
-// sleepOrWake waits for a kick or for d, and returns false when ctx has ended.
+// sleepOrWake waits for a signal on wake or for d, and returns false if ctx has ended.
 func sleepOrWake(ctx context.Context, wake <-chan struct{}, d time.Duration) bool {
 	select {
 	case <-ctx.Done():
@@ -240,7 +244,7 @@ func sleepOrWake(ctx context.Context, wake <-chan struct{}, d time.Duration) boo
 	return ctx.Err() == nil
 }
 
-// isExpired says whether every log of a file is past its retention.
+// isExpired reports whether every log of a file is past its retention.
 func (s *Service) isExpired(name string) bool {
 	begun, _, _ := parseName(name)
 	return s.cfg.Clock.Age(begun) > s.cfg.Keep+fileAgeMax

@@ -8,19 +8,19 @@ import (
 	"time"
 )
 
-// Status says how the copies stand.
+// Status describes the state of log replication.
 type Status struct {
 	Active          bool   // there are other nodes, or files
 	Waiting         uint64 // logs of this run without a copy
-	Backlog         int64  // bytes of earlier files without a whole copy
+	Backlog         int64  // bytes of earlier files without a complete copy
 	Uncopied        uint64 // logs that left the journal before they were read
-	Restoring       int    // files
+	Restoring       int    // files being restored
 	Bytes           int64  // on this disk, counted every minute
 	UncopiedCommits uint64 // commits that returned before the copy was made
 	Problem         string // "" = healthy
 }
 
-// Status returns the present numbers.
+// Status returns the current status.
 func (s *Service) Status() Status {
 	taken, missing := s.acceptedLogs(), s.Missing()
 	s.mu.Lock()
@@ -62,14 +62,14 @@ func (s *Service) peerNamesLocked() (names []string) {
 	return names
 }
 
-// orphansLocked lists the removed nodes whose files lie here.
+// orphansLocked lists the removed nodes whose files are stored here.
 func (s *Service) orphansLocked(peers []string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.owners)), func(owner string) bool { return slices.Contains(peers, owner) })
 }
 
-// Missing says why a search lacks logs that this node knows of; "" when it does not.
+// Missing returns the reason why a search on this node would miss logs, or "" if it would not.
 func (s *Service) Missing() string {
-	peers := s.cfg.Peers() // a search must not see an older membership than the node that asks
+	peers := s.cfg.Peers() // a search must not see an older membership than the requesting node
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.restoring) > 0 {

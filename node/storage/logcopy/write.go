@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	recordBytes    = 1 << 20 // batches that wait are joined up to this size, which compresses better
+	recordBytes    = 1 << 20 // waiting batches are merged up to this size, which compresses better
 	settleInterval = 5 * time.Second
 )
 
@@ -26,7 +26,7 @@ type writer struct {
 	source  *wal.Reader
 	file    *pendingFile
 	begun   time.Time
-	at      wal.Position // behind what is written
+	at      wal.Position // journal position after the last record written
 	settled time.Time
 }
 
@@ -42,7 +42,7 @@ func (s *Service) write(ctx context.Context) {
 			return
 		}
 		if s.setWriteError(err); err != nil {
-			w.close() // reading begins again behind what is written
+			w.close() // reading resumes after the last record written
 			task.Sleep(ctx, retryInterval)
 		}
 	}
@@ -73,7 +73,8 @@ func (s *Service) awaitPeers(ctx context.Context) bool {
 	return false
 }
 
-// open begins to read. The reader does not hold the journal: a full disk for copies must not stop the inputs.
+// open creates the journal reader. It does not pin the journal, because a disk too full for copies must not stop the
+// inputs.
 func (w *writer) open() (err error) {
 	if w.source, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true}); err != nil {
 		return err
@@ -81,7 +82,7 @@ func (w *writer) open() (err error) {
 	taken, account := w.source.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.reader == nil { // the files of an earlier run are left to repair
+	if w.reader == nil { // repair handles the files of an earlier run
 		w.setCopiedLocked(taken - account.Waiting)
 	}
 	w.reader = w.source
@@ -107,7 +108,7 @@ func (w *writer) settle() error {
 	return w.source.Settle(at, 0, 0)
 }
 
-// writeRecord waits for logs, and writes one record.
+// writeRecord waits for logs and writes one record.
 func (w *writer) writeRecord(ctx context.Context) error {
 	if w.source == nil {
 		if err := w.open(); err != nil {
@@ -120,7 +121,7 @@ func (w *writer) writeRecord(ctx context.Context) error {
 		return err
 	}
 	canceled, cancel := context.WithCancel(ctx)
-	cancel() // so Next returns only what is there
+	cancel() // makes Next non-blocking
 	var e event.Event
 	for all.Size() < recordBytes {
 		next, err := w.source.Next(canceled, &more)
@@ -140,7 +141,8 @@ func (w *writer) writeRecord(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// A copy of what a power cut takes from the journal would double the logs that their sender then repeats.
+	// Flush the journal first. If a power cut erased copied logs from it, their sender would resend them and they would
+	// be duplicated.
 	if err := w.cfg.Journal.Commit(ctx); err != nil {
 		return err
 	}
@@ -180,7 +182,7 @@ func (w *writer) append(record []byte, logs uint64) error {
 	return nil
 }
 
-// ship sends what the writer appends, in order, and lets the commits go that waited for it.
+// ship sends newly appended data to a peer, in order, and unblocks the commits that wait for it.
 func (s *Service) ship(ctx context.Context) {
 	for sleepOrWake(ctx, s.wakeShip, listInterval) {
 		for s.shipOldest(ctx) {
@@ -189,7 +191,7 @@ func (s *Service) ship(ctx context.Context) {
 	}
 }
 
-// shipOldest returns whether there is more to do at once.
+// shipOldest sends the oldest pending file and reports whether there is more to send immediately.
 func (s *Service) shipOldest(ctx context.Context) bool {
 	s.mu.Lock()
 	if len(s.pending) == 0 {
@@ -201,7 +203,7 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 	err := s.send(ctx, t.name, t.size)
 	if deleted := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF); err != nil && (!deleted || !finished) {
 		return false
-	} else if deleted { // it must not hold up all later files
+	} else if deleted { // skip it, so that it does not block all later files
 		s.cfg.Logger.Error("a file of logs was cut or deleted before it was copied", "file", t.name, "error", err)
 	}
 	s.mu.Lock()
@@ -212,7 +214,7 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 	return finished
 }
 
-// send sees to it that a reachable peer has the first size bytes of a file. When one fails, the next is taken.
+// send ensures that a reachable peer has the first size bytes of a file. If one peer fails, it tries the next.
 func (s *Service) send(ctx context.Context, name string, size int64) error {
 	for ctx.Err() == nil {
 		p, has := s.bestHolder(name)
