@@ -58,8 +58,8 @@ func New(cfg Config) *Service {
 	const maxKeys, ttl = 3 * (DaysMax + 1) * business.SystemsMax, DaysMax * 24 * time.Hour
 	return &Service{
 		cfg: cfg, started: make(chan struct{}),
-		byAccount: lwwstore.Of[business.Day](cfg.Observations, lwwstore.Kind{Name: "business-accounts", Most: maxKeys, Keep: ttl}),
-		byRole:    lwwstore.Of[business.Day](cfg.Observations, lwwstore.Kind{Name: "business-roles", Climbs: true, Most: maxKeys, Keep: ttl}),
+		byAccount: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{Name: "business-accounts", MaxKeysPerOrigin: maxKeys, Keep: ttl}),
+		byRole:    lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{Name: "business-roles", ReplicateUp: true, MaxKeysPerOrigin: maxKeys, Keep: ttl}),
 	}
 }
 

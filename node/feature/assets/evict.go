@@ -15,12 +15,12 @@ func (svc *Service) evictAtLimits() {
 	machines := cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
 	svc.own.Evict(machines, svc.worthOfMachine)
 	svc.replicated.Evict(machines, svc.worthOfMachine)
-	svc.externalAddresses.Evict(cmp.Or(svc.cfg.ExternalAddressesMax, externalAddressesMax), func(it lwwstore.Item[Acquaintance]) lwwstore.Worth {
+	svc.externalAddresses.Evict(cmp.Or(svc.cfg.ExternalAddressesMax, externalAddressesMax), func(it lwwstore.Item[Acquaintance]) lwwstore.Priority {
 		return worthByTime(it.Value.First, it.Value.Last, externalAddressRetention)
 	})
 }
 
-func (svc *Service) worthOfMachine(it lwwstore.Item[*asset.Machine]) lwwstore.Worth {
+func (svc *Service) worthOfMachine(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {
 	m := it.Value
 	if !m.Sound() {
 		return lwwstore.Transient
@@ -35,7 +35,7 @@ func (svc *Service) worthOfMachine(it lwwstore.Item[*asset.Machine]) lwwstore.Wo
 }
 
 // worthByTime ranks an item higher if it was seen over more than a day and is still within its retention period.
-func worthByTime(first, last time.Time, retention time.Duration) lwwstore.Worth {
+func worthByTime(first, last time.Time, retention time.Duration) lwwstore.Priority {
 	if last.Sub(first) > day && time.Since(last) < retention {
 		return lwwstore.Established
 	}

@@ -73,7 +73,7 @@ type Scans struct {
 }
 
 func newScans(b *Service) *Scans {
-	return &Scans{service: b, orders: docstore.Open[*Scan](b.cfg.Docs, "scans", scansMax), rounds: lwwstore.Of[Round](b.cfg.Observations, lwwstore.Kind{Name: "scan rounds"})}
+	return &Scans{service: b, orders: docstore.Open[*Scan](b.cfg.Docs, "scans", scansMax), rounds: lwwstore.NewCollection[Round](b.cfg.Observations, lwwstore.Options{Name: "scan rounds"})}
 }
 
 // addresses lists the targets' addresses in order, without the network and broadcast addresses of IPv4 networks.

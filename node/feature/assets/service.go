@@ -90,9 +90,9 @@ type Service struct {
 func New(cfg Config) *Service {
 	b := &Service{
 		cfg: cfg, Listener: asset.NewListener(cfg.Inside), Permits: scanpermit.New(cfg.Docs), sites: map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
-		own:               lwwstore.Of[*asset.Machine](cfg.Observations, lwwstore.Kind{Name: "machines", Most: 2 * asset.MachinesMax, Keep: machineRetention}),
-		replicated:        lwwstore.Of[*asset.Machine](cfg.Observations, lwwstore.Kind{Name: "filed machines", Climbs: true, Most: 2 * asset.MachinesMax, Keep: machineRetention}),
-		externalAddresses: lwwstore.Of[Acquaintance](cfg.Observations, lwwstore.Kind{Name: "outsiders", Most: 2 * externalAddressesMax, Keep: externalAddressRetention}),
+		own:               lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{Name: "machines", MaxKeysPerOrigin: 2 * asset.MachinesMax, Keep: machineRetention}),
+		replicated:        lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{Name: "filed machines", ReplicateUp: true, MaxKeysPerOrigin: 2 * asset.MachinesMax, Keep: machineRetention}),
+		externalAddresses: lwwstore.NewCollection[Acquaintance](cfg.Observations, lwwstore.Options{Name: "outsiders", MaxKeysPerOrigin: 2 * externalAddressesMax, Keep: externalAddressRetention}),
 	}
 	b.Scans = newScans(b)
 	b.evictAtLimits()
@@ -116,7 +116,7 @@ func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
 			svc.sites[it.Origin] = asset.NewIndex()
 		}
 		switch listed, _ := netip.ParseAddr(it.Key); {
-		case it.Gone:
+		case it.Deleted:
 			svc.sites[it.Origin].Remove(listed)
 		case !it.Value.Sound() || it.Value.Addr() != listed:
 			svc.refused.Add(1)

@@ -97,11 +97,11 @@ func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, tenants: docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
 		meter: meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)}, threats: threatCounter{buckets: map[alertBucketKey]*alertBucket{}},
-		readings:  lwwstore.Of[Reading](cfg.Observations, lwwstore.Kind{Name: "cloud readings"}),
-		resources: lwwstore.Of[tenantResources](cfg.Observations, lwwstore.Kind{Name: "cloud holdings"}),
-		cursors:   lwwstore.Of[feedCursor](cfg.Observations, lwwstore.Kind{Name: "cloud trails", Keep: 90 * day}),
-		summaries: lwwstore.Of[tenantSummary](cfg.Observations, lwwstore.Kind{Name: "cloud tenants", Climbs: true, Most: tenantsMax, Keep: 30 * day}),
-		traffic:   lwwstore.Of[hourlyTraffic](cfg.Observations, lwwstore.Kind{Name: "cloud traffic", Climbs: true, Most: 1000, Keep: 2 * day}),
+		readings:  lwwstore.NewCollection[Reading](cfg.Observations, lwwstore.Options{Name: "cloud readings"}),
+		resources: lwwstore.NewCollection[tenantResources](cfg.Observations, lwwstore.Options{Name: "cloud holdings"}),
+		cursors:   lwwstore.NewCollection[feedCursor](cfg.Observations, lwwstore.Options{Name: "cloud trails", Keep: 90 * day}),
+		summaries: lwwstore.NewCollection[tenantSummary](cfg.Observations, lwwstore.Options{Name: "cloud tenants", ReplicateUp: true, MaxKeysPerOrigin: tenantsMax, Keep: 30 * day}),
+		traffic:   lwwstore.NewCollection[hourlyTraffic](cfg.Observations, lwwstore.Options{Name: "cloud traffic", ReplicateUp: true, MaxKeysPerOrigin: 1000, Keep: 2 * day}),
 	}
 }
 

@@ -75,9 +75,9 @@ func New(cfg Config) (*Catalog, error) {
 		cfg: cfg, permits: scanpermit.New(cfg.Docs), changed: make(chan struct{}, 1), found: map[string]*Asset{},
 		sources:     docstore.Open[*Source](cfg.Docs, "data sources", sourcesMax),
 		corrections: docstore.Open[*Correction](cfg.Docs, "data corrections", correctionsMax),
-		assets:      lwwstore.Of[Asset](cfg.Observations, lwwstore.Kind{Name: "data-assets", Most: assetsMax}),
-		rounds:      lwwstore.Of[Round](cfg.Observations, lwwstore.Kind{Name: "data-rounds", Most: 2 * sourcesMax}),
-		summaries:   lwwstore.Of[Summary](cfg.Observations, lwwstore.Kind{Name: "data-summaries", Most: 2 * sourcesMax, Climbs: true}),
+		assets:      lwwstore.NewCollection[Asset](cfg.Observations, lwwstore.Options{Name: "data-assets", MaxKeysPerOrigin: assetsMax}),
+		rounds:      lwwstore.NewCollection[Round](cfg.Observations, lwwstore.Options{Name: "data-rounds", MaxKeysPerOrigin: 2 * sourcesMax}),
+		summaries:   lwwstore.NewCollection[Summary](cfg.Observations, lwwstore.Options{Name: "data-summaries", MaxKeysPerOrigin: 2 * sourcesMax, ReplicateUp: true}),
 	}
 	return c, c.assets.Watch(func(it lwwstore.Item[Asset]) {
 		if it.Origin != cfg.Observations.Site() {
@@ -85,7 +85,7 @@ func New(cfg Config) (*Catalog, error) {
 		}
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if c.found[it.Key] = &it.Value; it.Gone {
+		if c.found[it.Key] = &it.Value; it.Deleted {
 			delete(c.found, it.Key)
 		}
 		c.changes++

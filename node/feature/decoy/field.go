@@ -63,9 +63,9 @@ type Service struct {
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, honeypots: docstore.Open[*storedHoneypot](cfg.Docs, "decoys", honeypotsMax), reports: docstore.Open[*Report](cfg.Docs, "decoy reports", reportsMax+1),
-		states:      lwwstore.Of[State](cfg.Observations, lwwstore.Kind{Name: "decoy-states"}),
-		connections: lwwstore.Of[Connection](cfg.Observations, lwwstore.Kind{Name: "decoy-touches", Most: storedConnectionsMax, Keep: 190 * day}),
-		tallies:     lwwstore.Of[Source](cfg.Observations, lwwstore.Kind{Name: "decoy-tallies", Most: talliesMax, Keep: 30 * day}),
+		states:      lwwstore.NewCollection[State](cfg.Observations, lwwstore.Options{Name: "decoy-states"}),
+		connections: lwwstore.NewCollection[Connection](cfg.Observations, lwwstore.Options{Name: "decoy-touches", MaxKeysPerOrigin: storedConnectionsMax, Keep: 190 * day}),
+		tallies:     lwwstore.NewCollection[Source](cfg.Observations, lwwstore.Options{Name: "decoy-tallies", MaxKeysPerOrigin: talliesMax, Keep: 30 * day}),
 	}
 }
 

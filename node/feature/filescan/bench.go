@@ -84,7 +84,7 @@ type Service struct {
 // New returns a Service and indexes the stored reports.
 func New(cfg Config) (*Service, error) {
 	b := &Service{cfg: cfg, site: cfg.Observations.Site(), queue: make(chan *Sample, queueMax), analysisSlot: make(chan struct{}, 1), index: map[string]Summary{}, queuedByHost: map[string]int{}}
-	b.files = lwwstore.Of[File](cfg.Observations, lwwstore.Kind{Name: "specimens", Keep: 180 * 24 * time.Hour})
+	b.files = lwwstore.NewCollection[File](cfg.Observations, lwwstore.Options{Name: "specimens", Keep: 180 * 24 * time.Hour})
 	b.traitPolicies.Store(new([]string))
 	return b, b.files.Watch(b.updateIndex)
 }

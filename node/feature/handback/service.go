@@ -75,12 +75,12 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
 	for asked, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
 		err := s.fetchRecords(ctx, open)
-		if empty := s.Observations.Empty(); empty && !asked || !empty && !s.Observations.HandedBack() {
+		if empty := s.Observations.IsEmpty(); empty && !asked || !empty && !s.Observations.HandedBack() {
 			fetchErr := s.fetchObservations(ctx, open)
 			if errors.Is(fetchErr, backup.ErrNotOffered) && err == nil {
 				return nil
 			}
-			asked, err = fetchErr == nil && s.Observations.Empty(), errors.Join(err, fetchErr)
+			asked, err = fetchErr == nil && s.Observations.IsEmpty(), errors.Join(err, fetchErr)
 		} else {
 			asked = asked && empty
 		}

@@ -97,10 +97,10 @@ func Open(cfg Config) (*Service, error) {
 		invitations: docstore.Open[*Invitation](cfg.Docs, "host-invitations", 1000),
 		updates:     docstore.Open[*Update](cfg.Docs, "host-updates", 200),
 		baselines:   docstore.Open[*OwnChecks](cfg.Docs, "host-baselines", 1),
-		statuses:    lwwstore.Of[*Status](cfg.Observations, lwwstore.Kind{Name: "hosts", Most: hostsMax}),
-		findings:    lwwstore.Of[*protocol.Findings](cfg.Observations, lwwstore.Kind{Name: "host-findings", Most: hostsMax}),
-		changes:     lwwstore.Of[[]integrity.Change](cfg.Observations, lwwstore.Kind{Name: "host-changes", Most: hostsMax}),
-		stats:       lwwstore.Of[Figures](cfg.Observations, lwwstore.Kind{Name: "fleets", Climbs: true, Most: 1, Keep: trendDays * day}),
+		statuses:    lwwstore.NewCollection[*Status](cfg.Observations, lwwstore.Options{Name: "hosts", MaxKeysPerOrigin: hostsMax}),
+		findings:    lwwstore.NewCollection[*protocol.Findings](cfg.Observations, lwwstore.Options{Name: "host-findings", MaxKeysPerOrigin: hostsMax}),
+		changes:     lwwstore.NewCollection[[]integrity.Change](cfg.Observations, lwwstore.Options{Name: "host-changes", MaxKeysPerOrigin: hostsMax}),
+		stats:       lwwstore.NewCollection[Figures](cfg.Observations, lwwstore.Options{Name: "fleets", ReplicateUp: true, MaxKeysPerOrigin: 1, Keep: trendDays * day}),
 		slots:       slotPool{semaphore: make(chan struct{}, maxCheckIns)}, downloads: make(chan struct{}, downloadsMax), wakeup: make(chan struct{}, 1),
 		status: map[string]*Status{}, unsaved: map[string]*Status{}, limiters: map[string]*hostLimiter{},
 	}
@@ -109,7 +109,7 @@ func Open(cfg Config) (*Service, error) {
 		defer f.mu.Unlock()
 		switch known := f.status[it.Key]; {
 		case it.Origin != cfg.Site:
-		case it.Gone:
+		case it.Deleted:
 			delete(f.status, it.Key)
 		case known == nil || it.Value.Seen.After(known.Seen):
 			f.status[it.Key] = it.Value

@@ -79,7 +79,7 @@ func Open(cfg Config) (l *Service, err error) {
 		cfg: cfg, seed: maphash.MakeSeed(), parts: partStore{cfg.Dir, cfg.Docs.Sealer},
 		sources:       docstore.Open[*sourceDoc](cfg.Docs, "sources of intelligence", sourcesMax),
 		manualEntries: docstore.Open[*manualEntry](cfg.Docs, "indicators entered by hand", maxManualEntries),
-		hunts:         lwwstore.Of[huntProgress](cfg.Observations, lwwstore.Kind{Name: "intel-hunts", Climbs: true, Most: 128}),
+		hunts:         lwwstore.NewCollection[huntProgress](cfg.Observations, lwwstore.Options{Name: "intel-hunts", ReplicateUp: true, MaxKeysPerOrigin: 128}),
 	}
 	l.view.Store(&view{index: index.New(l.seed, nil), replaced: make(chan struct{})})
 	if l.sightings, err = openSightings(cfg); err != nil {

@@ -88,7 +88,7 @@ func openSightings(cfg Config) (s *sightings, err error) {
 		byKey: map[string]map[sightingKey]nodeSighting{}, keys: map[sightingKey]string{},
 	}
 	for private, name := range map[bool]string{false: "intel-sightings", true: "intel-private-sightings"} {
-		s.collections[private] = lwwstore.Of[nodeSighting](cfg.Observations, lwwstore.Kind{Name: name, Climbs: !private, Most: sightingsMax, Keep: 180 * claim.Day})
+		s.collections[private] = lwwstore.NewCollection[nodeSighting](cfg.Observations, lwwstore.Options{Name: name, ReplicateUp: !private, MaxKeysPerOrigin: sightingsMax, Keep: 180 * claim.Day})
 		err = errors.Join(err, s.collections[private].Watch(func(it lwwstore.Item[nodeSighting]) { s.updateIndex(sightingKey{it.Origin, it.Key, private}, it.Value) }))
 	}
 	return s, err

@@ -22,7 +22,7 @@ func isPassive(source string) bool { return source == sourceAssets || source == 
 // enableEviction lets the store evict the reports of passive sources about machines that asset discovery has dropped.
 // Data from a scanner, an agent or a user is never evicted.
 func (svc *Service) enableEviction() {
-	svc.sourceReports.Evict(sourceReportsMax/2, func(it lwwstore.Item[sourceReport]) lwwstore.Worth {
+	svc.sourceReports.Evict(sourceReportsMax/2, func(it lwwstore.Item[sourceReport]) lwwstore.Priority {
 		host, _, _ := strings.Cut(it.Key, "\n")
 		s, _, err := svc.hostRecords.Get(svc.cfg.Site, host)
 		if err != nil || !isPassive(it.Value.Source) {
@@ -33,10 +33,10 @@ func (svc *Service) enableEviction() {
 		}
 		return svc.worthOf(host, s)
 	})
-	svc.hostRecords.Evict(hostsMax/2, func(it lwwstore.Item[hostRecord]) lwwstore.Worth { return svc.worthOf(it.Key, it.Value) })
+	svc.hostRecords.Evict(hostsMax/2, func(it lwwstore.Item[hostRecord]) lwwstore.Priority { return svc.worthOf(it.Key, it.Value) })
 }
 
-func (svc *Service) worthOf(host string, s hostRecord) lwwstore.Worth {
+func (svc *Service) worthOf(host string, s hostRecord) lwwstore.Priority {
 	addr, err := netip.ParseAddr(host)
 	if err != nil || s.Surveyed != 0 || slices.ContainsFunc(s.Entries, func(l entry) bool { return l.Ticket != "" || l.Accepted != 0 || l.FalsePositive }) {
 		return lwwstore.Referenced

@@ -113,7 +113,7 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 		i.bySite[it.Origin] -= len(i.hosts[at].items)
 	}
 	s := it.Value
-	if it.Gone || !isValidName(it.Key) || !areValidTimes(s.Surveyed) {
+	if it.Deleted || !isValidName(it.Key) || !areValidTimes(s.Surveyed) {
 		if had {
 			i.hosts = slices.Delete(i.hosts, at, at+1)
 		}

@@ -65,9 +65,9 @@ type Service struct {
 func New(cfg Config) *Service {
 	r := &Service{
 		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, bySite: map[identity.Site]int{}},
-		sourceReports: lwwstore.Of[sourceReport](cfg.Observations, lwwstore.Kind{Name: "surveys", Most: sourceReportsMax}),
-		hostRecords:   lwwstore.Of[hostRecord](cfg.Observations, lwwstore.Kind{Name: "weaknesses", Climbs: true, Most: hostsMax}),
-		reviews:       lwwstore.Of[review](cfg.Observations, lwwstore.Kind{Name: "weakness-review", Most: 1}),
+		sourceReports: lwwstore.NewCollection[sourceReport](cfg.Observations, lwwstore.Options{Name: "surveys", MaxKeysPerOrigin: sourceReportsMax}),
+		hostRecords:   lwwstore.NewCollection[hostRecord](cfg.Observations, lwwstore.Options{Name: "weaknesses", ReplicateUp: true, MaxKeysPerOrigin: hostsMax}),
+		reviews:       lwwstore.NewCollection[review](cfg.Observations, lwwstore.Options{Name: "weakness-review", MaxKeysPerOrigin: 1}),
 		decisions:     docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
 	}
 	r.enableEviction()

@@ -277,7 +277,7 @@ func (svc *Service) Forget(host string) error {
 		return fmt.Errorf("%w: %.80q is no host", docstore.ErrUnknown, host)
 	}
 	if len(reports) == 0 { // mistyped, or lost in a restore
-		if err := svc.hostRecords.Withdraw(host); err != nil {
+		if err := svc.hostRecords.ForceDelete(host); err != nil {
 			return err
 		}
 		return fmt.Errorf("%w: no source of this site has said anything about %.80q; sites above that still list it are told to forget it", docstore.ErrUnknown, host)

@@ -183,7 +183,7 @@ func TestWeaknessesClimbAndEvidenceStays(t *testing.T) {
 		city := vulnmgmt.New(cfg)
 		lwwstoretest.Join(t, s.cfg.Observations, cfg.Observations)
 		forged := json.RawMessage(`{"lines":[{"id":"short","kind":"flaw"},{"id":"aaaaaaaaaaaaaaaa","kind":"flaw","first":9000000000000000}]}`)
-		vulnmgmttest.Is(t, "<nil>", lwwstore.Of[json.RawMessage](s.cfg.Observations, lwwstore.Kind{Name: "weaknesses", Climbs: true}).Put("forged", forged))
+		vulnmgmttest.Is(t, "<nil>", lwwstore.NewCollection[json.RawMessage](s.cfg.Observations, lwwstore.Options{Name: "weaknesses", ReplicateUp: true}).Put("forged", forged))
 		s.take(vuln.Survey{Source: "zap", Findings: []vuln.Finding{{Host: vuln.Host{Name: "WWW.example.cn"}, Title: "leaks 13812345678", Evidence: "secret"}}})
 		id := s.rows()[0].ID
 		above := vulnmgmttest.Must(city.Show(id, true))

@@ -89,7 +89,7 @@ type Overview struct {
 func (w *Watcher) indexSighting(it lwwstore.Item[Sighting]) {
 	owner, id, _ := strings.Cut(it.Key, "/")
 	key, s := Key{identity.Site(owner), id}, &it.Value
-	if it.Gone {
+	if it.Deleted {
 		s = nil
 	} else if s.Entry.check() != nil || s.Entry.ID != id || !slices.Contains(s.Entry.From, it.Origin) || len(s.Findings)+len(s.Episodes)+len(s.Unread) > 500 {
 		w.reportError(key, fmt.Errorf("%s sent a sighting that makes no sense", it.Origin))

@@ -61,10 +61,10 @@ type Watcher struct {
 func New(c Config) (*Watcher, error) {
 	w := &Watcher{
 		Config: c, Parsers: checks.NewParsers(), urlCheckSlot: make(chan struct{}, 1), retryDelay: 2 * time.Second, seen: map[Key]map[identity.Site]*Sighting{},
-		sightings:     lwwstore.Of[Sighting](c.Observations, lwwstore.Kind{Name: "websites", Climbs: true, Most: websitesMax, Keep: daysKept * day}),
-		evidence:      lwwstore.Of[Evidence](c.Observations, lwwstore.Kind{Name: "website-evidence", Climbs: true, Most: 5000, Keep: 186 * day}),
-		baselineStore: lwwstore.Of[baselines](c.Observations, lwwstore.Kind{Name: "website-baselines", Most: websitesMax}),
-		screenshots:   lwwstore.Of[[]byte](c.Observations, lwwstore.Kind{Name: "website-pictures", Most: websitesMax}),
+		sightings:     lwwstore.NewCollection[Sighting](c.Observations, lwwstore.Options{Name: "websites", ReplicateUp: true, MaxKeysPerOrigin: websitesMax, Keep: daysKept * day}),
+		evidence:      lwwstore.NewCollection[Evidence](c.Observations, lwwstore.Options{Name: "website-evidence", ReplicateUp: true, MaxKeysPerOrigin: 5000, Keep: 186 * day}),
+		baselineStore: lwwstore.NewCollection[baselines](c.Observations, lwwstore.Options{Name: "website-baselines", MaxKeysPerOrigin: websitesMax}),
+		screenshots:   lwwstore.NewCollection[[]byte](c.Observations, lwwstore.Options{Name: "website-pictures", MaxKeysPerOrigin: websitesMax}),
 	}
 	w.policies.Store(newPolicySet())
 	return w, w.sightings.Watch(w.indexSighting)

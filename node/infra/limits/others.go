@@ -129,7 +129,7 @@ func replicated() []Limit {
 	refused := Text{"Further ones are refused.", "拒绝新增。"}
 	oldest := Text{"The oldest are deleted.", "删除最旧的记录。"}
 	list := []Limit{{
-		Bytes: true, Value: 256 << 20, Source: "node/storage/lwwstore.roomBelow", Metric: "fengsui_shelf_refused_total",
+		Bytes: true, Value: 256 << 20, Source: "node/storage/lwwstore.lowerSiteQuotaBytes", Metric: "fengsui_shelf_refused_total",
 		What: Text{"observations of one site below", "一个下级站点的观测数据"},
 		Lost: Text{"Further ones are refused, and health warns.", "拒绝新增，健康检查告警。"},
 	}, {

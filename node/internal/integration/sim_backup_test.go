@@ -135,7 +135,7 @@ func TestANewObservationFileIsFilledFromTheParent(t *testing.T) {
 		city := s.add("440100", "n1", "")
 		county := city.child("440106")
 		of := func(n *simNode) *lwwstore.Collection[string] {
-			return lwwstore.Of[string](n.node.Observations, lwwstore.Kind{Name: "trial", Climbs: true})
+			return lwwstore.NewCollection[string](n.node.Observations, lwwstore.Options{Name: "trial", ReplicateUp: true})
 		}
 		holds := func(n *simNode) {
 			s.until("the observation at "+n.cfg.Site, func() error {

@@ -67,7 +67,7 @@ func (n *simNode) damageFiles() (names []string) {
 }
 
 func (n *simNode) damageNotes() *lwwstore.Collection[string] {
-	return lwwstore.Of[string](n.node.Observations, lwwstore.Kind{Name: "notes"})
+	return lwwstore.NewCollection[string](n.node.Observations, lwwstore.Options{Name: "notes"})
 }
 
 func (n *simNode) damageHasNotes() error {

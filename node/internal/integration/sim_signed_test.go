@@ -29,7 +29,7 @@ import (
 )
 
 func (n *simNode) signedScores() *lwwstore.Collection[string] {
-	return lwwstore.Of[string](n.node.Observations, lwwstore.Kind{Name: "simulated", Climbs: true})
+	return lwwstore.NewCollection[string](n.node.Observations, lwwstore.Options{Name: "simulated", ReplicateUp: true})
 }
 
 // signedObserve writes an observation of n's site; the value "" deletes it.

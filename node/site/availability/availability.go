@@ -64,7 +64,7 @@ type Service struct {
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, windows: docstore.Open[*MaintenanceWindow](cfg.Docs, "maintenance windows", windowsMax),
-		uptime: lwwstore.Of[[]span](cfg.Observations, lwwstore.Kind{Name: "uptime", Keep: (monthsMax + 1) * 31 * 24 * time.Hour}),
+		uptime: lwwstore.NewCollection[[]span](cfg.Observations, lwwstore.Options{Name: "uptime", Keep: (monthsMax + 1) * 31 * 24 * time.Hour}),
 	}
 }
 

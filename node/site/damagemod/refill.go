@@ -36,7 +36,7 @@ func (m *Module) refill(ctx context.Context) {
 			restored = caughtUp()
 		case kindObservations: // another node has sent everything up to the loss, or has stopped sending
 			was := m.copied
-			m.copied = m.Observations.Copied()
+			m.copied = m.Observations.LastPeerChange()
 			restored = m.copied >= uint64(l.Found.UnixNano()) || m.copied > 0 && m.copied == was && len(m.mesh.LivePeers()) > 0
 		case kindArchive:
 			restored = m.refillSegment(ctx, l.File)

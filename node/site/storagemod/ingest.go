@@ -58,7 +58,7 @@ func (m *Module) openObservations() (err error) {
 	}
 	m.Lifecycle.OnClose(m.Observations.Close)
 	m.Counter("fengsui_shelf_refused_total", "Observations that found no room, or came from a site that may not speak for them.", m.Observations.Refused)
-	m.Counter("fengsui_shelf_unread_total", "Times a kept observation could not be read.", m.Observations.Unread)
+	m.Counter("fengsui_shelf_unread_total", "Times a kept observation could not be read.", m.Observations.Unreadable)
 	m.AddFamily(telemetry.Family{
 		Name: "fengsui_observation_items", Help: "This site's items in a collection of the observation store.", Kind: telemetry.Gauge, Labels: []string{"collection"},
 		Read: func(emit func(float64, ...string)) {
@@ -79,7 +79,7 @@ func (m *Module) checkObservations(context.Context) (telemetry.State, string) {
 			return telemetry.Degraded, fmt.Sprintf("the observation store uses %d of %d MB and refuses new items when it is full: raise %s", u.Used>>20, u.Effective>>20, u.Key)
 		}
 	}
-	if what := m.Observations.Trouble(); what != "" {
+	if what := m.Observations.LastRefusal(); what != "" {
 		return telemetry.Degraded, "observations were left out: the shelf " + what
 	}
 	return telemetry.OK, ""

@@ -8,18 +8,18 @@ import (
 	"io"
 )
 
-// exportHead precedes a key and its row, both as the file has them. Unchanged items give the same bytes in the same order, so backups can be incremental.
-type exportHead struct{ Key, Row uint32 }
+// exportHeader precedes a key and its row, both as the file has them. Unchanged items give the same bytes in the same order, so backups can be incremental.
+type exportHeader struct{ Key, Row uint32 }
 
 // Export writes all items, still encrypted. Writers go on meanwhile: each item is whole, and they are not of one moment.
 func (s *Store) Export(w io.Writer) (err error) {
-	walked := s.walk(nil, func(k []byte, r row) {
+	walkErr := s.walk(nil, func(k []byte, r row) {
 		if err == nil {
-			b, _ := binary.Append(nil, binary.BigEndian, exportHead{uint32(len(k)), uint32(len(r))}) // a type of fixed size never fails
+			b, _ := binary.Append(nil, binary.BigEndian, exportHeader{uint32(len(k)), uint32(len(r))}) // a type of fixed size never fails
 			_, err = w.Write(append(append(b, k...), r...))
 		}
 	}, func() bool { return err == nil })
-	return errors.Join(err, walked)
+	return errors.Join(err, walkErr)
 }
 
 // Import fills a store that nobody watches yet from an export, and counts this site's own items by kind. After an error it holds those before it.
@@ -37,8 +37,8 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 		if len(page) == 0 {
 			break
 		}
-		if failed := s.update(func(t tables) ([]entry, error) { return nil, s.importPage(t, page, own) }); failed != nil {
-			return own, failed
+		if updateErr := s.update(func(t tables) ([]entry, error) { return nil, s.importPage(t, page, own) }); updateErr != nil {
+			return own, updateErr
 		}
 	}
 	if errors.Is(err, io.EOF) {
@@ -49,14 +49,14 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 
 func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error {
 	for _, item := range page {
-		p, r := s.unhide(item[0]), row(item[1])
-		last := max(t.log.Sequence(), binary.BigEndian.Uint64(r.number()))
-		k := s.hide(p)
+		p, r := s.decryptKey(item[0]), row(item[1])
+		last := max(t.log.Sequence(), binary.BigEndian.Uint64(r.encodeUint64()))
+		k := s.encryptKey(p)
 		if err := errors.Join(s.replace(t, p, k, t.items.Get(k), r), t.log.SetSequence(last)); err != nil {
 			return err
 		}
 		if r.live() && p.origin == s.cfg.Site {
-			own[p.shelf]++
+			own[p.collection]++
 		}
 	}
 	return nil
@@ -64,11 +64,11 @@ func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error
 
 // readExported returns io.EOF only between two items.
 func readExported(r io.Reader) (item [2][]byte, err error) {
-	var h exportHead
+	var h exportHeader
 	if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 		return item, err
 	}
-	if h.Key > 2*placeMax || h.Row < rowHead || h.Row > 2*ValueMax {
+	if h.Key > 2*maxItemKeyBytes || h.Row < rowHeaderBytes || h.Row > 2*ValueMax {
 		return item, fmt.Errorf("an exported item has a key of %d bytes and a row of %d", h.Key, h.Row)
 	}
 	b := make([]byte, h.Key+h.Row)

@@ -10,7 +10,7 @@ import (
 )
 
 func TestGetAllLeavesOutWhatIsAbsentOrDeleted(t *testing.T) {
-	c := lwwstore.Of[string](lwwstoretest.New(t, "440106"), seenKind)
+	c := lwwstore.NewCollection[string](lwwstoretest.New(t, "440106"), seenKind)
 	var keys []string
 	want := map[string]string{}
 	for i := range 3000 {

@@ -21,11 +21,11 @@ import (
 // A session: the sender names its file, the receiver says up to which number it has that file's changes. Then pages follow, each answered with its
 // number when it is on disk. All numbers are big-endian.
 type (
-	pageHead struct {
+	pageHeader struct {
 		Last    uint64
 		Entries uint16
 	}
-	entryHead struct {
+	entryHeader struct {
 		At            int64
 		Climbs        bool
 		Place, Packed uint32 // lengths of what follows
@@ -33,25 +33,25 @@ type (
 )
 
 const (
-	placeMax    = KeyMax + 128
-	fellowsEach = 5 * time.Second
+	maxItemKeyBytes  = KeyMax + 128
+	peerPollInterval = 5 * time.Second
 )
 
 // Dial opens a stream to a peer's Serve.
 type Dial func(context.Context) (net.Conn, error)
 
 // Run keeps the other nodes of the site supplied and forgets what is old, until ctx ends. While the store is empty it does nothing.
-func (s *Store) Run(ctx context.Context, fellows func() []string, dial func(ctx context.Context, node string) (net.Conn, error)) error {
-	if !s.used(ctx) {
+func (s *Store) Run(ctx context.Context, siteNodes func() []string, dial func(ctx context.Context, node string) (net.Conn, error)) error {
+	if !s.waitForFile(ctx) {
 		return nil
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	pushers := task.Group{Stop: cancel}
 	defer pushers.Wait()
 	defer cancel()
-	stops, sweep := map[string]context.CancelFunc{}, time.Tick(sweepEach)
+	stops, sweep := map[string]context.CancelFunc{}, time.Tick(sweepInterval)
 	for {
-		nodes := fellows()
+		nodes := siteNodes()
 		for node, stop := range stops {
 			if !slices.Contains(nodes, node) {
 				stop()
@@ -62,13 +62,15 @@ func (s *Store) Run(ctx context.Context, fellows func() []string, dial func(ctx 
 			if stops[node] == nil {
 				ctx, stop := context.WithCancel(ctx)
 				stops[node] = stop
-				pushers.Go(func() { s.supply(ctx, func(ctx context.Context) (net.Conn, error) { return dial(ctx, node) }, false) })
+				pushers.Go(func() {
+					s.replicateTo(ctx, func(ctx context.Context) (net.Conn, error) { return dial(ctx, node) }, false)
+				})
 			}
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(fellowsEach):
+		case <-time.After(peerPollInterval):
 		case <-sweep:
 			if err := s.sweep(); err != nil {
 				s.cfg.Logger.Error("old items could not be forgotten", "error", err)
@@ -79,13 +81,13 @@ func (s *Store) Run(ctx context.Context, fellows func() []string, dial func(ctx 
 
 // Uplink keeps the parent supplied with what climbs, until ctx ends.
 func (s *Store) Uplink(ctx context.Context, dial Dial) error {
-	if s.used(ctx) {
-		s.supply(ctx, dial, true)
+	if s.waitForFile(ctx) {
+		s.replicateTo(ctx, dial, true)
 	}
 	return nil
 }
 
-func (s *Store) supply(ctx context.Context, dial Dial, upward bool) {
+func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := dial(ctx)
 		if err != nil {
@@ -101,9 +103,9 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	defer reader.Wait()
 	defer cancel(nil)
 	defer wire.Bind(ctx, conn)()
-	answers := make(chan uint64)
+	acks := make(chan uint64)
 	reader.Go(func() { // also while there is nothing to send: a peer that comes back may have lost its disk
-		defer close(answers)
+		defer close(acks)
 		for {
 			var n uint64
 			if err := binary.Read(conn, binary.BigEndian, &n); err != nil {
@@ -111,7 +113,7 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 				return
 			}
 			select {
-			case answers <- n:
+			case acks <- n:
 			case <-ctx.Done():
 				return
 			}
@@ -120,18 +122,18 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	if _, err := conn.Write(s.file.Load().id[:]); err != nil {
 		return err
 	}
-	sent := <-answers
-	if _, err := conn.Write(encodePage(nil, probe)); err != nil {
+	sent := <-acks
+	if _, err := conn.Write(encodePage(nil, signatureProbe)); err != nil {
 		return err
 	}
-	answer := <-answers
-	signed := answer != probe
+	ack := <-acks
+	signed := ack != signatureProbe
 	if signed {
-		sent = answer
+		sent = ack
 	}
 	for ctx.Err() == nil {
 		changed := *s.changed.Load()
-		list, last, err := s.since(sent, upward)
+		list, last, err := s.changesSince(sent, upward)
 		switch {
 		case err != nil:
 			return err
@@ -149,7 +151,7 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 			if _, err := conn.Write(page); err != nil {
 				return err
 			}
-			<-answers
+			<-acks
 		case last == sent:
 			select {
 			case <-ctx.Done():
@@ -164,28 +166,28 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 // Serve takes what a node of this site, or of a child, pushes.
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
-	in, from := bufio.NewReader(conn), mark{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
+	in, from := bufio.NewReader(conn), peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
 	if from.child {
 		from.peer += s.Signatures.Exceptions()
 	}
 	_, err := io.ReadFull(in, from.file[:])
 	if err == nil {
-		err = s.recall(&from)
+		err = s.loadCursor(&from)
 	}
 	for signed := false; err == nil; {
-		if _, err = conn.Write(number(from.number)); err != nil {
+		if _, err = conn.Write(encodeUint64(from.number)); err != nil {
 			break
 		}
 		var list []entry
 		var chains [][]byte
 		if list, from.number, err = readPage(in); err == nil && signed {
 			chains, err = readProofs(in, list)
-		} else if err == nil && len(list) == 0 && from.number == probe {
+		} else if err == nil && len(list) == 0 && from.number == signatureProbe {
 			signed, from.peer, from.number = true, from.peer+" signed", 0 // a mark of its own: what came unsigned before comes again
-			err = s.recall(&from)
+			err = s.loadCursor(&from)
 			continue
 		}
-		list = slices.DeleteFunc(list, func(e entry) bool { return !s.believes(peer.Site, e) })
+		list = slices.DeleteFunc(list, func(e entry) bool { return !s.acceptsFrom(peer.Site, e) })
 		if err == nil && from.child {
 			list, err = s.verify(ctx, peer.Site, chains, list)
 		}
@@ -199,21 +201,21 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	return err
 }
 
-// believes says whether a site may bring an entry: a child speaks for its subtree as it is now, on shelves that climb.
-func (s *Store) believes(from identity.Site, e entry) bool {
+// acceptsFrom says whether a site may bring an entry: a child speaks for its subtree as it is now, on shelves that climb.
+func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
 	_, err := identity.ParseSite(string(e.origin))
-	if err == nil && (from == s.cfg.Site || e.origin != s.cfg.Site && s.cfg.Tree.Carries(from, e.origin) && s.kind(e.shelf).Climbs) {
+	if err == nil && (from == s.cfg.Site || e.origin != s.cfg.Site && s.cfg.Tree.Carries(from, e.origin) && s.optionsOf(e.collection).ReplicateUp) {
 		return true
 	}
-	s.refuse(e.place, "is not for "+from.String()+" to bring")
+	s.refuse(e.itemKey, "is not for "+from.String()+" to bring")
 	return false
 }
 
 func encodePage(list []entry, last uint64) []byte {
-	b, _ := binary.Append(nil, binary.BigEndian, pageHead{last, uint16(len(list))}) // types of fixed size never fail
+	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{last, uint16(len(list))}) // types of fixed size never fail
 	for _, e := range list {
 		k := e.bytes()
-		b, _ = binary.Append(b, binary.BigEndian, entryHead{e.at, e.climbs, uint32(len(k)), uint32(len(e.packed))})
+		b, _ = binary.Append(b, binary.BigEndian, entryHeader{e.at, e.replicateUp, uint32(len(k)), uint32(len(e.packed))})
 		b = append(append(b, k...), e.packed...)
 	}
 	return b
@@ -222,25 +224,25 @@ func encodePage(list []entry, last uint64) []byte {
 var errOversize = errors.New("larger than any store sends")
 
 func readPage(r io.Reader) (list []entry, last uint64, err error) {
-	var page pageHead
+	var page pageHeader
 	if err := binary.Read(r, binary.BigEndian, &page); err != nil {
 		return nil, 0, err
 	}
 	for size, unpacked := 0, 0; len(list) < int(page.Entries); {
-		var h entryHead
+		var h entryHeader
 		if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 			return nil, 0, err
 		}
-		if len(list) == pageRows || size > pageBytes || unpacked > ValueMax || h.Place > placeMax || int(h.Packed) > s2.MaxEncodedLen(ValueMax) {
+		if len(list) == pageRows || size > pageBytes || unpacked > ValueMax || h.Place > maxItemKeyBytes || int(h.Packed) > s2.MaxEncodedLen(ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page: %w", len(list)+1, errOversize)
 		}
 		b := make([]byte, h.Place+h.Packed)
 		if _, err := io.ReadFull(r, b); err != nil {
 			return nil, 0, err
 		}
-		e := entry{place: placeOf(b[:h.Place]), at: h.At, climbs: h.Climbs, packed: b[h.Place:]}
+		e := entry{itemKey: parseItemKey(b[:h.Place]), at: h.At, replicateUp: h.Climbs, packed: b[h.Place:]}
 		n, err := s2.DecodedLen(e.packed)
-		if !e.gone() && (err != nil || n > ValueMax) {
+		if !e.isTombstone() && (err != nil || n > ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page, unpacked: %w", len(list)+1, errOversize)
 		}
 		list, size, unpacked = append(list, e), size+len(b), unpacked+n

@@ -35,10 +35,10 @@ func (g *guardedDB) View(f func(*bbolt.Tx) error) error {
 // Update runs a transaction that writes.
 func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 	change := func(tx *bbolt.Tx) error {
-		if err := f(tx); err != nil || g.store.senders.stale.Load() == 0 {
+		if err := f(tx); err != nil || g.store.inbound.stale.Load() == 0 {
 			return err
 		}
-		return forgetMarks(tx)
+		return deleteCursors(tx)
 	}
 	err := g.db.Update(change)
 	if next := g.successor(err); next != nil {
@@ -50,8 +50,8 @@ func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 // Close closes the file, and one that has just taken its place.
 func (g *guardedDB) Close() error {
 	g.ended.Do(func() {})
-	if now := g.store.file.Load().db; now != g {
-		return now.Close()
+	if current := g.store.file.Load().db; current != g {
+		return current.Close()
 	}
 	return g.db.Close()
 }
@@ -61,34 +61,34 @@ func (g *guardedDB) successor(err error) *boltfile.DB {
 	s := g.store
 	if errors.Is(err, boltfile.ErrDamaged) {
 		g.ended.Do(func() {
-			s.senders.restart()
-			fault := s.putAside(err)
-			if fault == nil {
-				fault = s.create()
+			s.inbound.cancelAll()
+			replaceErr := s.quarantine(err)
+			if replaceErr == nil {
+				replaceErr = s.create()
 			}
-			if fault != nil {
-				s.cfg.Logger.Error("the damaged observation store could not be replaced", "error", fault)
+			if replaceErr != nil {
+				s.cfg.Logger.Error("the damaged observation store could not be replaced", "error", replaceErr)
 				return
 			}
 			_ = g.db.Close() // nothing more is wanted of it
 		})
 	}
-	if now := s.file.Load().db; err != nil && now != g {
-		return now.db
+	if current := s.file.Load().db; err != nil && current != g {
+		return current.db
 	}
 	return nil
 }
 
-func (s *Store) putAside(why error) error {
-	s.cfg.Logger.Error("the observation store is damaged and begins empty", "file", s.cfg.Path, "error", why)
+func (s *Store) quarantine(cause error) error {
+	s.cfg.Logger.Error("the observation store is damaged and begins empty", "file", s.cfg.Path, "error", cause)
 	if s.cfg.Damaged != nil {
 		return s.cfg.Damaged()
 	}
 	return os.Rename(s.cfg.Path, s.cfg.Path+".damaged")
 }
 
-// forgetMarks makes every peer send all again at its next session.
-func forgetMarks(tx *bbolt.Tx) (err error) {
+// deleteCursors makes every peer send all again at its next session.
+func deleteCursors(tx *bbolt.Tx) (err error) {
 	peers := tablesOf(tx).peers
 	var names [][]byte
 	c := peers.Cursor()
@@ -103,14 +103,14 @@ func forgetMarks(tx *bbolt.Tx) (err error) {
 	return err
 }
 
-// senders are the sessions in which peers push. They go on from what the file held when they began, so they must end with it.
-type senders struct {
+// inboundSessions are the sessions in which peers push. They go on from what the file held when they began, so they must end with it.
+type inboundSessions struct {
 	mu    sync.Mutex
 	open  map[*context.CancelFunc]bool
 	stale atomic.Int64 // sessions of an earlier file that have not ended yet: no mark is kept meanwhile
 }
 
-func (s *senders) restart() {
+func (s *inboundSessions) cancelAll() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stale.Add(int64(len(s.open)))
@@ -124,7 +124,7 @@ func (s *senders) restart() {
 func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	all := &s.senders
+	all := &s.inbound
 	all.mu.Lock()
 	if all.open == nil {
 		all.open = map[*context.CancelFunc]bool{}
@@ -142,13 +142,13 @@ func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) 
 	return s.Serve(ctx, conn, peer)
 }
 
-// Copied is the number of the newest change taken from another node of the site, which follows that node's clock in nanoseconds; 0 if there is none.
-func (s *Store) Copied() (newest uint64) {
+// LastPeerChange is the number of the newest change taken from another node of the site, which follows that node's clock in nanoseconds; 0 if there is none.
+func (s *Store) LastPeerChange() (newest uint64) {
 	prefix := []byte(s.cfg.Site.String() + "/")
 	_ = s.view(func(t tables) { // what cannot be read has not been copied
 		c := t.peers.Cursor()
 		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
-			if id := len(mark{}.file); len(v) >= id+8 {
+			if id := len(peerCursor{}.file); len(v) >= id+8 {
 				newest = max(newest, binary.BigEndian.Uint64(v[id:]))
 			}
 		}

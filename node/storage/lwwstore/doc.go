@@ -8,7 +8,7 @@
 // parent. A key that changed a thousand times during a cut travels once. Of two writes of one key the later wins, alike at every node. What climbs is
 // signed as it leaves its origin and verified at each site above (cascade/attest), which keeps the proof beside the value and passes it on.
 //
-// Items expire after their Kind's Keep. A collection that traffic fills also evicts its oldest items at a limit (Collection.Evict); any other refuses
+// Items expire after their Options's Keep. A collection that traffic fills also evicts its oldest items at a limit (Collection.Evict); any other refuses
 // new ones. The file never shrinks, and its free pages are used again.
 //
 // Backups hold all rows (Export). A store whose file is new asks the parent for what its site has sent up (FetchOwn).

@@ -12,70 +12,70 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
-// Worth says how an item of an evicting collection is treated.
-type Worth int
+// Priority says how an item of an evicting collection is treated.
+type Priority int
 
 // An item is evicted only when those of less worth free too little.
 const (
-	Transient   Worth = iota // evicted first, oldest first
-	Established              // outlasts a flood of transient ones
-	Referenced               // a person's record refers to it: it is never evicted and does not expire
+	Transient   Priority = iota // evicted first, oldest first
+	Established                 // outlasts a flood of transient ones
+	Referenced                  // a person's record refers to it: it is never evicted and does not expire
 )
 
-// cutoffs is the collection that replicates evictions. The key of an item is a collection's name, and its time is the cutoff: that origin's items up
+// cutoffCollection is the collection that replicates evictions. The key of an item is a collection's name, and its time is the cutoff: that origin's items up
 // to then are gone, and are not accepted again. Unlike deletions it takes no room for each item. Of two cutoffs the later wins, as of any two writes.
 // Earlier releases keep it and pass it on, and keep the items too.
-const cutoffs = "cutoffs"
+const cutoffCollection = "cutoffs"
 
 const (
-	evictingShare = 6   // one evicting collection may fill this part of Config.Bytes
-	evictEvery    = 512 // items of one write, which therefore never needs much room at once
+	evictingShareDivisor = 6   // one evicting collection may fill this part of Config.Bytes
+	evictBatchSize       = 512 // items of one write, which therefore never needs much room at once
 )
 
 // evictor keeps this site's part of one collection within its limit.
 type evictor struct {
-	kind    Kind
-	limit   int64
-	worth   func(entry) Worth
-	evicted atomic.Uint64
+	opts     Options
+	limit    int64
+	priority func(entry) Priority
+	evicted  atomic.Uint64
 
-	mu    sync.Mutex
-	stuck Usage // when nothing could be evicted; it is tried again an eighth of the limit later
+	mu      sync.Mutex
+	stuckAt Usage // when nothing could be evicted; it is tried again an eighth of the limit later
 }
 
 // Evict makes the collection drop its oldest items, on all nodes and at the sites above, when this site has limit of them or they fill their share of
 // the store. A quarter goes at a time. worth is called during writes, outside the store's lock. Call Evict before the store runs.
 //
 // Kind.Most should be twice the limit: a peer that catches up gets new items before the cutoff that evicts the old ones.
-func (s *Collection[T]) Evict(limit int, worth func(Item[T]) Worth) {
-	s.store.evictors.Store(s.kind.Name, &evictor{kind: s.kind, limit: int64(limit), worth: func(e entry) Worth {
-		if it := s.item(e); !it.Gone {
-			return worth(it)
+func (c *Collection[T]) Evict(limit int, priority func(Item[T]) Priority) {
+	c.store.evictors.Store(c.opts.Name, &evictor{opts: c.opts, limit: int64(limit), priority: func(e entry) Priority {
+		if it := c.decodeItem(e); !it.Deleted {
+			return priority(it)
 		}
 		return Transient
 	}})
 }
 
 // Evicted counts the items that this node has chosen to evict.
-func (s *Collection[T]) Evicted() uint64 {
-	if v := s.store.evictor(s.kind.Name); v != nil {
+func (c *Collection[T]) Evicted() uint64 {
+	if v := c.store.evictor(c.opts.Name); v != nil {
 		return v.evicted.Load()
 	}
 	return 0
 }
 
-func (s *Store) evictor(shelf string) *evictor {
-	v, _ := s.evictors.Load(shelf)
+func (s *Store) evictor(collection string) *evictor {
+	v, _ := s.evictors.Load(collection)
 	found, _ := v.(*evictor)
 	return found
 }
 
 // cutoff returns the time up to which the items of p's collection and origin are evicted; 0 if none are.
-func (s *Store) cutoff(t tables, p place) int64 {
-	where := place{cutoffs, p.origin, p.shelf}
+func (s *Store) cutoff(t tables, p itemKey) int64 {
+	where := itemKey{cutoffCollection, p.origin, p.collection}
 	at, known := t.cutoffs[where]
 	if !known {
-		if r := row(t.items.Get(s.hide(where))); r.live() {
+		if r := row(t.items.Get(s.encryptKey(where))); r.live() {
 			at = r.at()
 		}
 		t.cutoffs[where] = at
@@ -83,48 +83,48 @@ func (s *Store) cutoff(t tables, p place) int64 {
 	return at
 }
 
-func (s *Store) cutOff(t tables, p place, at int64) bool {
+func (s *Store) isEvicted(t tables, p itemKey, at int64) bool {
 	cutoff := s.cutoff(t, p)
-	return cutoff != 0 && at <= cutoff && p.shelf != cutoffs
+	return cutoff != 0 && at <= cutoff && p.collection != cutoffCollection
 }
 
 // candidate is a row that may be evicted.
 type candidate struct {
-	key   []byte
-	at    int64
-	usage Usage
-	worth Worth
+	key      []byte
+	at       int64
+	usage    Usage
+	priority Priority
 }
 
 // oldestFirst lists this site's rows of a collection, with deletions.
-func (s *Store) oldestFirst(shelf string) (list []candidate, err error) {
-	err = s.walk(place{shelf, s.cfg.Site, ""}.bytes(), func(k []byte, r row) {
-		list = append(list, candidate{key: bytes.Clone(k), at: r.at(), usage: usageOf(s.unhide(k), r), worth: -1})
+func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
+	err = s.walk(itemKey{collection, s.cfg.Site, ""}.bytes(), func(k []byte, r row) {
+		list = append(list, candidate{key: bytes.Clone(k), at: r.at(), usage: usageOf(s.decryptKey(k), r), priority: -1})
 	}, func() bool { return true })
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(a.at, b.at) })
 	return list, err
 }
 
-func (s *Store) worthOf(v *evictor, c *candidate) Worth {
-	if c.worth < 0 {
+func (s *Store) priorityOf(v *evictor, c *candidate) Priority {
+	if c.priority < 0 {
 		var e entry
 		err := s.view(func(t tables) {
 			if r := row(t.items.Get(c.key)); r != nil {
-				e = s.open(c.key, r)
+				e = s.decodeRow(c.key, r)
 			}
 		})
-		if c.worth = Referenced; err == nil {
-			c.worth = v.worth(e)
+		if c.priority = Referenced; err == nil {
+			c.priority = v.priority(e)
 		}
 	}
-	return c.worth
+	return c.priority
 }
 
 // writeEvicting writes in parts, and evicts between them.
-func (s *Store) writeEvicting(v *evictor, list []entry) (full error) {
-	for part := range slices.Chunk(list, evictEvery) {
+func (s *Store) writeEvicting(v *evictor, list []entry) (fullErr error) {
+	for part := range slices.Chunk(list, evictBatchSize) {
 		if err := s.write(part, nil); errors.Is(err, ErrFull) {
-			full = err
+			fullErr = err
 		} else if err != nil {
 			return err
 		}
@@ -132,7 +132,7 @@ func (s *Store) writeEvicting(v *evictor, list []entry) (full error) {
 			return err
 		}
 	}
-	return full
+	return fullErr
 }
 
 // evict brings a collection back to three quarters of its limit, if it has reached that.
@@ -141,22 +141,22 @@ func (s *Store) evict(v *evictor, now time.Time) error {
 		return nil
 	}
 	defer v.mu.Unlock()
-	have, limit := s.usage(v.kind.Name), Usage{Items: v.limit, Bytes: cmp.Or(s.cfg.Bytes, roomOwn) / evictingShare}
+	have, limit := s.usage(v.opts.Name), Usage{Items: v.limit, Bytes: cmp.Or(s.cfg.Bytes, ownQuotaBytes) / evictingShareDivisor}
 	if have.Items < limit.Items && have.Bytes < limit.Bytes {
-		v.stuck = Usage{}
+		v.stuckAt = Usage{}
 		return nil
 	}
-	if have.minus(v.stuck).within(limit, 1) {
+	if have.minus(v.stuckAt).within(limit, 1) {
 		return nil
 	}
-	list, err := s.oldestFirst(v.kind.Name)
+	list, err := s.oldestFirst(v.opts.Name)
 	if err != nil {
 		return err
 	}
 	for spared := Established; spared <= Referenced; spared++ {
 		left, n := have, 0
 		for i := 0; i < len(list) && (!left.within(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
-			if s.worthOf(v, &list[i]) < spared {
+			if s.priorityOf(v, &list[i]) < spared {
 				left, n = left.minus(list[i].usage), i+1
 			}
 		}
@@ -169,20 +169,20 @@ func (s *Store) evict(v *evictor, now time.Time) error {
 		for n < len(list) && list[n].at == cutoff {
 			n++
 		}
-		kept := slices.DeleteFunc(list[:n], func(c candidate) bool { return s.worthOf(v, &c) < spared })
-		if err := s.redate(kept, cutoff+1, now); err != nil {
+		kept := slices.DeleteFunc(list[:n], func(c candidate) bool { return s.priorityOf(v, &c) < spared })
+		if err := s.retimestamp(kept, cutoff+1, now); err != nil {
 			return err
 		}
-		v.stuck = Usage{}
+		v.stuckAt = Usage{}
 		v.evicted.Add(uint64(freed.Items))
-		return s.write([]entry{{place: place{cutoffs, s.cfg.Site, v.kind.Name}, at: cutoff, climbs: v.kind.Climbs, packed: s2.Encode(nil, []byte("true"))}}, nil)
+		return s.write([]entry{{itemKey: itemKey{cutoffCollection, s.cfg.Site, v.opts.Name}, at: cutoff, replicateUp: v.opts.ReplicateUp, packed: s2.Encode(nil, []byte("true"))}}, nil)
 	}
-	v.stuck = have
+	v.stuckAt = have
 	return nil
 }
 
-// redate moves rows to times from at on, in their order. That is no later than needed, so that a write which another node has made meanwhile still wins.
-func (s *Store) redate(list []candidate, at int64, now time.Time) error {
+// retimestamp moves rows to times from at on, in their order. That is no later than needed, so that a write which another node has made meanwhile still wins.
+func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 	for page := range slices.Chunk(list, pageRows) {
 		err := s.update(func(t tables) (done []entry, _ error) {
 			for i, c := range page {
@@ -190,12 +190,12 @@ func (s *Store) redate(list []candidate, at int64, now time.Time) error {
 				if !old.live() || old.at() != c.at {
 					continue
 				}
-				e, next := s.open(c.key, old), t.next(now)
-				if e.gone() { // it cannot be read, and must not travel as a deletion
+				e, next := s.decodeRow(c.key, old), t.nextChangeNumber(now)
+				if e.isTombstone() { // it cannot be read, and must not travel as a deletion
 					continue
 				}
 				e.at, e.unchanged = at+int64(i), true
-				if err := errors.Join(s.replace(t, e.place, c.key, old, s.seal(e, c.key, next, now)), t.log.SetSequence(next)); err != nil {
+				if err := errors.Join(s.replace(t, e.itemKey, c.key, old, s.encodeRow(e, c.key, next, now)), t.log.SetSequence(next)); err != nil {
 					return nil, err
 				}
 				done = append(done, e)
@@ -209,17 +209,17 @@ func (s *Store) redate(list []candidate, at int64, now time.Time) error {
 	return nil
 }
 
-// renew keeps referenced items from expiring: those in the last quarter of their time get half of it back.
-func (s *Store) renew(now time.Time) (err error) {
+// renewReferenced keeps referenced items from expiring: those in the last quarter of their time get half of it back.
+func (s *Store) renewReferenced(now time.Time) (err error) {
 	s.evictors.Range(func(_, value any) bool {
 		v := value.(*evictor)
-		if v.kind.Keep == 0 {
+		if v.opts.Keep == 0 {
 			return true
 		}
-		list, failed := s.oldestFirst(v.kind.Name)
-		due := now.Add(-v.kind.Keep / 4 * 3).UnixNano()
-		list = slices.DeleteFunc(list, func(c candidate) bool { return c.at > due || s.worthOf(v, &c) < Referenced })
-		err = errors.Join(err, failed, s.redate(list, now.Add(-v.kind.Keep/2).UnixNano(), now))
+		list, listErr := s.oldestFirst(v.opts.Name)
+		due := now.Add(-v.opts.Keep / 4 * 3).UnixNano()
+		list = slices.DeleteFunc(list, func(c candidate) bool { return c.at > due || s.priorityOf(v, &c) < Referenced })
+		err = errors.Join(err, listErr, s.retimestamp(list, now.Add(-v.opts.Keep/2).UnixNano(), now))
 		return true
 	})
 	return err

@@ -19,13 +19,13 @@ import (
 
 const day = 24 * time.Hour
 
-var seenKind = lwwstore.Kind{Name: "seen", Climbs: true, Most: 100_000, Keep: 8 * day}
+var seenKind = lwwstore.Options{Name: "seen", ReplicateUp: true, MaxKeysPerOrigin: 100_000, Keep: 8 * day}
 
 // seen is an evicting collection whose values name their worth.
 func seen(s *lwwstore.Store, limit int) *lwwstore.Collection[string] {
-	c := lwwstore.Of[string](s, seenKind)
-	c.Evict(limit, func(it lwwstore.Item[string]) lwwstore.Worth {
-		return map[string]lwwstore.Worth{"established": lwwstore.Established, "referenced": lwwstore.Referenced}[it.Value]
+	c := lwwstore.NewCollection[string](s, seenKind)
+	c.Evict(limit, func(it lwwstore.Item[string]) lwwstore.Priority {
+		return map[string]lwwstore.Priority{"established": lwwstore.Established, "referenced": lwwstore.Referenced}[it.Value]
 	})
 	return c
 }
@@ -54,7 +54,7 @@ func TestEvictionTakesTheLeastWorthFirst(t *testing.T) {
 	c := seen(lwwstoretest.New(t, "440106"), 100)
 	watched := map[string]bool{}
 	must(t, c.Watch(func(it lwwstore.Item[string]) {
-		if watched[it.Key] = true; it.Gone {
+		if watched[it.Key] = true; it.Deleted {
 			delete(watched, it.Key)
 		}
 	}))
@@ -82,7 +82,7 @@ func TestEvictionConverges(t *testing.T) {
 	for seed := range uint64(3) {
 		synctest.Test(t, func(t *testing.T) {
 			n1, n2, city := lwwstoretest.New(t, "440106"), lwwstoretest.New(t, "440106"), lwwstoretest.New(t, "440100")
-			writers, above := []*lwwstore.Collection[string]{seen(n1, 40), seen(n2, 60)}, lwwstore.Of[string](city, seenKind)
+			writers, above := []*lwwstore.Collection[string]{seen(n1, 40), seen(n2, 60)}, lwwstore.NewCollection[string](city, seenKind)
 			must(t, fill(t, writers[0], "r", 5, "referenced"))
 			links := []interface {
 				Cut()
@@ -122,8 +122,8 @@ func TestWhatIsGoneDoesNotComeBack(t *testing.T) {
 		must(t, bring(t, store, "440106", began.UnixNano(), `"evicted"`, "seen/440106/a000"))
 		holds(t, c, "440106/a002=transient 440106/a003=transient 440106/a004=transient 440106/a005=transient 440106/a006=transient 440106/a007=transient")
 		must(t, c.Put("a000", "seen again"))
-		if c.Len() != 7 || store.Trouble() != "" {
-			t.Errorf("%d items, trouble %q", c.Len(), store.Trouble())
+		if c.Len() != 7 || store.LastRefusal() != "" {
+			t.Errorf("%d items, trouble %q", c.Len(), store.LastRefusal())
 		}
 	})
 }
@@ -146,10 +146,10 @@ func TestItemsExpireTogetherUnlessReferenced(t *testing.T) {
 		kind.Keep = 8 * time.Hour
 		var all []*lwwstore.Collection[string]
 		for _, s := range []*lwwstore.Store{n1, late, city} {
-			all = append(all, lwwstore.Of[string](s, kind))
+			all = append(all, lwwstore.NewCollection[string](s, kind))
 		}
-		all[0].Evict(100, func(it lwwstore.Item[string]) lwwstore.Worth {
-			return map[string]lwwstore.Worth{"a": lwwstore.Established, "b": lwwstore.Referenced}[it.Key]
+		all[0].Evict(100, func(it lwwstore.Item[string]) lwwstore.Priority {
+			return map[string]lwwstore.Priority{"a": lwwstore.Established, "b": lwwstore.Referenced}[it.Key]
 		})
 		must(t, all[0].PutAll(map[string]string{"a": "1", "b": "2"}))
 		line := lwwstoretest.Join(t, n1, late)

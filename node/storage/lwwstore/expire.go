@@ -6,51 +6,51 @@ import (
 	"time"
 )
 
-// expired tells whether an item of this site has had its time. That counts from when it was written, which is the same on all nodes however late each
+// isExpired tells whether an item of this site has had its time. That counts from when it was written, which is the same on all nodes however late each
 // got it. Sites below may have wrong clocks, so their items count from their arrival.
-func (s *Store) expired(p place, at int64) bool {
-	k, known := s.kinds.Load(p.shelf)
-	return known && p.origin == s.cfg.Site && k.(Kind).Keep > 0 && s.cfg.Clock.Age(time.Unix(0, at)) > k.(Kind).Keep
+func (s *Store) isExpired(p itemKey, at int64) bool {
+	k, known := s.optionsByName.Load(p.collection)
+	return known && p.origin == s.cfg.Site && k.(Options).Keep > 0 && s.cfg.Clock.Age(time.Unix(0, at)) > k.(Options).Keep
 }
 
 // sweep forgets what has had its time or is evicted, and what belongs to sites that stand below this one no more.
 func (s *Store) sweep() error {
-	if err := s.renew(s.cfg.Clock.Now()); err != nil {
+	if err := s.renewReferenced(s.cfg.Clock.Now()); err != nil {
 		return err
 	}
-	return s.forget(nil, func(t tables, p place, r row) bool {
-		keep := s.kind(p.shelf).Keep
+	return s.removeRows(nil, func(t tables, p itemKey, r row) bool {
+		ttl := s.optionsOf(p.collection).Keep
 		if !r.live() || !s.cfg.Tree.Carries(s.cfg.Site, p.origin) {
-			keep = forgotten
+			ttl = fallbackTTL
 		}
-		return keep > 0 && s.cfg.Clock.Age(r.arrived()) > keep || r.live() && s.expired(p, r.at()) || s.cutOff(t, p, r.at())
+		return ttl > 0 && s.cfg.Clock.Age(r.arrived()) > ttl || r.live() && s.isExpired(p, r.at()) || s.isEvicted(t, p, r.at())
 	})
 }
 
-// enforce removes what the cutoffs among entries have evicted. If the node stops before, the next sweep does it.
-func (s *Store) enforce(list []entry) (err error) {
-	done := map[place]bool{}
+// applyCutoffs removes what the cutoffs among entries have evicted. If the node stops before, the next sweep does it.
+func (s *Store) applyCutoffs(list []entry) (err error) {
+	done := map[itemKey]bool{}
 	for _, e := range list {
-		if e.shelf == cutoffs && !done[e.place] {
-			done[e.place] = true
-			err = errors.Join(err, s.forget(place{e.key, e.origin, ""}.bytes(), func(t tables, p place, r row) bool { return s.cutOff(t, p, r.at()) }))
+		if e.collection == cutoffCollection && !done[e.itemKey] {
+			done[e.itemKey] = true
+			err = errors.Join(err, s.removeRows(itemKey{e.key, e.origin, ""}.bytes(), func(t tables, p itemKey, r row) bool { return s.isEvicted(t, p, r.at()) }))
 		}
 	}
 	return err
 }
 
-// forget removes rows below a prefix, from this file alone. The key of the place that over gets is still encrypted.
-func (s *Store) forget(prefix []byte, over func(tables, place, row) bool) (err error) {
+// removeRows removes rows below a prefix, from this file alone. The key of the place that over gets is still encrypted.
+func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row) bool) (err error) {
 	var page [][]byte
 	remove := func(t tables) (done []entry, err error) {
 		for _, k := range page {
-			if r := row(t.items.Get(k)); r != nil && over(t, placeOf(k), r) { // unless it was written meanwhile
-				p := s.unhide(k)
-				if !bytes.Equal(s.hide(p), k) { // its key cannot be read
+			if r := row(t.items.Get(k)); r != nil && shouldRemove(t, parseItemKey(k), r) { // unless it was written meanwhile
+				p := s.decryptKey(k)
+				if !bytes.Equal(s.encryptKey(p), k) { // its key cannot be read
 					continue
 				}
 				if r.live() {
-					done = append(done, entry{place: p, at: r.at()})
+					done = append(done, entry{itemKey: p, at: r.at()})
 				}
 				err = errors.Join(err, s.replace(t, p, k, r, nil))
 			}
@@ -63,8 +63,8 @@ func (s *Store) forget(prefix []byte, over func(tables, place, row) bool) (err e
 		}
 		page = nil
 	}
-	walked := s.walkTables(prefix, func(t tables, k []byte, r row) {
-		if over(t, placeOf(k), r) {
+	walkErr := s.walkTables(prefix, func(t tables, k []byte, r row) {
+		if shouldRemove(t, parseItemKey(k), r) {
 			page = append(page, bytes.Clone(k))
 		}
 	}, func() bool {
@@ -74,5 +74,5 @@ func (s *Store) forget(prefix []byte, over func(tables, place, row) bool) (err e
 		return err == nil
 	})
 	flush()
-	return errors.Join(walked, err)
+	return errors.Join(walkErr, err)
 }

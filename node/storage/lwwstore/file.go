@@ -39,8 +39,8 @@ type file struct {
 	totals totals
 }
 
-// mark says how far a peer's changes have been taken.
-type mark struct {
+// peerCursor says how far a peer's changes have been taken.
+type peerCursor struct {
 	peer   string
 	child  bool
 	file   [16]byte
@@ -50,21 +50,23 @@ type mark struct {
 // row is an item on disk: number of its change, time at its origin, time of its arrival, whether it climbs, weight in memory, sealed value.
 type row []byte
 
-const rowHead = 29
+const rowHeaderBytes = 29
 
-func (r row) number() []byte     { return r[:8] }
-func (r row) at() int64          { return int64(binary.BigEndian.Uint64(r[8:])) }
-func (r row) arrived() time.Time { return time.Unix(0, int64(binary.BigEndian.Uint64(r[16:]))) }
-func (r row) climbs() bool       { return r[24] == 1 }
-func (r row) weight() int        { return int(binary.BigEndian.Uint32(r[25:])) }
-func (r row) live() bool         { return len(r) > rowHead }
+func (r row) encodeUint64() []byte { return r[:8] }
+func (r row) at() int64            { return int64(binary.BigEndian.Uint64(r[8:])) }
+func (r row) arrived() time.Time   { return time.Unix(0, int64(binary.BigEndian.Uint64(r[16:]))) }
+func (r row) replicateUp() bool    { return r[24] == 1 }
+func (r row) weight() int          { return int(binary.BigEndian.Uint32(r[25:])) }
+func (r row) live() bool           { return len(r) > rowHeaderBytes }
 
-func (p place) bytes() []byte { return []byte(p.shelf + "\x00" + string(p.origin) + "\x00" + p.key) }
+func (k itemKey) bytes() []byte {
+	return []byte(k.collection + "\x00" + string(k.origin) + "\x00" + k.key)
+}
 
-func placeOf(k []byte) place {
-	shelf, rest, _ := strings.Cut(string(k), "\x00")
+func parseItemKey(k []byte) itemKey {
+	collection, rest, _ := strings.Cut(string(k), "\x00")
 	origin, key, _ := strings.Cut(rest, "\x00")
-	return place{shelf, identity.Site(origin), key}
+	return itemKey{collection, identity.Site(origin), key}
 }
 
 // Keys that are alike up to their first separator lie together, so that such a prefix is found without reading all.
@@ -73,29 +75,29 @@ const (
 	groupBytes = 8
 )
 
-// hide is a place as the file has it. Keys are addresses and names, so they are sealed too: under the site's first key, to be found again.
-func (s *Store) hide(p place) []byte {
+// encryptKey is a place as the file has it. Keys are addresses and names, so they are sealed too: under the site's first key, to be found again.
+func (s *Store) encryptKey(p itemKey) []byte {
 	group := s.plainGroup()
 	if end := strings.IndexAny(p.key, separators); end >= 0 {
 		group = s.group(p.key[:end+1])
 	}
-	return s.cfg.Sealer.SealDeterministicWithKey(1, append(place{p.shelf, p.origin, ""}.bytes(), group...), []byte(p.key))
+	return s.cfg.Sealer.SealDeterministicWithKey(1, append(itemKey{p.collection, p.origin, ""}.bytes(), group...), []byte(p.key))
 }
 
 func (s *Store) group(prefix string) []byte {
 	return s.cfg.Sealer.BlindIndex("shelf", []byte(prefix))[:groupBytes]
 }
 
-func (s *Store) unhide(k []byte) place {
-	p := placeOf(k)
+func (s *Store) decryptKey(k []byte) itemKey {
+	p := parseItemKey(k)
 	key, err := s.cfg.Sealer.OpenDeterministic(nil, []byte(p.key[min(groupBytes, len(p.key)):]))
 	if p.key = string(key); err != nil {
-		s.unread.Add(1)
+		s.unreadable.Add(1)
 	}
 	return p
 }
 
-func number(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
+func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 
 // reopen opens the file that is there. One that is no database any more is put aside: what it held can be observed, or copied, again.
 func (s *Store) reopen() error {
@@ -104,7 +106,7 @@ func (s *Store) reopen() error {
 	}
 	err := s.create()
 	if errors.Is(err, boltfile.ErrDamaged) {
-		return s.putAside(err)
+		return s.quarantine(err)
 	}
 	return err
 }
@@ -119,7 +121,7 @@ func (s *Store) create() error {
 	err = db.View(func(tx *bbolt.Tx) error { // a node must start on a full disk, too
 		if peers := tx.Bucket([]byte(bucketPeers)); peers != nil {
 			known = copy(f.id[:], peers.Get([]byte("self"))) > 0
-			s.count(tablesOf(tx), &f.totals)
+			s.loadTotals(tablesOf(tx), &f.totals)
 		}
 		return nil
 	})
@@ -143,8 +145,8 @@ func (s *Store) create() error {
 
 // Close closes the file. A second call does nothing.
 func (s *Store) Close() error {
-	s.writing.Lock()
-	defer s.writing.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	s.closed = true
 	if f := s.file.Load(); f != nil {
 		return f.db.Close()
@@ -156,17 +158,19 @@ func (s *Store) Close() error {
 type tables struct {
 	items, log, sums, peers *bbolt.Bucket
 
-	cutoffs map[place]int64 // those that were read
-	grown   *[2]int64       // what it adds to the totals
+	cutoffs    map[itemKey]int64 // those that were read
+	bytesAdded *[2]int64         // what it adds to the totals
 }
 
 func tablesOf(tx *bbolt.Tx) tables {
 	bucket := func(name string) *bbolt.Bucket { return tx.Bucket([]byte(name)) }
-	return tables{bucket(bucketItems), bucket(bucketLog), bucket(bucketSums), bucket(bucketPeers), map[place]int64{}, new([2]int64)}
+	return tables{bucket(bucketItems), bucket(bucketLog), bucket(bucketSums), bucket(bucketPeers), map[itemKey]int64{}, new([2]int64)}
 }
 
-// next numbers a change. Numbers follow the clock, so that a disk which is set back to a snapshot does not use one twice.
-func (t tables) next(now time.Time) uint64 { return max(t.log.Sequence()+1, uint64(now.UnixNano())) }
+// nextChangeNumber numbers a change. Numbers follow the clock, so that a disk which is set back to a snapshot does not use one twice.
+func (t tables) nextChangeNumber(now time.Time) uint64 {
+	return max(t.log.Sequence()+1, uint64(now.UnixNano()))
+}
 
 func (s *Store) view(read func(tables)) error {
 	f := s.file.Load()
@@ -178,8 +182,8 @@ func (s *Store) view(read func(tables)) error {
 
 // update makes changes in one transaction, and tells the watchers of those that change returns.
 func (s *Store) update(change func(tables) ([]entry, error)) error {
-	s.writing.Lock()
-	defer s.writing.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	if s.closed {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, os.ErrClosed)
 	}
@@ -193,65 +197,65 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 	if err := s.file.Load().db.Update(func(tx *bbolt.Tx) (err error) { t = tablesOf(tx); done, err = change(t); return err }); err != nil {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, err)
 	}
-	for side, n := range t.grown {
+	for side, n := range t.bytesAdded {
 		s.file.Load().totals[side].Add(n)
 	}
-	s.tell(done)
+	s.notifyWatchers(done)
 	return nil
 }
 
 // apply takes entries: this node's own, which it dates, or those of the peer whose mark moves with them.
-func (s *Store) apply(list []entry, from *mark, now time.Time) (left int, err error) {
+func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused int, err error) {
 	err = s.update(func(t tables) (done []entry, _ error) {
 		for _, e := range list {
-			k := s.hide(e.place)
+			k := s.encryptKey(e.itemKey)
 			old := row(t.items.Get(k))
-			ahead := from != nil && from.child && e.at > now.Add(aheadMax).UnixNano()
+			ahead := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
 			switch {
-			case e.shelf == cutoffs && ahead: // dated on arrival, it would evict everything
+			case e.collection == cutoffCollection && ahead: // dated on arrival, it would evict everything
 				continue
-			case e.shelf != cutoffs && (from == nil || ahead):
-				e.at = s.date(t, e.place, old, now)
-			case s.cutOff(t, e.place, e.at) || !e.gone() && s.expired(e.place, e.at):
+			case e.collection != cutoffCollection && (from == nil || ahead):
+				e.at = s.assignTimestamp(t, e.itemKey, old, now)
+			case s.isEvicted(t, e.itemKey, e.at) || !e.isTombstone() && s.isExpired(e.itemKey, e.at):
 				continue
 			}
 			arrived := now
 			if e.unchanged = old != nil && s.gainsProof(t, e, k, old); e.unchanged {
 				arrived = old.arrived()
-			} else if from == nil && e.gone() && !old.live() || old != nil && !s.newer(e, k, old) {
+			} else if from == nil && e.isTombstone() && !old.live() || old != nil && !s.isNewer(e, k, old) {
 				continue
 			}
-			next := t.next(now)
-			r := s.seal(e, k, next, arrived)
-			n, room := s.noteOf(t, e, k, r)
-			if !room || !s.fits(t, e.place, old, r) || !s.withinLimit(t, e.place, old, r, from) {
-				s.refuse(e.place, "has no more room")
-				left++
+			next := t.nextChangeNumber(now)
+			r := s.encodeRow(e, k, next, arrived)
+			n, fitsQuota := s.newNote(t, e, k, r)
+			if !fitsQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
+				s.refuse(e.itemKey, "has no more room")
+				refused++
 				continue
 			}
-			if err := errors.Join(s.replace(t, e.place, k, old, r), t.putNote(k, n), t.log.SetSequence(next)); err != nil {
+			if err := errors.Join(s.replace(t, e.itemKey, k, old, r), t.replaceNote(k, n), t.log.SetSequence(next)); err != nil {
 				return nil, err
 			}
-			delete(t.cutoffs, e.place)
+			delete(t.cutoffs, e.itemKey)
 			done = append(done, e)
 		}
 		if from == nil {
 			return done, nil
 		}
-		return done, t.peers.Put([]byte(from.peer), append(from.file[:], number(from.number)...))
+		return done, t.peers.Put([]byte(from.peer), append(from.file[:], encodeUint64(from.number)...))
 	})
-	return left, err
+	return refused, err
 }
 
-// date gives a write its time: after the row that it replaces, and after the cutoff. In an evicting collection no two get the same, so that a cutoff
+// assignTimestamp gives a write its time: after the row that it replaces, and after the cutoff. In an evicting collection no two get the same, so that a cutoff
 // can fall between any.
-func (s *Store) date(t tables, p place, old row, now time.Time) int64 {
+func (s *Store) assignTimestamp(t tables, p itemKey, old row, now time.Time) int64 {
 	at := max(now.UnixNano(), s.cutoff(t, p)+1)
-	if s.evictor(p.shelf) != nil {
-		if at <= s.dated && s.dated-at < int64(time.Second) { // more: the clock was set back
-			at = s.dated + 1
+	if s.evictor(p.collection) != nil {
+		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) { // more: the clock was set back
+			at = s.lastTimestamp + 1
 		}
-		s.dated = at
+		s.lastTimestamp = at
 	}
 	if old != nil {
 		at = max(at, old.at()+1)
@@ -259,27 +263,27 @@ func (s *Store) date(t tables, p place, old row, now time.Time) int64 {
 	return at
 }
 
-// newer orders two writes of a key: by time, and those of one moment by their bytes.
-func (s *Store) newer(e entry, k []byte, old row) bool {
-	return e.at > old.at() || e.at == old.at() && bytes.Compare(e.packed, s.open(k, old).packed) > 0
+// isNewer orders two writes of a key: by time, and those of one moment by their bytes.
+func (s *Store) isNewer(e entry, k []byte, old row) bool {
+	return e.at > old.at() || e.at == old.at() && bytes.Compare(e.packed, s.decodeRow(k, old).packed) > 0
 }
 
-func (s *Store) seal(e entry, k []byte, n uint64, now time.Time) row {
-	r := binary.BigEndian.AppendUint64(number(n), uint64(e.at))
-	r = append(binary.BigEndian.AppendUint64(r, uint64(now.UnixNano())), flag(e.climbs))
-	r = binary.BigEndian.AppendUint32(r, uint32(weigh(e.packed)))
-	if e.gone() {
+func (s *Store) encodeRow(e entry, k []byte, n uint64, now time.Time) row {
+	r := binary.BigEndian.AppendUint64(encodeUint64(n), uint64(e.at))
+	r = append(binary.BigEndian.AppendUint64(r, uint64(now.UnixNano())), boolByte(e.replicateUp))
+	r = binary.BigEndian.AppendUint32(r, uint32(estimateMemory(e.packed)))
+	if e.isTombstone() {
 		return r
 	}
 	return s.cfg.Sealer.Seal(r, e.packed, k)
 }
 
-func (s *Store) open(k []byte, r row) entry {
-	e := entry{place: s.unhide(k), at: r.at(), climbs: r.climbs()}
+func (s *Store) decodeRow(k []byte, r row) entry {
+	e := entry{itemKey: s.decryptKey(k), at: r.at(), replicateUp: r.replicateUp()}
 	if r.live() {
 		var err error
-		if e.packed, err = s.cfg.Sealer.Open(nil, r[rowHead:], k); err != nil {
-			s.unread.Add(1) // as a deletion it loses to every whole copy of the same moment
+		if e.packed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], k); err != nil {
+			s.unreadable.Add(1) // as a deletion it loses to every whole copy of the same moment
 		}
 	}
 	return e
@@ -297,37 +301,37 @@ func (t tables) add(name []byte, n int64) error {
 	return t.sums.Put(name, binary.AppendVarint(nil, n))
 }
 
-func (s *Store) replace(t tables, p place, k []byte, old, r row) (err error) {
-	t.grown[s.side(p.origin)] += usageOf(p, r).minus(usageOf(p, old)).Bytes
+func (s *Store) replace(t tables, p itemKey, k []byte, old, r row) (err error) {
+	t.bytesAdded[s.totalsIndex(p.origin)] += usageOf(p, r).minus(usageOf(p, old)).Bytes
 	for _, c := range s.charges(p, old, r) {
 		err = errors.Join(err, t.add([]byte(c.sum), c.amount))
 	}
 	if old != nil {
-		err = errors.Join(err, t.log.Delete(old.number()))
+		err = errors.Join(err, t.log.Delete(old.encodeUint64()))
 	}
 	if r == nil {
-		return errors.Join(err, t.items.Delete(k), t.putNote(k, nil))
+		return errors.Join(err, t.items.Delete(k), t.replaceNote(k, nil))
 	}
-	return errors.Join(err, t.items.Put(k, r), t.log.Put(r.number(), k))
+	return errors.Join(err, t.items.Put(k, r), t.log.Put(r.encodeUint64(), k))
 }
 
-func (s *Store) get(p place) (e entry, err error) {
+func (s *Store) get(p itemKey) (e entry, err error) {
 	err = s.view(func(t tables) {
-		k := s.hide(p)
+		k := s.encryptKey(p)
 		if r := t.items.Get(k); r != nil {
-			e = s.open(k, r)
+			e = s.decodeRow(k, r)
 		}
 	})
 	return e, err
 }
 
 // walk shows the rows below a prefix to look. After each page, outside the transaction, turn says whether to go on.
-func (s *Store) walk(prefix []byte, look func(k []byte, r row), turn func() bool) error {
-	return s.walkTables(prefix, func(_ tables, k []byte, r row) { look(k, r) }, turn)
+func (s *Store) walk(prefix []byte, visitRow func(k []byte, r row), afterPage func() bool) error {
+	return s.walkTables(prefix, func(_ tables, k []byte, r row) { visitRow(k, r) }, afterPage)
 }
 
-func (s *Store) walkTables(prefix []byte, look func(t tables, k []byte, r row), turn func() bool) error {
-	for from, more := prefix, true; more; more = turn() && more {
+func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r row), afterPage func() bool) error {
+	for from, more := prefix, true; more; more = afterPage() && more {
 		more = false
 		err := s.view(func(t tables) {
 			c, rows := t.items.Cursor(), 0
@@ -336,7 +340,7 @@ func (s *Store) walkTables(prefix []byte, look func(t tables, k []byte, r row), 
 					from, more = bytes.Clone(k), true
 					return
 				}
-				look(t, k, r)
+				visitRow(t, k, r)
 			}
 		})
 		if err != nil {
@@ -347,20 +351,20 @@ func (s *Store) walkTables(prefix []byte, look func(t tables, k []byte, r row), 
 }
 
 // each finds the keys first, for the file does not have them in order.
-func (s *Store) each(p place, yield func(entry) bool) error {
-	prefix := place{p.shelf, p.origin, ""}.bytes()
+func (s *Store) each(p itemKey, yield func(entry) bool) error {
+	prefix := itemKey{p.collection, p.origin, ""}.bytes()
 	if p.origin == "" {
-		prefix = prefix[:len(p.shelf)+1]
+		prefix = prefix[:len(p.collection)+1]
 	} else if strings.ContainsAny(p.key, separators) {
-		prefix = s.hide(p)[:len(prefix)+groupBytes]
+		prefix = s.encryptKey(p)[:len(prefix)+groupBytes]
 	}
-	var found []place
+	var found []itemKey
 	err := s.walk(prefix, func(k []byte, r row) {
-		if at := s.unhide(k); r.live() && strings.HasPrefix(at.key, p.key) {
+		if at := s.decryptKey(k); r.live() && strings.HasPrefix(at.key, p.key) {
 			found = append(found, at)
 		}
 	}, func() bool { return true })
-	slices.SortFunc(found, func(a, b place) int { return cmp.Or(cmp.Compare(a.origin, b.origin), cmp.Compare(a.key, b.key)) })
+	slices.SortFunc(found, func(a, b itemKey) int { return cmp.Or(cmp.Compare(a.origin, b.origin), cmp.Compare(a.key, b.key)) })
 	for _, at := range found {
 		if e, err := s.get(at); err != nil || !yield(e) {
 			return err
@@ -369,15 +373,15 @@ func (s *Store) each(p place, yield func(entry) bool) error {
 	return err
 }
 
-// since reads a page of the changes after a number, and says how far it has looked.
-func (s *Store) since(n uint64, upward bool) (list []entry, last uint64, err error) {
+// changesSince reads a page of the changes after a number, and says how far it has looked.
+func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, err error) {
 	last = n
 	err = s.view(func(t tables) {
 		c, size, weight := t.log.Cursor(), 0, 0
-		at, k := c.Seek(number(n + 1))
+		at, k := c.Seek(encodeUint64(n + 1))
 		for rows := 0; at != nil && rows < pageRows && size < pageBytes && weight < ValueMax; rows++ {
-			if r := row(t.items.Get(k)); !upward || r.climbs() && s.cfg.Tree.Carries(s.cfg.Site, s.unhide(k).origin) {
-				list, size, weight = append(list, s.openRelayed(t, k, r)), size+len(k)+len(r), weight+r.weight()
+			if r := row(t.items.Get(k)); !upward || r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin) {
+				list, size, weight = append(list, s.decodeRowWithProof(t, k, r)), size+len(k)+len(r), weight+r.weight()
 			}
 			last = binary.BigEndian.Uint64(at)
 			at, k = c.Next()
@@ -386,8 +390,8 @@ func (s *Store) since(n uint64, upward bool) (list []entry, last uint64, err err
 	return list, last, err
 }
 
-// recall fills in how far a peer's file has been taken.
-func (s *Store) recall(m *mark) error {
+// loadCursor fills in how far a peer's file has been taken.
+func (s *Store) loadCursor(m *peerCursor) error {
 	return s.view(func(t tables) {
 		if n, same := bytes.CutPrefix(t.peers.Get([]byte(m.peer)), m.file[:]); same {
 			m.number = binary.BigEndian.Uint64(n)

@@ -16,15 +16,15 @@ import (
 
 // A hand-back: the child sends how many of its own items it has and a short digest of each; the parent sends the others in pages, with the child's signatures, and then an empty one.
 const (
-	digestsMax = 1 << 20    // of a child that has more, some are sent needlessly
-	handedBack = "handback" // the mark of a file that has had one
+	digestsMax     = 1 << 20    // of a child that has more, some are sent needlessly
+	handBackCursor = "handback" // the mark of a file that has had one
 )
 
-// sentUp lists the keys and digests of an origin's items that go to the sites above, also of deletions.
-func (s *Store) sentUp(origin identity.Site, each func(k []byte, digest uint64)) error {
+// walkUpwardItems lists the keys and digests of an origin's items that go to the sites above, also of deletions.
+func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest uint64)) error {
 	return s.walk(nil, func(k []byte, r row) {
-		if r.climbs() && placeOf(k).origin == origin {
-			sum := gmcrypto.SM3(s.unhide(k).bytes(), number(uint64(r.at())))
+		if r.replicateUp() && parseItemKey(k).origin == origin {
+			sum := gmcrypto.SM3(s.decryptKey(k).bytes(), encodeUint64(uint64(r.at())))
 			each(k, binary.BigEndian.Uint64(sum[:]))
 		}
 	}, func() bool { return true })
@@ -32,12 +32,12 @@ func (s *Store) sentUp(origin identity.Site, each func(k []byte, digest uint64))
 
 // HandedBack tells whether the file has had its site's items from the parent. One that is new or restored has not.
 func (s *Store) HandedBack() bool {
-	m := mark{peer: handedBack}
-	return s.recall(&m) == nil && m.number == 1
+	m := peerCursor{peer: handBackCursor}
+	return s.loadCursor(&m) == nil && m.number == 1
 }
 
-// Empty tells whether there is no item at all.
-func (s *Store) Empty() bool {
+// IsEmpty tells whether there is no item at all.
+func (s *Store) IsEmpty() bool {
 	empty := true
 	_ = s.view(func(t tables) { k, _ := t.items.Cursor().First(); empty = k == nil }) // a closed store shows none
 	return empty
@@ -58,7 +58,7 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 	}
 	slices.Sort(held)
 	var keys [][]byte
-	if err := s.sentUp(child, func(k []byte, digest uint64) {
+	if err := s.walkUpwardItems(child, func(k []byte, digest uint64) {
 		if _, has := slices.BinarySearch(held, digest); !has {
 			keys = append(keys, bytes.Clone(k))
 		}
@@ -73,7 +73,7 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 				if r == nil {
 					continue
 				}
-				if e := s.openRelayed(t, keys[0], r); r.live() != e.gone() { // one that cannot be read is no deletion
+				if e := s.decodeRowWithProof(t, keys[0], r); r.live() != e.isTombstone() { // one that cannot be read is no deletion
 					page, size, weight = append(page, e), size+len(keys[0])+len(r), weight+r.weight()
 				}
 			}
@@ -92,50 +92,50 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 }
 
 // FetchOwn takes this site's own items from the parent's ServeOwn, and returns how many came. Of two writes of a key the later stands, as ever.
-func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identity.Site) (taken int, err error) {
-	ask := make([]byte, 4)
-	if err := s.sentUp(s.cfg.Site, func(_ []byte, digest uint64) {
-		if len(ask) < 8*digestsMax {
-			ask = binary.BigEndian.AppendUint64(ask, digest)
+func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identity.Site) (received int, err error) {
+	request := make([]byte, 4)
+	if err := s.walkUpwardItems(s.cfg.Site, func(_ []byte, digest uint64) {
+		if len(request) < 8*digestsMax {
+			request = binary.BigEndian.AppendUint64(request, digest)
 		}
 	}); err != nil {
 		return 0, err
 	}
-	binary.BigEndian.PutUint32(ask, uint32(len(ask)/8))
-	if _, err := conn.Write(ask); err != nil {
+	binary.BigEndian.PutUint32(request, uint32(len(request)/8))
+	if _, err := conn.Write(request); err != nil {
 		return 0, err
 	}
 	for in := bufio.NewReader(conn); ; {
 		page, _, err := readPage(in)
 		if err != nil {
-			return taken, err
+			return received, err
 		}
 		chains, err := readProofs(in, page)
 		if err != nil {
-			return taken, err
+			return received, err
 		}
 		if len(page) == 0 {
 			break
 		}
-		if page, err = s.verify(ctx, parent, chains, slices.DeleteFunc(page, func(e entry) bool { return !s.takesBack(e) })); err != nil {
-			return taken, err
+		if page, err = s.verify(ctx, parent, chains, slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) })); err != nil {
+			return received, err
 		}
-		if err := s.write(page, &mark{peer: handedBack}); err != nil {
-			return taken, err
+		if err := s.write(page, &peerCursor{peer: handBackCursor}); err != nil {
+			return received, err
 		}
-		taken += len(page)
+		received += len(page)
 	}
 	if s.file.Load() != nil { // a site that observes nothing needs no file
-		_, err = s.apply(nil, &mark{peer: handedBack, number: 1}, time.Now())
+		_, err = s.apply(nil, &peerCursor{peer: handBackCursor, number: 1}, time.Now())
 	}
-	return taken, err
+	return received, err
 }
 
-// takesBack says whether the parent may bring an entry: only this site's own, of a kind that it sends up, and not dated so that no write could follow it.
-func (s *Store) takesBack(e entry) bool {
-	kind, age := s.kind(e.shelf), time.Since(time.Unix(0, e.at))
-	if e.origin != s.cfg.Site || !kind.Climbs || !e.climbs || age < -aheadMax {
-		s.refuse(e.place, "is not for the parent to hand back")
+// acceptsHandBack says whether the parent may bring an entry: only this site's own, of a kind that it sends up, and not dated so that no write could follow it.
+func (s *Store) acceptsHandBack(e entry) bool {
+	kind, age := s.optionsOf(e.collection), time.Since(time.Unix(0, e.at))
+	if e.origin != s.cfg.Site || !kind.ReplicateUp || !e.replicateUp || age < -maxClockSkew {
+		s.refuse(e.itemKey, "is not for the parent to hand back")
 		return false
 	}
 	return kind.Keep == 0 || s.cfg.Clock.Age(time.Unix(0, e.at)) < kind.Keep

@@ -15,14 +15,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// probe is the number of an empty page with which a sender offers signatures. An earlier release repeats it. This one answers with how far it has the sender's
+// signatureProbe is the number of an empty page with which a sender offers signatures. An earlier release repeats it. This one answers with how far it has the sender's
 // changes with signatures, and from then on each page is followed by its proofs.
-const probe = math.MaxUint64
+const signatureProbe = math.MaxUint64
 
 // digest covers what the origin wrote, with the time that it gave: a site above may have dated the entry back.
 func (e entry) digest() [32]byte {
 	p := e.bytes()
-	return gmcrypto.SM3(number(uint64(len(p))), p, number(uint64(max(e.at, e.signedAt))), []byte{flag(e.climbs)}, e.packed)
+	return gmcrypto.SM3(encodeUint64(uint64(len(p))), p, encodeUint64(uint64(max(e.at, e.signedAt))), []byte{boolByte(e.replicateUp)}, e.packed)
 }
 
 // sign prepares entries for another site, and returns the chains that go with them.
@@ -47,9 +47,9 @@ func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte,
 			if e.proof != nil {
 				return false
 			}
-			k := s.hide(e.place)
+			k := s.encryptKey(e.itemKey)
 			old := row(t.items.Get(k))
-			return old != nil && !s.newer(e, k, old)
+			return old != nil && !s.isNewer(e, k, old)
 		})
 	}); err != nil {
 		return nil, err
@@ -82,7 +82,7 @@ func appendProofs(b []byte, chains [][]byte, list []entry) []byte {
 	}
 	for _, e := range list {
 		if b = append(b, byte(len(e.proof))); len(e.proof) > 0 {
-			b = append(append(b, number(uint64(max(e.at, e.signedAt)))...), e.proof...)
+			b = append(append(b, encodeUint64(uint64(max(e.at, e.signedAt)))...), e.proof...)
 		}
 	}
 	return b
@@ -118,6 +118,6 @@ func (s *Store) gainsProof(t tables, e entry, k []byte, old row) bool {
 	if e.proof == nil || e.origin == s.cfg.Site || e.at != old.at() {
 		return false
 	}
-	held := s.openRelayed(t, k, old)
+	held := s.decodeRowWithProof(t, k, old)
 	return held.proof == nil && bytes.Equal(held.packed, e.packed)
 }

@@ -13,40 +13,40 @@ const bucketRelayed = "relayed"
 
 // Room for all that lies at and below one child, with its proofs. However many sites the child invents, they take no more.
 const (
-	roomCounty   = 1 << 30
-	roomCity     = 4 << 30
-	roomProvince = 32 << 30
+	countyQuotaBytes   = 1 << 30
+	cityQuotaBytes     = 4 << 30
+	provinceQuotaBytes = 32 << 30
 )
 
-// note is: number of the change, bytes charged, the child that pays, a zero, and, sealed, the time that was signed and the proof.
-type note []byte
+// relayInfo is: number of the change, bytes charged, the child that pays, a zero, and, sealed, the time that was signed and the proof.
+type relayInfo []byte
 
-const noteHead = 16
+const noteHeaderBytes = 16
 
-func (n note) charged() int64 { return int64(binary.BigEndian.Uint64(n[8:])) }
+func (i relayInfo) charged() int64 { return int64(binary.BigEndian.Uint64(i[8:])) }
 
-func (n note) parts() (payer identity.Site, sealed []byte) {
-	name, sealed, _ := bytes.Cut(n[noteHead:], []byte{0})
+func (i relayInfo) parts() (payer identity.Site, sealed []byte) {
+	name, sealed, _ := bytes.Cut(i[noteHeaderBytes:], []byte{0})
 	return identity.Site(name), sealed
 }
 
-func (t tables) note(k []byte) note {
+func (t tables) getNote(k []byte) relayInfo {
 	if b := t.items.Tx().Bucket([]byte(bucketRelayed)); b != nil {
-		if n := b.Get(k); len(n) > noteHead {
+		if n := b.Get(k); len(n) > noteHeaderBytes {
 			return n
 		}
 	}
 	return nil
 }
 
-func branchSum(child identity.Site) []byte { return []byte("branch " + child) }
+func subtreeCounter(child identity.Site) []byte { return []byte("branch " + child) }
 
 // childOf is the site one tier below this one under which an origin stands: by its code, unless the chart has moved it.
 func (s *Store) childOf(origin identity.Site) identity.Site {
 	const zeros = "000000"
-	chart, digits := s.cfg.Tree.Document(), len(s.cfg.Site.Prefix())+2
+	doc, digits := s.cfg.Tree.Document(), len(s.cfg.Site.Prefix())+2
 	for p := origin.Prefix(); len(p) > digits; origin = identity.Site(p + zeros[min(len(p), len(zeros)):]) {
-		switch parent := chart.Place(origin).Parent; parent {
+		switch parent := doc.Place(origin).Parent; parent {
 		case s.cfg.Site:
 			return origin
 		case "":
@@ -58,33 +58,33 @@ func (s *Store) childOf(origin identity.Site) identity.Site {
 	return origin
 }
 
-// noteOf returns the note for a new row, nil for one of this site, and whether its child has room for it.
-func (s *Store) noteOf(t tables, e entry, k []byte, r row) (n note, fits bool) {
+// newNote returns the note for a new row, nil for one of this site, and whether its child has room for it.
+func (s *Store) newNote(t tables, e entry, k []byte, r row) (n relayInfo, fits bool) {
 	if e.origin == s.cfg.Site {
 		return nil, true
 	}
-	child, room := s.childOf(e.origin), int64(roomCounty)
+	child, quota := s.childOf(e.origin), int64(countyQuotaBytes)
 	if digits := len(child.Prefix()); digits <= 2 {
-		room = roomProvince
+		quota = provinceQuotaBytes
 	} else if digits < countyDigits {
-		room = roomCity
+		quota = cityQuotaBytes
 	}
 	size := int64(max(len(r), r.weight()) + 3*len(k) + len(e.proof))
-	n = bytes.Join([][]byte{r.number(), number(uint64(size)), []byte(child), {0}}, nil)
+	n = bytes.Join([][]byte{r.encodeUint64(), encodeUint64(uint64(size)), []byte(child), {0}}, nil)
 	if e.proof != nil {
-		n = s.cfg.Sealer.Seal(n, append(number(uint64(e.signedAt)), e.proof...), k)
+		n = s.cfg.Sealer.Seal(n, append(encodeUint64(uint64(e.signedAt)), e.proof...), k)
 	}
-	if old := t.note(k); old != nil {
+	if old := t.getNote(k); old != nil {
 		if payer, _ := old.parts(); payer == child {
 			size -= old.charged()
 		}
 	}
-	return n, size <= 0 || t.sum(branchSum(child))+size <= room>>s.shrink
+	return n, size <= 0 || t.sum(subtreeCounter(child))+size <= quota>>s.quotaShift
 }
 
-// putNote replaces the note of a row; nil removes it.
-func (t tables) putNote(k []byte, n note) error {
-	old := t.note(k)
+// replaceNote replaces the note of a row; nil removes it.
+func (t tables) replaceNote(k []byte, n relayInfo) error {
+	old := t.getNote(k)
 	if old == nil && n == nil {
 		return nil
 	}
@@ -94,19 +94,19 @@ func (t tables) putNote(k []byte, n note) error {
 	}
 	if old != nil {
 		payer, _ := old.parts()
-		err = t.add(branchSum(payer), -old.charged())
+		err = t.add(subtreeCounter(payer), -old.charged())
 	}
 	if n == nil {
 		return errors.Join(err, b.Delete(k))
 	}
 	payer, _ := n.parts()
-	return errors.Join(err, t.add(branchSum(payer), n.charged()), b.Put(k, n))
+	return errors.Join(err, t.add(subtreeCounter(payer), n.charged()), b.Put(k, n))
 }
 
-// openRelayed is open with the row's proof.
-func (s *Store) openRelayed(t tables, k []byte, r row) entry {
-	e := s.open(k, r)
-	if n := t.note(k); bytes.HasPrefix(n, r.number()) {
+// decodeRowWithProof is open with the row's proof.
+func (s *Store) decodeRowWithProof(t tables, k []byte, r row) entry {
+	e := s.decodeRow(k, r)
+	if n := t.getNote(k); bytes.HasPrefix(n, r.encodeUint64()) {
 		if _, sealed := n.parts(); len(sealed) > 0 {
 			if plain, err := s.cfg.Sealer.Open(nil, sealed, k); err == nil && len(plain) > 8 {
 				e.signedAt, e.proof = int64(binary.BigEndian.Uint64(plain)), plain[8:]

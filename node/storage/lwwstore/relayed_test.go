@@ -32,22 +32,22 @@ func openProvince(t *testing.T) *Store {
 }
 
 func score(origin string) entry {
-	return entry{place: place{"scores", identity.Site(origin), "a"}, at: 1, climbs: true, packed: s2.Encode(nil, []byte("1"))}
+	return entry{itemKey: itemKey{"scores", identity.Site(origin), "a"}, at: 1, replicateUp: true, packed: s2.Encode(nil, []byte("1"))}
 }
 
 func TestInventedCountiesTakeOnlyTheirInventorsRoom(t *testing.T) {
 	s := openProvince(t)
-	s.shrink = 20 // a city has 4 KiB
+	s.quotaShift = 20 // a city has 4 KiB
 	var list []entry
 	for i := 10; i < 99; i++ {
 		list = append(list, score(fmt.Sprint("4401", i)))
 	}
-	if err := s.write(append(list, score("440304"), score("440106"), score("44010601")), &mark{peer: "p"}); err != nil {
+	if err := s.write(append(list, score("440304"), score("440106"), score("44010601")), &peerCursor{peer: "p"}); err != nil {
 		t.Fatal(err)
 	}
 	for origin, want := range map[string]bool{"440110": true, "440198": false, "440304": true, "440106": true, "44010601": true} {
-		if e, err := s.get(score(origin).place); err != nil || e.gone() == want {
-			t.Errorf("%s is held: %v, %v", origin, !e.gone(), err)
+		if e, err := s.get(score(origin).itemKey); err != nil || e.isTombstone() == want {
+			t.Errorf("%s is held: %v, %v", origin, !e.isTombstone(), err)
 		}
 	}
 }
@@ -58,10 +58,10 @@ func TestAHeldRowGainsItsProofAndIsPassedOnAgain(t *testing.T) {
 	var sent uint64
 	for i, proof := range [][]byte{nil, []byte("proof"), nil, []byte("proof")} {
 		e.proof = proof
-		if err := s.write([]entry{e}, &mark{peer: "p"}); err != nil {
+		if err := s.write([]entry{e}, &peerCursor{peer: "p"}); err != nil {
 			t.Fatal(err)
 		}
-		list, last, err := s.since(sent, true)
+		list, last, err := s.changesSince(sent, true)
 		if sent = last; err != nil || (len(list) == 1) != (i < 2) || i < 2 && string(list[0].proof) != string(proof) || told != 1 {
 			t.Errorf("write %d: %v is passed on, the watcher was told %d times, %v", i, list, told, err)
 		}
@@ -75,14 +75,14 @@ func TestAnEarlierReleaseGetsPagesWithoutProofs(t *testing.T) {
 		near, far := net.Pipe()
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		err := s.write([]entry{e}, &mark{peer: "p"})
+		err := s.write([]entry{e}, &peerCursor{peer: "p"})
 		go func() { _ = s.push(ctx, near, true) }()
 		if err == nil {
 			_, err = io.ReadFull(far, make([]byte, 16))
 		}
 		var list []entry
 		for last := uint64(0); err == nil && len(list) == 0; { // as that release serves
-			if _, err = far.Write(number(last)); err == nil {
+			if _, err = far.Write(encodeUint64(last)); err == nil {
 				list, last, err = readPage(far)
 			}
 		}

@@ -26,7 +26,7 @@ import (
 )
 
 func scores(s *lwwstore.Store) *lwwstore.Collection[string] {
-	return lwwstore.Of[string](s, lwwstore.Kind{Name: "scores", Climbs: true})
+	return lwwstore.NewCollection[string](s, lwwstore.Options{Name: "scores", ReplicateUp: true})
 }
 
 func must(t testing.TB, errs ...error) {
@@ -58,11 +58,11 @@ func TestTheNewestStateClimbsAfterACut(t *testing.T) {
 		county, city, province := lwwstoretest.New(t, "440106"), lwwstoretest.New(t, "440100"), lwwstoretest.New(t, "440000")
 		line := lwwstoretest.Join(t, county, city) // the city does not know the shelf: it is an older version
 		lwwstoretest.Join(t, city, province)
-		private := lwwstore.Kind{Name: "private"}
-		must(t, scores(county).PutAll(map[string]string{"a": "1", "b": "2"}), lwwstore.Of[string](county, private).Put("c", "3"))
+		private := lwwstore.Options{Name: "private"}
+		must(t, scores(county).PutAll(map[string]string{"a": "1", "b": "2"}), lwwstore.NewCollection[string](county, private).Put("c", "3"))
 		pass(time.Second)
 		holds(t, scores(province), "440106/a=1 440106/b=2")
-		holds(t, lwwstore.Of[string](city, private), "")
+		holds(t, lwwstore.NewCollection[string](city, private), "")
 
 		line.Cut()
 		before, _ := line.Carried()
@@ -111,18 +111,18 @@ func TestNodesOfASiteAgreeAndANewDiskIsFilled(t *testing.T) {
 func TestAChildSpeaksForItselfAndBreaksNoList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		city := lwwstoretest.New(t, "440100")
-		private := lwwstore.Of[string](city, lwwstore.Kind{Name: "private"})
+		private := lwwstore.NewCollection[string](city, lwwstore.Options{Name: "private"})
 		for _, claims := range []identity.Site{"440111", "440100", "440106"} {
 			liar := lwwstoretest.New(t, claims)
 			lwwstoretest.Join(t, liar, city).SetServe(func(ctx context.Context, c net.Conn) error { return city.Serve(ctx, c, identity.Peer{Site: "440106"}) })
-			must(t, lwwstore.Of[any](liar, lwwstore.Kind{Name: "scores", Climbs: true}).PutAll(map[string]any{"a": 7, "b": "fine", "c": nil}))
-			must(t, lwwstore.Of[string](liar, lwwstore.Kind{Name: "private", Climbs: true}).Put("a", "planted"))
+			must(t, lwwstore.NewCollection[any](liar, lwwstore.Options{Name: "scores", ReplicateUp: true}).PutAll(map[string]any{"a": 7, "b": "fine", "c": nil}))
+			must(t, lwwstore.NewCollection[string](liar, lwwstore.Options{Name: "private", ReplicateUp: true}).Put("a", "planted"))
 			pass(time.Second)
 		}
 		holds(t, scores(city), "440106/b=fine")
 		holds(t, private, "")
-		if city.Refused() != 9 || city.Unread() != 1 || city.Trouble() == "" {
-			t.Errorf("refused %d, unread %d, trouble %q", city.Refused(), city.Unread(), city.Trouble())
+		if city.Refused() != 9 || city.Unreadable() != 1 || city.LastRefusal() == "" {
+			t.Errorf("refused %d, unread %d, trouble %q", city.Refused(), city.Unreadable(), city.LastRefusal())
 		}
 	})
 }
@@ -131,7 +131,7 @@ func TestAShelfHasBoundsInNumberAndTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := lwwstoretest.New(t, "440106")
 		lwwstoretest.Join(t, store, lwwstoretest.New(t, "440106"))
-		s := lwwstore.Of[string](store, lwwstore.Kind{Name: "few", Most: 2, Keep: 90 * time.Minute})
+		s := lwwstore.NewCollection[string](store, lwwstore.Options{Name: "few", MaxKeysPerOrigin: 2, Keep: 90 * time.Minute})
 		must(t, s.Put("a", "1"))
 		told := ""
 		must(t, s.Watch(func(it lwwstore.Item[string]) { told += fmt.Sprint(it.Key, it.Value, " ") }))
@@ -208,7 +208,7 @@ func TestValuesThatPackWellClimbInSeveralPages(t *testing.T) {
 		lwwstoretest.Join(t, county, city)
 		pass(time.Second)
 		if _, found, err := scores(city).Get("440106", "c"); !found || city.Refused() > 0 {
-			t.Errorf("arrived: %v, %v; %s", found, err, city.Trouble())
+			t.Errorf("arrived: %v, %v; %s", found, err, city.LastRefusal())
 		}
 	})
 }
@@ -228,7 +228,7 @@ func TestADateInTheFutureHoldsNoKey(t *testing.T) {
 func TestWhatCannotBeShownAgainIsNotRead(t *testing.T) {
 	city := lwwstoretest.New(t, "440100")
 	must(t, bring(t, city, "440106", 1, `"2026-01-01T00:00:00+24:00"`, "scores/440106/a"))
-	if at, found, err := lwwstore.Of[time.Time](city, lwwstore.Kind{Name: "scores", Climbs: true}).Get("440106", "a"); found || err != nil {
+	if at, found, err := lwwstore.NewCollection[time.Time](city, lwwstore.Options{Name: "scores", ReplicateUp: true}).Get("440106", "a"); found || err != nil {
 		_, unfit := at.MarshalJSON()
 		t.Errorf("got %v, %v; a list with it gives: %v", at, err, unfit)
 	}

@@ -16,9 +16,9 @@ type Usage struct{ Items, Bytes int64 }
 
 func fileBytes(charged, items int64) int64 { return charged*2 + items*rowOverhead }
 
-func usageOf(p place, r row) Usage {
-	items := int64(flag(r.live()))
-	return Usage{items, fileBytes(charged(p, r), items)}
+func usageOf(p itemKey, r row) Usage {
+	items := int64(boolByte(r.live()))
+	return Usage{items, fileBytes(chargedBytes(p, r), items)}
 }
 
 func (u Usage) minus(v Usage) Usage { return Usage{u.Items - v.Items, u.Bytes - v.Bytes} }
@@ -37,24 +37,24 @@ const (
 // totals are the bytes of a file's rows. They are summed when it is opened, because an earlier release would not keep them up.
 type totals [2]atomic.Int64
 
-func (s *Store) side(origin identity.Site) int {
+func (s *Store) totalsIndex(origin identity.Site) int {
 	if origin == s.cfg.Site {
 		return ownSite
 	}
 	return sitesBelow
 }
 
-func (s *Store) count(t tables, into *totals) {
+func (s *Store) loadTotals(t tables, into *totals) {
 	c := t.sums.Cursor()
 	for k, v := c.First(); k != nil; k, v = c.Next() {
 		if strings.Count(string(k), "\x00") < 2 { // not the sum of one collection
 			continue
 		}
 		n, _ := binary.Varint(v)
-		if p := placeOf(k); p.key == "" {
-			into[s.side(p.origin)].Add(fileBytes(0, n))
+		if p := parseItemKey(k); p.key == "" {
+			into[s.totalsIndex(p.origin)].Add(fileBytes(0, n))
 		} else {
-			into[s.side(p.origin)].Add(fileBytes(n, 0))
+			into[s.totalsIndex(p.origin)].Add(fileBytes(n, 0))
 		}
 	}
 }
@@ -74,19 +74,19 @@ func (s *Store) total(side int) (bytes int64, refused uint64) {
 
 // withinLimit tells whether the configured limit has room for r in place of old. What another node of the site has accepted is not asked: nodes with
 // different limits would diverge.
-func (s *Store) withinLimit(t tables, p place, old, r row, from *mark) bool {
-	side, more := s.side(p.origin), usageOf(p, r).minus(usageOf(p, old)).Bytes
+func (s *Store) withinLimit(t tables, p itemKey, old, r row, from *peerCursor) bool {
+	side, more := s.totalsIndex(p.origin), usageOf(p, r).minus(usageOf(p, old)).Bytes
 	limit := [...]int64{ownSite: s.cfg.Bytes, sitesBelow: s.cfg.BytesBelow}[side]
-	exempt := from != nil && !from.child || p.shelf == cutoffs && side == ownSite
-	if exempt || limit == 0 || more <= 0 || s.file.Load().totals[side].Load()+t.grown[side]+more <= limit {
+	exempt := from != nil && !from.child || p.collection == cutoffCollection && side == ownSite
+	if exempt || limit == 0 || more <= 0 || s.file.Load().totals[side].Load()+t.bytesAdded[side]+more <= limit {
 		return true
 	}
 	s.overLimit[side].Add(1)
 	return false
 }
 
-func (s *Store) usage(shelf string) (u Usage) {
-	name := place{shelf, s.cfg.Site, ""}.bytes()
+func (s *Store) usage(collection string) (u Usage) {
+	name := itemKey{collection, s.cfg.Site, ""}.bytes()
 	_ = s.view(func(t tables) { // a closed store holds nothing
 		u.Items = t.sum(name)
 		u.Bytes = fileBytes(t.sum(append(name, "bytes"...)), u.Items)
@@ -95,12 +95,12 @@ func (s *Store) usage(shelf string) (u Usage) {
 }
 
 // Len is the number of this site's items.
-func (s *Collection[T]) Len() int64 { return s.store.usage(s.kind.Name).Items }
+func (c *Collection[T]) Len() int64 { return c.store.usage(c.opts.Name).Items }
 
 // Collections returns the usage of this site's part of each collection, by name.
 func (s *Store) Collections() map[string]Usage {
 	all := map[string]Usage{}
-	s.kinds.Range(func(name, _ any) bool {
+	s.optionsByName.Range(func(name, _ any) bool {
 		all[name.(string)] = s.usage(name.(string))
 		return true
 	})

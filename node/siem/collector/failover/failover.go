@@ -78,7 +78,7 @@ type Service struct {
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, assignments: docstore.Open[*assignment](cfg.Docs, "input assignments", inputsMax),
-		positions: lwwstore.Of[positions](cfg.Positions, lwwstore.Kind{Name: "input positions", Most: inputsMax}),
+		positions: lwwstore.NewCollection[positions](cfg.Positions, lwwstore.Options{Name: "input positions", MaxKeysPerOrigin: inputsMax}),
 	}
 }
 
