@@ -8,22 +8,25 @@ import (
 	"io"
 )
 
-// exportHeader precedes a key and its row, both as the file has them. Unchanged items give the same bytes in the same order, so backups can be incremental.
+// exportHeader holds the lengths of the key and row that follow it, both in their on-disk form. Unchanged items produce
+// the same bytes in the same order, so backups can be incremental.
 type exportHeader struct{ Key, Row uint32 }
 
-// Export writes all items, still encrypted. Writers go on meanwhile: each item is whole, and they are not of one moment.
+// Export writes all items, still encrypted. It does not block writers: each item is consistent, but the export is not a
+// point-in-time snapshot.
 func (s *Store) Export(w io.Writer) (err error) {
 	walkErr := s.walk(nil, func(k []byte, r row) {
 		if err == nil {
-			b, _ := binary.Append(nil, binary.BigEndian, exportHeader{uint32(len(k)), uint32(len(r))}) // a type of fixed size never fails
+			b, _ := binary.Append(nil, binary.BigEndian, exportHeader{uint32(len(k)), uint32(len(r))}) // cannot fail for a fixed-size type
 			_, err = w.Write(append(append(b, k...), r...))
 		}
 	}, func() bool { return err == nil })
 	return errors.Join(err, walkErr)
 }
 
-// Import fills a store that nobody watches yet from an export, and counts this site's own items by kind. After an error it holds those before it.
-// The file is another one to peers, so they send all that they have again.
+// Import loads an export into a store that has no watchers yet, and returns the number of this site's own items in each
+// collection. After an error, the items read so far remain stored. Peers see a different file ID, so they resend all
+// their items.
 func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 	own = map[string]int{}
 	for in := bufio.NewReader(r); err == nil; {
@@ -62,7 +65,7 @@ func (s *Store) importPage(t tables, page [][2][]byte, own map[string]int) error
 	return nil
 }
 
-// readExported returns io.EOF only between two items.
+// readExported reads one key and row. It returns io.EOF only at an item boundary.
 func readExported(r io.Reader) (item [2][]byte, err error) {
 	var h exportHeader
 	if err := binary.Read(r, binary.BigEndian, &h); err != nil {

@@ -19,18 +19,18 @@ const (
 	ValueMax = 4 << 20 // as JSON
 )
 
-// ErrFull says that some items found no room. The others were taken.
+// ErrFull means that some items were refused for lack of space. The others were stored.
 var ErrFull = errors.New("the collection is full")
 
-// Options describes a shelf.
+// Options configures a collection.
 type Options struct {
 	Name             string
-	ReplicateUp      bool          // the sites above get a copy
-	MaxKeysPerOrigin int           // keys of one origin; 0: as many as its room in the store holds
-	Keep             time.Duration // since an item was last written; 0: for ever
+	ReplicateUp      bool          // replicate items to the sites above
+	MaxKeysPerOrigin int           // 0: limited only by the byte quota
+	Keep             time.Duration // TTL, counted from an item's last write; 0: no expiry
 }
 
-// Item is one value, or the news that it is gone.
+// Item is a value or a tombstone.
 type Item[T any] struct {
 	Origin  identity.Site
 	Key     string
@@ -39,13 +39,14 @@ type Item[T any] struct {
 	Deleted bool
 }
 
-// Collection holds the values of one kind.
+// Collection holds the values of one type, by origin and key.
 type Collection[T any] struct {
 	store *Store
 	opts  Options
 }
 
-// NewCollection names a shelf of the store. Call it before the store runs: until then the shelf has the bounds of an unknown one.
+// NewCollection registers a collection with the store. Call it before the store runs; until then the collection has the
+// default options of an unknown one.
 func NewCollection[T any](s *Store, k Options) *Collection[T] {
 	s.optionsByName.Store(k.Name, k)
 	return &Collection[T]{s, k}
@@ -54,7 +55,7 @@ func NewCollection[T any](s *Store, k Options) *Collection[T] {
 // Put writes one value of this site.
 func (c *Collection[T]) Put(key string, v T) error { return c.PutAll(map[string]T{key: v}) }
 
-// PutAll writes values of this site, with one flush of the disk; in an evicting collection, one for every 512.
+// PutAll writes values of this site with one disk sync or, in an evicting collection, one sync per 512 values.
 func (c *Collection[T]) PutAll(values map[string]T) error {
 	list := make([]entry, 0, len(values))
 	for _, key := range slices.Sorted(maps.Keys(values)) {
@@ -73,7 +74,7 @@ func (c *Collection[T]) PutAll(values map[string]T) error {
 	return c.store.write(list, nil)
 }
 
-// Delete removes values of this site, here and wherever they were copied.
+// Delete removes values of this site, locally and on all replicas.
 func (c *Collection[T]) Delete(keys ...string) error {
 	list := make([]entry, len(keys))
 	for i, key := range keys {
@@ -82,9 +83,10 @@ func (c *Collection[T]) Delete(keys ...string) error {
 	return c.store.write(list, nil)
 }
 
-// ForceDelete is Delete also for a key that this store does not have: the sites above keep what a disk has lost.
+// ForceDelete is like Delete, but also replicates the deletion of a key that this store does not have. The sites above
+// may still hold an item that was lost with a disk.
 func (c *Collection[T]) ForceDelete(key string) error {
-	// Only the deletion of something is passed on.
+	// Write a placeholder first, because only the deletion of an existing item is replicated.
 	return c.store.write([]entry{c.ownEntry(key, s2.Encode(nil, []byte("null"))), c.ownEntry(key, nil)}, nil)
 }
 
@@ -124,7 +126,8 @@ func (c *Collection[T]) GetAll(origin identity.Site, keys []string) (map[string]
 	return values, nil
 }
 
-// Each shows the items whose keys begin with prefix, by origin and key, until yield says false. The origin "" is all of them. yield may write.
+// Each calls yield for each item whose key begins with prefix, ordered by origin and key, until yield returns false. An
+// empty origin selects all origins. yield may write to the store.
 func (c *Collection[T]) Each(origin identity.Site, prefix string, yield func(Item[T]) bool) error {
 	return c.store.each(itemKey{c.opts.Name, origin, prefix}, func(e entry) bool {
 		it := c.decodeItem(e)
@@ -132,8 +135,8 @@ func (c *Collection[T]) Each(origin identity.Site, prefix string, yield func(Ite
 	})
 }
 
-// Watch shows all there is, and from then on every change, in order and before the write returns. So tell must not write to the store, nor wait for a
-// lock that a writer holds.
+// Watch calls notify for every existing item, and then for every change, in order and before the write returns. notify
+// must therefore not write to the store, or wait for a lock that a writer holds.
 func (c *Collection[T]) Watch(notify func(Item[T])) error {
 	c.store.writeMu.Lock()
 	defer c.store.writeMu.Unlock()
@@ -141,7 +144,8 @@ func (c *Collection[T]) Watch(notify func(Item[T])) error {
 	return c.Each("", "", func(it Item[T]) bool { notify(it); return true })
 }
 
-// decodeItem decodes an entry. One that does not fit the type is counted and as good as gone: a site below must not break the lists of those above.
+// decodeItem decodes an entry. An entry that does not fit T is counted and treated as deleted, so that a lower site
+// cannot break listings at the sites above.
 func (c *Collection[T]) decodeItem(e entry) Item[T] {
 	it := Item[T]{Origin: e.origin, Key: e.key, At: time.Unix(0, e.at), Deleted: true}
 	if e.isTombstone() {
@@ -156,7 +160,8 @@ func (c *Collection[T]) decodeItem(e entry) Item[T] {
 	return it
 }
 
-// isEncodable is false for what JSON reads but does not write, such as a time in the zone +24:00. One of them would fail every answer that holds it.
+// isEncodable reports whether v can be marshalled. JSON decodes some values that it cannot encode, such as a time in
+// the zone +24:00, and one such value would fail every response that includes it.
 func isEncodable(v any) bool {
 	_, err := json.Marshal(v)
 	return err == nil

@@ -18,8 +18,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A session: the sender names its file, the receiver says up to which number it has that file's changes. Then pages follow, each answered with its
-// number when it is on disk. All numbers are big-endian.
+// In a replication session, the sender sends its file ID, and the receiver replies with the number of the last change
+// that it has from that file. Pages follow, and the receiver acknowledges each with its number once it is on disk. All
+// numbers are big-endian.
 type (
 	pageHeader struct {
 		Last    uint64
@@ -28,7 +29,7 @@ type (
 	entryHeader struct {
 		At            int64
 		Climbs        bool
-		Place, Packed uint32 // lengths of what follows
+		Place, Packed uint32 // lengths of the item key and the compressed value that follow
 	}
 )
 
@@ -40,7 +41,8 @@ const (
 // Dial opens a stream to a peer's Serve.
 type Dial func(context.Context) (net.Conn, error)
 
-// Run keeps the other nodes of the site supplied and forgets what is old, until ctx ends. While the store is empty it does nothing.
+// Run replicates changes to the other nodes of the site and removes expired items, until ctx ends. It is idle until the
+// store has a file.
 func (s *Store) Run(ctx context.Context, siteNodes func() []string, dial func(ctx context.Context, node string) (net.Conn, error)) error {
 	if !s.waitForFile(ctx) {
 		return nil
@@ -79,7 +81,7 @@ func (s *Store) Run(ctx context.Context, siteNodes func() []string, dial func(ct
 	}
 }
 
-// Uplink keeps the parent supplied with what climbs, until ctx ends.
+// Uplink replicates the collections with ReplicateUp to the parent, until ctx ends.
 func (s *Store) Uplink(ctx context.Context, dial Dial) error {
 	if s.waitForFile(ctx) {
 		s.replicateTo(ctx, dial, true)
@@ -104,7 +106,7 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	defer cancel(nil)
 	defer wire.Bind(ctx, conn)()
 	acks := make(chan uint64)
-	reader.Go(func() { // also while there is nothing to send: a peer that comes back may have lost its disk
+	reader.Go(func() { // read even while idle, because a reconnecting peer may have lost its disk
 		defer close(acks)
 		for {
 			var n uint64
@@ -139,7 +141,7 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 			return err
 		case len(list) > 0:
 			var chains [][]byte
-			if signed && upward { // the site's own nodes have the keys, and need no signature of it
+			if signed && upward { // nodes of this site have its keys and need no signatures from it
 				if chains, err = s.sign(ctx, list); err != nil {
 					return err
 				}
@@ -163,7 +165,7 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	return context.Cause(ctx)
 }
 
-// Serve takes what a node of this site, or of a child, pushes.
+// Serve receives the changes that a node of this site or of a child pushes.
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	in, from := bufio.NewReader(conn), peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
@@ -183,7 +185,7 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 		if list, from.number, err = readPage(in); err == nil && signed {
 			chains, err = readProofs(in, list)
 		} else if err == nil && len(list) == 0 && from.number == signatureProbe {
-			signed, from.peer, from.number = true, from.peer+" signed", 0 // a mark of its own: what came unsigned before comes again
+			signed, from.peer, from.number = true, from.peer+" signed", 0 // use a separate cursor, so that items received unsigned are sent again
 			err = s.loadCursor(&from)
 			continue
 		}
@@ -201,7 +203,8 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	return err
 }
 
-// acceptsFrom says whether a site may bring an entry: a child speaks for its subtree as it is now, on shelves that climb.
+// acceptsFrom reports whether a site may send an entry. A child may send only entries that originate in its current
+// subtree, in collections that replicate upward.
 func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
 	_, err := identity.ParseSite(string(e.origin))
 	if err == nil && (from == s.cfg.Site || e.origin != s.cfg.Site && s.cfg.Tree.Carries(from, e.origin) && s.optionsOf(e.collection).ReplicateUp) {
@@ -212,7 +215,7 @@ func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
 }
 
 func encodePage(list []entry, last uint64) []byte {
-	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{last, uint16(len(list))}) // types of fixed size never fail
+	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{last, uint16(len(list))}) // cannot fail for fixed-size types
 	for _, e := range list {
 		k := e.bytes()
 		b, _ = binary.Append(b, binary.BigEndian, entryHeader{e.at, e.replicateUp, uint32(len(k)), uint32(len(e.packed))})

@@ -16,14 +16,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// guardedDB is the open file. When it turns out damaged, an empty one takes its place and the transaction runs there.
+// guardedDB wraps the open file. If the file turns out to be damaged, it is replaced by an empty one, and the
+// transaction is retried there.
 type guardedDB struct {
 	db    *boltfile.DB
 	store *Store
-	ended sync.Once // by damage or by Close
+	ended sync.Once // triggered by damage or by Close
 }
 
-// View runs a transaction that reads.
+// View runs a read-only transaction.
 func (g *guardedDB) View(f func(*bbolt.Tx) error) error {
 	err := g.db.View(f)
 	if next := g.successor(err); next != nil {
@@ -32,7 +33,7 @@ func (g *guardedDB) View(f func(*bbolt.Tx) error) error {
 	return err
 }
 
-// Update runs a transaction that writes.
+// Update runs a read-write transaction.
 func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 	change := func(tx *bbolt.Tx) error {
 		if err := f(tx); err != nil || g.store.inbound.stale.Load() == 0 {
@@ -47,7 +48,7 @@ func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 	return err
 }
 
-// Close closes the file, and one that has just taken its place.
+// Close closes the file, or its replacement if it has just been replaced.
 func (g *guardedDB) Close() error {
 	g.ended.Do(func() {})
 	if current := g.store.file.Load().db; current != g {
@@ -56,7 +57,8 @@ func (g *guardedDB) Close() error {
 	return g.db.Close()
 }
 
-// successor returns the file that has replaced this one; nil if err is no damage, or none could be made.
+// successor replaces the file if err reports damage, and returns the replacement. It returns nil if the file was not
+// replaced or no new one could be created.
 func (g *guardedDB) successor(err error) *boltfile.DB {
 	s := g.store
 	if errors.Is(err, boltfile.ErrDamaged) {
@@ -70,7 +72,7 @@ func (g *guardedDB) successor(err error) *boltfile.DB {
 				s.cfg.Logger.Error("the damaged observation store could not be replaced", "error", replaceErr)
 				return
 			}
-			_ = g.db.Close() // nothing more is wanted of it
+			_ = g.db.Close() // the damaged file is no longer needed
 		})
 	}
 	if current := s.file.Load().db; err != nil && current != g {
@@ -87,7 +89,7 @@ func (s *Store) quarantine(cause error) error {
 	return os.Rename(s.cfg.Path, s.cfg.Path+".damaged")
 }
 
-// deleteCursors makes every peer send all again at its next session.
+// deleteCursors deletes all peer cursors, so that every peer resends everything in its next session.
 func deleteCursors(tx *bbolt.Tx) (err error) {
 	peers := tablesOf(tx).peers
 	var names [][]byte
@@ -103,11 +105,12 @@ func deleteCursors(tx *bbolt.Tx) (err error) {
 	return err
 }
 
-// inboundSessions are the sessions in which peers push. They go on from what the file held when they began, so they must end with it.
+// inboundSessions tracks the sessions in which peers push changes. Their positions refer to the file that was open when
+// they began, so they must end when that file is replaced.
 type inboundSessions struct {
 	mu    sync.Mutex
 	open  map[*context.CancelFunc]bool
-	stale atomic.Int64 // sessions of an earlier file that have not ended yet: no mark is kept meanwhile
+	stale atomic.Int64 // sessions of a replaced file still running; no cursor is stored meanwhile
 }
 
 func (s *inboundSessions) cancelAll() {
@@ -120,7 +123,8 @@ func (s *inboundSessions) cancelAll() {
 	clear(s.open)
 }
 
-// Receive is Serve for a running node: the session ends when the file is replaced, so that the peer begins again and sends everything.
+// Receive wraps Serve for a running node. It ends the session when the file is replaced, so that the peer reconnects
+// and resends everything.
 func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -142,10 +146,11 @@ func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) 
 	return s.Serve(ctx, conn, peer)
 }
 
-// LastPeerChange is the number of the newest change taken from another node of the site, which follows that node's clock in nanoseconds; 0 if there is none.
+// LastPeerChange returns the number of the newest change received from another node of the site, or 0 if there is none.
+// Change numbers follow that node's clock, in nanoseconds.
 func (s *Store) LastPeerChange() (newest uint64) {
 	prefix := []byte(s.cfg.Site.String() + "/")
-	_ = s.view(func(t tables) { // what cannot be read has not been copied
+	_ = s.view(func(t tables) { // an unreadable store counts as having received nothing
 		c := t.peers.Cursor()
 		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
 			if id := len(peerCursor{}.file); len(v) >= id+8 {

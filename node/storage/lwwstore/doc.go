@@ -1,20 +1,26 @@
-// Package lwwstore keeps what a site has observed and could observe again: found assets, vulnerabilities, the states of hosts and websites. It is too much for the
-// ledger and changes too often, and only the newest state of each thing matters.
+// Package lwwstore is the observation store: a replicated last-write-wins store for data that a site has observed and
+// could observe again, such as discovered assets, vulnerabilities, and the states of hosts and websites. This data is
+// too large and changes too often for the ledger, and only the newest state of each item matters.
 //
-// Each node has one Store: a file beside the ledger, made with the first write. A Shelf is the values of one type in it, by origin and key. Keys and
-// values lie sealed. A site writes under its own name alone.
+// Each node has one [Store], a file beside the ledger that is created on the first write. A [Collection] holds the
+// values of one type, by origin site and key. Keys and values are encrypted on disk. A site writes only items whose
+// origin is itself.
 //
-// A store numbers its changes, and pushes those that a peer has not had: all of them to the other nodes of its site, those of shelves that climb to the
-// parent. A key that changed a thousand times during a cut travels once. Of two writes of one key the later wins, alike at every node. What climbs is
-// signed as it leaves its origin and verified at each site above (cascade/attest), which keeps the proof beside the value and passes it on.
+// A store numbers its changes, and pushes to each peer the changes that the peer lacks: all of them to the other nodes
+// of its site, and those of collections with [Options.ReplicateUp] to the parent. A key that changed a thousand times
+// during an outage is sent once. Of two writes of one key, the later wins on every node. Items that are replicated
+// upward are signed as they leave their origin and verified at each site above (cascade/attest), which stores the proof
+// beside the value and forwards it.
 //
-// Items expire after their Options's Keep. A collection that traffic fills also evicts its oldest items at a limit (Collection.Evict); any other refuses
-// new ones. The file never shrinks, and its free pages are used again.
+// Items expire after their TTL, [Options.Keep]. A collection that is filled from network traffic also evicts its oldest
+// items at a limit ([Collection.Evict]); any other collection refuses new items when it is full. The file never
+// shrinks, but its free pages are reused.
 //
-// Backups hold all rows (Export). A store whose file is new asks the parent for what its site has sent up (FetchOwn).
+// Backups hold all rows ([Store.Export]). A store with a new file asks the parent for the items that its site has sent
+// upward ([Store.FetchOwn]).
 //
-// What it does not promise: a write is on one disk when Put returns, not on a quorum's; there is no history and no audit. What people decide
-// belongs in the ledger (node/storage/docstore), and what happened in an alert.
+// When Put returns, the write is on one disk, not on a quorum. There is no history and no audit trail. Decisions by
+// users belong in the ledger (node/storage/docstore), and events belong in alerts.
 //
-// Concurrency: everything may be used by any number of goroutines.
+// All methods are safe for concurrent use.
 package lwwstore

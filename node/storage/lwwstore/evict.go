@@ -12,24 +12,25 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
-// Priority says how an item of an evicting collection is treated.
+// Priority determines the order in which the items of an evicting collection are evicted.
 type Priority int
 
-// An item is evicted only when those of less worth free too little.
+// An item is evicted only if evicting those of lower priority frees too little space.
 const (
 	Transient   Priority = iota // evicted first, oldest first
 	Established                 // outlasts a flood of transient ones
-	Referenced                  // a person's record refers to it: it is never evicted and does not expire
+	Referenced                  // a user's record refers to it; never evicted and never expires
 )
 
-// cutoffCollection is the collection that replicates evictions. The key of an item is a collection's name, and its time is the cutoff: that origin's items up
-// to then are gone, and are not accepted again. Unlike deletions it takes no room for each item. Of two cutoffs the later wins, as of any two writes.
-// Earlier releases keep it and pass it on, and keep the items too.
+// cutoffCollection is the collection that replicates evictions. An item's key is a collection's name, and its timestamp
+// is the cutoff: the origin's items up to that time are evicted, and are not accepted again. Unlike tombstones, a
+// cutoff needs no space per item. As with any two writes, the later of two cutoffs wins. Earlier releases store and
+// forward cutoffs, but do not evict the items.
 const cutoffCollection = "cutoffs"
 
 const (
-	evictingShareDivisor = 6   // one evicting collection may fill this part of Config.Bytes
-	evictBatchSize       = 512 // items of one write, which therefore never needs much room at once
+	evictingShareDivisor = 6   // one evicting collection may fill 1/6 of Config.Bytes
+	evictBatchSize       = 512 // items per write, so that one write never needs much free space
 )
 
 // evictor keeps this site's part of one collection within its limit.
@@ -40,13 +41,15 @@ type evictor struct {
 	evicted  atomic.Uint64
 
 	mu      sync.Mutex
-	stuckAt Usage // when nothing could be evicted; it is tried again an eighth of the limit later
+	stuckAt Usage // usage when nothing could be evicted; retried after growth by 1/8 of the limit
 }
 
-// Evict makes the collection drop its oldest items, on all nodes and at the sites above, when this site has limit of them or they fill their share of
-// the store. A quarter goes at a time. worth is called during writes, outside the store's lock. Call Evict before the store runs.
+// Evict makes the collection drop its oldest items, on all nodes and at the sites above, when this site has limit items
+// or they fill their share of the store. A quarter is evicted at a time. priority is called during writes, outside the
+// store's lock. Call Evict before the store runs.
 //
-// Kind.Most should be twice the limit: a peer that catches up gets new items before the cutoff that evicts the old ones.
+// Options.MaxKeysPerOrigin should be twice the limit, because a peer that is catching up receives new items before the
+// cutoff that evicts the old ones.
 func (c *Collection[T]) Evict(limit int, priority func(Item[T]) Priority) {
 	c.store.evictors.Store(c.opts.Name, &evictor{opts: c.opts, limit: int64(limit), priority: func(e entry) Priority {
 		if it := c.decodeItem(e); !it.Deleted {
@@ -96,7 +99,7 @@ type candidate struct {
 	priority Priority
 }
 
-// oldestFirst lists this site's rows of a collection, with deletions.
+// oldestFirst lists this site's rows of a collection, including tombstones, oldest first.
 func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
 	err = s.walk(itemKey{collection, s.cfg.Site, ""}.bytes(), func(k []byte, r row) {
 		list = append(list, candidate{key: bytes.Clone(k), at: r.at(), usage: usageOf(s.decryptKey(k), r), priority: -1})
@@ -120,7 +123,7 @@ func (s *Store) priorityOf(v *evictor, c *candidate) Priority {
 	return c.priority
 }
 
-// writeEvicting writes in parts, and evicts between them.
+// writeEvicting writes list in batches, and evicts between them.
 func (s *Store) writeEvicting(v *evictor, list []entry) (fullErr error) {
 	for part := range slices.Chunk(list, evictBatchSize) {
 		if err := s.write(part, nil); errors.Is(err, ErrFull) {
@@ -135,9 +138,9 @@ func (s *Store) writeEvicting(v *evictor, list []entry) (fullErr error) {
 	return fullErr
 }
 
-// evict brings a collection back to three quarters of its limit, if it has reached that.
+// evict shrinks a collection that has reached its limit to three quarters of that limit.
 func (s *Store) evict(v *evictor, now time.Time) error {
-	if !v.mu.TryLock() { // another writer does it
+	if !v.mu.TryLock() { // another writer is already evicting
 		return nil
 	}
 	defer v.mu.Unlock()
@@ -160,7 +163,7 @@ func (s *Store) evict(v *evictor, now time.Time) error {
 				left, n = left.minus(list[i].usage), i+1
 			}
 		}
-		// What is spared is written again, which is worth it only for an eighth of the limit.
+		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed.
 		freed := have.minus(left)
 		if n == 0 || !left.within(limit, 7) && (spared < Referenced || freed.within(limit, 1)) {
 			continue
@@ -181,7 +184,8 @@ func (s *Store) evict(v *evictor, now time.Time) error {
 	return nil
 }
 
-// retimestamp moves rows to times from at on, in their order. That is no later than needed, so that a write which another node has made meanwhile still wins.
+// retimestamp gives the rows consecutive timestamps starting from at, in their order. The timestamps are no later than
+// necessary, so that a concurrent write on another node still wins.
 func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 	for page := range slices.Chunk(list, pageRows) {
 		err := s.update(func(t tables) (done []entry, _ error) {
@@ -191,7 +195,7 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 					continue
 				}
 				e, next := s.decodeRow(c.key, old), t.nextChangeNumber(now)
-				if e.isTombstone() { // it cannot be read, and must not travel as a deletion
+				if e.isTombstone() { // unreadable; must not be replicated as a tombstone
 					continue
 				}
 				e.at, e.unchanged = at+int64(i), true
@@ -209,7 +213,7 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 	return nil
 }
 
-// renewReferenced keeps referenced items from expiring: those in the last quarter of their time get half of it back.
+// renewReferenced keeps referenced items from expiring. Items in the last quarter of their TTL are reset to half of it.
 func (s *Store) renewReferenced(now time.Time) (err error) {
 	s.evictors.Range(func(_, value any) bool {
 		v := value.(*evictor)

@@ -6,14 +6,15 @@ import (
 	"time"
 )
 
-// isExpired tells whether an item of this site has had its time. That counts from when it was written, which is the same on all nodes however late each
-// got it. Sites below may have wrong clocks, so their items count from their arrival.
+// isExpired reports whether an item of this site has outlived its TTL. Its age counts from the time of the write, which
+// is the same on all nodes however late they received it. Lower sites may have wrong clocks, so the age of their items
+// counts from arrival instead (see sweep).
 func (s *Store) isExpired(p itemKey, at int64) bool {
 	k, known := s.optionsByName.Load(p.collection)
 	return known && p.origin == s.cfg.Site && k.(Options).Keep > 0 && s.cfg.Clock.Age(time.Unix(0, at)) > k.(Options).Keep
 }
 
-// sweep forgets what has had its time or is evicted, and what belongs to sites that stand below this one no more.
+// sweep removes expired and evicted items, and the items of sites that are no longer below this one.
 func (s *Store) sweep() error {
 	if err := s.renewReferenced(s.cfg.Clock.Now()); err != nil {
 		return err
@@ -27,7 +28,8 @@ func (s *Store) sweep() error {
 	})
 }
 
-// applyCutoffs removes what the cutoffs among entries have evicted. If the node stops before, the next sweep does it.
+// applyCutoffs removes the items evicted by any cutoff entries in list. If the node stops first, the next sweep removes
+// them.
 func (s *Store) applyCutoffs(list []entry) (err error) {
 	done := map[itemKey]bool{}
 	for _, e := range list {
@@ -39,14 +41,15 @@ func (s *Store) applyCutoffs(list []entry) (err error) {
 	return err
 }
 
-// removeRows removes rows below a prefix, from this file alone. The key of the place that over gets is still encrypted.
+// removeRows removes the rows under prefix for which shouldRemove returns true, from this file only. The key that
+// shouldRemove receives is still encrypted.
 func (s *Store) removeRows(prefix []byte, shouldRemove func(tables, itemKey, row) bool) (err error) {
 	var page [][]byte
 	remove := func(t tables) (done []entry, err error) {
 		for _, k := range page {
-			if r := row(t.items.Get(k)); r != nil && shouldRemove(t, parseItemKey(k), r) { // unless it was written meanwhile
+			if r := row(t.items.Get(k)); r != nil && shouldRemove(t, parseItemKey(k), r) { // recheck, because the row may have been rewritten
 				p := s.decryptKey(k)
-				if !bytes.Equal(s.encryptKey(p), k) { // its key cannot be read
+				if !bytes.Equal(s.encryptKey(p), k) { // its key cannot be decrypted
 					continue
 				}
 				if r.live() {

@@ -20,13 +20,13 @@ import (
 
 // Buckets of the file.
 const (
-	bucketItems = "items" // shelf 0 origin 0 sealed key → row
-	bucketLog   = "log"   // number of a change → its item; each item stands there once
-	bucketSums  = "sums"  // what has been charged, by the name of the sum
-	bucketPeers = "peers" // site/node → its mark; "self" → the ID of this file
+	bucketItems = "items" // collection 0 origin 0 encrypted key → row
+	bucketLog   = "log"   // change number → item key; each item appears once
+	bucketSums  = "sums"  // quota counter name → amount charged
+	bucketPeers = "peers" // site/node → its peerCursor; "self" → the ID of this file
 )
 
-// One transaction reads this much at most, so that no reader holds up the writer.
+// These limits bound one read transaction, so that no reader blocks the writer.
 const (
 	pageRows  = 1024
 	pageBytes = 256 << 10
@@ -34,12 +34,12 @@ const (
 
 type file struct {
 	db *guardedDB
-	id [16]byte // a peer's mark is void when the file is another
+	id [16]byte // random; a peer's cursor is valid only for the same file ID
 
 	totals totals
 }
 
-// peerCursor says how far a peer's changes have been taken.
+// peerCursor is the position up to which a peer's changes have been received.
 type peerCursor struct {
 	peer   string
 	child  bool
@@ -47,7 +47,8 @@ type peerCursor struct {
 	number uint64
 }
 
-// row is an item on disk: number of its change, time at its origin, time of its arrival, whether it climbs, weight in memory, sealed value.
+// row is an item on disk. Its fields are the change number, the timestamp at the origin, the arrival time, the
+// replicate-up flag, the estimated size in memory (weight) and the encrypted value. A tombstone has no value.
 type row []byte
 
 const rowHeaderBytes = 29
@@ -69,13 +70,15 @@ func parseItemKey(k []byte) itemKey {
 	return itemKey{collection, identity.Site(origin), key}
 }
 
-// Keys that are alike up to their first separator lie together, so that such a prefix is found without reading all.
+// Keys that are equal up to their first separator are stored together, so that such a prefix can be found without a
+// full scan.
 const (
 	separators = "/\n"
 	groupBytes = 8
 )
 
-// encryptKey is a place as the file has it. Keys are addresses and names, so they are sealed too: under the site's first key, to be found again.
+// encryptKey returns the on-disk form of an item's key. Keys contain addresses and names, so they are encrypted too.
+// The encryption is deterministic and always uses the site's first key, so that lookups work.
 func (s *Store) encryptKey(p itemKey) []byte {
 	group := s.plainGroup()
 	if end := strings.IndexAny(p.key, separators); end >= 0 {
@@ -99,7 +102,8 @@ func (s *Store) decryptKey(k []byte) itemKey {
 
 func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 
-// reopen opens the file that is there. One that is no database any more is put aside: what it held can be observed, or copied, again.
+// reopen opens the file if it exists. A file that is no longer a valid database is quarantined, because its content can
+// be observed or replicated again.
 func (s *Store) reopen() error {
 	if _, err := os.Stat(s.cfg.Path); errors.Is(err, os.ErrNotExist) {
 		return nil
@@ -118,7 +122,7 @@ func (s *Store) create() error {
 	}
 	f := &file{db: &guardedDB{db: db, store: s}}
 	known := false
-	err = db.View(func(tx *bbolt.Tx) error { // a node must start on a full disk, too
+	err = db.View(func(tx *bbolt.Tx) error { // read first, because a node must be able to start on a full disk
 		if peers := tx.Bucket([]byte(bucketPeers)); peers != nil {
 			known = copy(f.id[:], peers.Get([]byte("self"))) > 0
 			s.loadTotals(tablesOf(tx), &f.totals)
@@ -154,12 +158,12 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// tables is one transaction.
+// tables holds the buckets and state of one transaction.
 type tables struct {
 	items, log, sums, peers *bbolt.Bucket
 
-	cutoffs    map[itemKey]int64 // those that were read
-	bytesAdded *[2]int64         // what it adds to the totals
+	cutoffs    map[itemKey]int64 // cache of the cutoffs read so far
+	bytesAdded *[2]int64         // bytes that the transaction adds to the totals
 }
 
 func tablesOf(tx *bbolt.Tx) tables {
@@ -167,7 +171,8 @@ func tablesOf(tx *bbolt.Tx) tables {
 	return tables{bucket(bucketItems), bucket(bucketLog), bucket(bucketSums), bucket(bucketPeers), map[itemKey]int64{}, new([2]int64)}
 }
 
-// nextChangeNumber numbers a change. Numbers follow the clock, so that a disk which is set back to a snapshot does not use one twice.
+// nextChangeNumber returns the number for a new change. Numbers follow the clock, so that a disk that is rolled back to
+// a snapshot does not reuse one.
 func (t tables) nextChangeNumber(now time.Time) uint64 {
 	return max(t.log.Sequence()+1, uint64(now.UnixNano()))
 }
@@ -180,7 +185,7 @@ func (s *Store) view(read func(tables)) error {
 	return f.db.View(func(tx *bbolt.Tx) error { read(tablesOf(tx)); return nil })
 }
 
-// update makes changes in one transaction, and tells the watchers of those that change returns.
+// update runs change in one transaction, and notifies watchers of the entries that change returns.
 func (s *Store) update(change func(tables) ([]entry, error)) error {
 	s.writeMu.Lock()
 	defer s.writeMu.Unlock()
@@ -204,7 +209,9 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 	return nil
 }
 
-// apply takes entries: this node's own, which it dates, or those of the peer whose mark moves with them.
+// apply stores entries, and returns the number that were refused for lack of space. If from is nil, they are local
+// writes, and apply assigns their timestamps. Otherwise they come from a peer, whose cursor is saved in the same
+// transaction.
 func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused int, err error) {
 	err = s.update(func(t tables) (done []entry, _ error) {
 		for _, e := range list {
@@ -212,7 +219,7 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 			old := row(t.items.Get(k))
 			ahead := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
 			switch {
-			case e.collection == cutoffCollection && ahead: // dated on arrival, it would evict everything
+			case e.collection == cutoffCollection && ahead: // given its arrival time, this cutoff would evict everything
 				continue
 			case e.collection != cutoffCollection && (from == nil || ahead):
 				e.at = s.assignTimestamp(t, e.itemKey, old, now)
@@ -247,12 +254,12 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 	return refused, err
 }
 
-// assignTimestamp gives a write its time: after the row that it replaces, and after the cutoff. In an evicting collection no two get the same, so that a cutoff
-// can fall between any.
+// assignTimestamp returns a timestamp for a write that is later than both the row it replaces and the cutoff. In an
+// evicting collection timestamps are unique, so that a cutoff can separate any two items.
 func (s *Store) assignTimestamp(t tables, p itemKey, old row, now time.Time) int64 {
 	at := max(now.UnixNano(), s.cutoff(t, p)+1)
 	if s.evictor(p.collection) != nil {
-		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) { // more: the clock was set back
+		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) { // a larger gap means that the clock was set back
 			at = s.lastTimestamp + 1
 		}
 		s.lastTimestamp = at
@@ -263,7 +270,7 @@ func (s *Store) assignTimestamp(t tables, p itemKey, old row, now time.Time) int
 	return at
 }
 
-// isNewer orders two writes of a key: by time, and those of one moment by their bytes.
+// isNewer reports whether e wins over the stored row. It compares timestamps, and breaks ties by the value bytes.
 func (s *Store) isNewer(e entry, k []byte, old row) bool {
 	return e.at > old.at() || e.at == old.at() && bytes.Compare(e.packed, s.decodeRow(k, old).packed) > 0
 }
@@ -283,7 +290,7 @@ func (s *Store) decodeRow(k []byte, r row) entry {
 	if r.live() {
 		var err error
 		if e.packed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], k); err != nil {
-			s.unreadable.Add(1) // as a deletion it loses to every whole copy of the same moment
+			s.unreadable.Add(1) // treated as a tombstone, it loses to any intact copy with the same timestamp
 		}
 	}
 	return e
@@ -325,7 +332,8 @@ func (s *Store) get(p itemKey) (e entry, err error) {
 	return e, err
 }
 
-// walk shows the rows below a prefix to look. After each page, outside the transaction, turn says whether to go on.
+// walk calls visitRow for each row under prefix. After each page it calls afterPage, outside the transaction, and stops
+// if that returns false.
 func (s *Store) walk(prefix []byte, visitRow func(k []byte, r row), afterPage func() bool) error {
 	return s.walkTables(prefix, func(_ tables, k []byte, r row) { visitRow(k, r) }, afterPage)
 }
@@ -350,7 +358,8 @@ func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r ro
 	return nil
 }
 
-// each finds the keys first, for the file does not have them in order.
+// each yields the entries whose keys begin with p.key, in order. It collects and sorts the keys first, because
+// encrypted keys are not stored in order.
 func (s *Store) each(p itemKey, yield func(entry) bool) error {
 	prefix := itemKey{p.collection, p.origin, ""}.bytes()
 	if p.origin == "" {
@@ -373,7 +382,7 @@ func (s *Store) each(p itemKey, yield func(entry) bool) error {
 	return err
 }
 
-// changesSince reads a page of the changes after a number, and says how far it has looked.
+// changesSince reads a page of the changes after number n, and returns the number of the last change that it examined.
 func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, err error) {
 	last = n
 	err = s.view(func(t tables) {
@@ -390,7 +399,7 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 	return list, last, err
 }
 
-// loadCursor fills in how far a peer's file has been taken.
+// loadCursor sets m.number to the stored position for the peer's file, if there is one.
 func (s *Store) loadCursor(m *peerCursor) error {
 	return s.view(func(t tables) {
 		if n, same := bytes.CutPrefix(t.peers.Get([]byte(m.peer)), m.file[:]); same {

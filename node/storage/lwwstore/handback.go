@@ -14,13 +14,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A hand-back: the child sends how many of its own items it has and a short digest of each; the parent sends the others in pages, with the child's signatures, and then an empty one.
+// A hand-back restores a site's items from its parent. The child sends the number of its own items and a short digest
+// of each. The parent sends the missing items in pages, with the child's signatures, followed by an empty page.
 const (
-	digestsMax     = 1 << 20    // of a child that has more, some are sent needlessly
-	handBackCursor = "handback" // the mark of a file that has had one
+	digestsMax     = 1 << 20    // a child with more items receives some duplicates
+	handBackCursor = "handback" // name of the cursor that records a completed hand-back
 )
 
-// walkUpwardItems lists the keys and digests of an origin's items that go to the sites above, also of deletions.
+// walkUpwardItems calls each with the key and digest of every item of origin that replicates upward, including
+// tombstones.
 func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest uint64)) error {
 	return s.walk(nil, func(k []byte, r row) {
 		if r.replicateUp() && parseItemKey(k).origin == origin {
@@ -30,16 +32,17 @@ func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest
 	}, func() bool { return true })
 }
 
-// HandedBack tells whether the file has had its site's items from the parent. One that is new or restored has not.
+// HandedBack reports whether this file has received its site's items from the parent. It is false for a new or restored
+// file.
 func (s *Store) HandedBack() bool {
 	m := peerCursor{peer: handBackCursor}
 	return s.loadCursor(&m) == nil && m.number == 1
 }
 
-// IsEmpty tells whether there is no item at all.
+// IsEmpty reports whether the store has no items.
 func (s *Store) IsEmpty() bool {
 	empty := true
-	_ = s.view(func(t tables) { k, _ := t.items.Cursor().First(); empty = k == nil }) // a closed store shows none
+	_ = s.view(func(t tables) { k, _ := t.items.Cursor().First(); empty = k == nil }) // a closed store counts as empty
 	return empty
 }
 
@@ -73,7 +76,7 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 				if r == nil {
 					continue
 				}
-				if e := s.decodeRowWithProof(t, keys[0], r); r.live() != e.isTombstone() { // one that cannot be read is no deletion
+				if e := s.decodeRowWithProof(t, keys[0], r); r.live() != e.isTombstone() { // do not send an unreadable row as a tombstone
 					page, size, weight = append(page, e), size+len(keys[0])+len(r), weight+r.weight()
 				}
 			}
@@ -91,7 +94,8 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 	}
 }
 
-// FetchOwn takes this site's own items from the parent's ServeOwn, and returns how many came. Of two writes of a key the later stands, as ever.
+// FetchOwn fetches this site's own items from the parent's ServeOwn, and returns the number received. As usual, the
+// later of two writes of a key wins.
 func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identity.Site) (received int, err error) {
 	request := make([]byte, 4)
 	if err := s.walkUpwardItems(s.cfg.Site, func(_ []byte, digest uint64) {
@@ -131,7 +135,9 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 	return received, err
 }
 
-// acceptsHandBack says whether the parent may bring an entry: only this site's own, of a kind that it sends up, and not dated so that no write could follow it.
+// acceptsHandBack reports whether the parent may send an entry. The entry must be this site's own, belong to a
+// collection that replicates upward, and be unexpired. Its timestamp must not be so far in the future that later writes
+// would lose to it.
 func (s *Store) acceptsHandBack(e entry) bool {
 	kind, age := s.optionsOf(e.collection), time.Since(time.Unix(0, e.at))
 	if e.origin != s.cfg.Site || !kind.ReplicateUp || !e.replicateUp || age < -maxClockSkew {

@@ -15,17 +15,19 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// signatureProbe is the number of an empty page with which a sender offers signatures. An earlier release repeats it. This one answers with how far it has the sender's
-// changes with signatures, and from then on each page is followed by its proofs.
+// signatureProbe is the number of the empty page with which a sender offers signatures. An earlier release echoes it.
+// This release replies with its position in the sender's signed changes, and from then on each page is followed by its
+// proofs.
 const signatureProbe = math.MaxUint64
 
-// digest covers what the origin wrote, with the time that it gave: a site above may have dated the entry back.
+// digest hashes the entry as its origin wrote it. It uses the original timestamp, because a site above may have lowered
+// e.at.
 func (e entry) digest() [32]byte {
 	p := e.bytes()
 	return gmcrypto.SM3(encodeUint64(uint64(len(p))), p, encodeUint64(uint64(max(e.at, e.signedAt))), []byte{boolByte(e.replicateUp)}, e.packed)
 }
 
-// sign prepares entries for another site, and returns the chains that go with them.
+// sign attaches proofs to entries for another site, and returns the certificate chains to send with them.
 func (s *Store) sign(ctx context.Context, list []entry) ([][]byte, error) {
 	items := make([]attest.Item, len(list))
 	for i, e := range list {
@@ -40,7 +42,8 @@ func (s *Store) sign(ctx context.Context, list []entry) ([][]byte, error) {
 	return chains, err
 }
 
-// verify returns the entries from another site that may be stored. Unsigned ones that would change nothing are dropped first: they may be older than signatures.
+// verify returns the entries from another site that may be stored. Unsigned entries that would change nothing are
+// dropped first, because they may predate signatures.
 func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte, list []entry) ([]entry, error) {
 	if err := s.view(func(t tables) {
 		list = slices.DeleteFunc(list, func(e entry) bool {
@@ -73,8 +76,9 @@ func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte,
 	return accepted, nil
 }
 
-// appendProofs writes the number of chains and each behind its length, in two bytes each; then for each entry the length of its proof in one byte and, if it
-// has one, the time that was signed and the proof.
+// appendProofs appends the number of chains and then each chain prefixed with its length, both numbers in two bytes.
+// For each entry it then appends the length of its proof in one byte and, if there is a proof, the signed timestamp and
+// the proof.
 func appendProofs(b []byte, chains [][]byte, list []entry) []byte {
 	b = binary.BigEndian.AppendUint16(b, uint16(len(chains)))
 	for _, chain := range chains {
@@ -113,7 +117,7 @@ func readProofs(r io.Reader, list []entry) (chains [][]byte, err error) {
 	return chains, err
 }
 
-// gainsProof tells whether an entry is the row that is held unsigned, now with its signature.
+// gainsProof reports whether e is a signed copy of a row that is stored unsigned.
 func (s *Store) gainsProof(t tables, e entry, k []byte, old row) bool {
 	if e.proof == nil || e.origin == s.cfg.Site || e.at != old.at() {
 		return false

@@ -8,17 +8,20 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// bucketRelayed has a note for each row of another site, under the row's key. Earlier releases leave it alone, so a note counts only for the change that it names.
+// bucketRelayed holds a note (relay metadata) for each row of another site, under the row's key. Earlier releases do
+// not update this bucket, so a note is valid only for the change number that it names.
 const bucketRelayed = "relayed"
 
-// Room for all that lies at and below one child, with its proofs. However many sites the child invents, they take no more.
+// These quotas cover all items of one child and its subtree, including proofs. A child gains no space by inventing
+// sites.
 const (
 	countyQuotaBytes   = 1 << 30
 	cityQuotaBytes     = 4 << 30
 	provinceQuotaBytes = 32 << 30
 )
 
-// relayInfo is: number of the change, bytes charged, the child that pays, a zero, and, sealed, the time that was signed and the proof.
+// relayInfo is the metadata of a row from another site. It is encoded as the change number, the bytes charged, the
+// child that is charged, a zero byte and, encrypted, the signed timestamp and the proof.
 type relayInfo []byte
 
 const noteHeaderBytes = 16
@@ -41,7 +44,8 @@ func (t tables) getNote(k []byte) relayInfo {
 
 func subtreeCounter(child identity.Site) []byte { return []byte("branch " + child) }
 
-// childOf is the site one tier below this one under which an origin stands: by its code, unless the chart has moved it.
+// childOf returns the site one tier below this one whose subtree contains origin. It follows the site codes, except
+// where the topology document has moved a site.
 func (s *Store) childOf(origin identity.Site) identity.Site {
 	const zeros = "000000"
 	doc, digits := s.cfg.Tree.Document(), len(s.cfg.Site.Prefix())+2
@@ -52,13 +56,14 @@ func (s *Store) childOf(origin identity.Site) identity.Site {
 		case "":
 			p = p[:len(p)-2]
 		default:
-			p = parent.Prefix() // shorter: a parent is of a higher tier
+			p = parent.Prefix() // always shorter, because a parent is of a higher tier
 		}
 	}
 	return origin
 }
 
-// newNote returns the note for a new row, nil for one of this site, and whether its child has room for it.
+// newNote returns the note for a new row, or nil for a row of this site. It also reports whether the row fits in the
+// child's quota.
 func (s *Store) newNote(t tables, e entry, k []byte, r row) (n relayInfo, fits bool) {
 	if e.origin == s.cfg.Site {
 		return nil, true
@@ -82,7 +87,7 @@ func (s *Store) newNote(t tables, e entry, k []byte, r row) (n relayInfo, fits b
 	return n, size <= 0 || t.sum(subtreeCounter(child))+size <= quota>>s.quotaShift
 }
 
-// replaceNote replaces the note of a row; nil removes it.
+// replaceNote replaces the note of a row, or removes it if n is nil.
 func (t tables) replaceNote(k []byte, n relayInfo) error {
 	old := t.getNote(k)
 	if old == nil && n == nil {
@@ -103,7 +108,7 @@ func (t tables) replaceNote(k []byte, n relayInfo) error {
 	return errors.Join(err, t.add(subtreeCounter(payer), n.charged()), b.Put(k, n))
 }
 
-// decodeRowWithProof is open with the row's proof.
+// decodeRowWithProof is like decodeRow, but also loads the row's proof.
 func (s *Store) decodeRowWithProof(t tables, k []byte, r row) entry {
 	e := s.decodeRow(k, r)
 	if n := t.getNote(k); bytes.HasPrefix(n, r.encodeUint64()) {

@@ -8,15 +8,15 @@ import (
 )
 
 const (
-	ownQuotaBytes          = 4 << 30   // bytes of this site, over all shelves
-	lowerSiteQuotaBytes    = 256 << 20 // of each site below
-	withinCountyQuotaBytes = 512 << 20 // of all sites within one county: it could invent a million
+	ownQuotaBytes          = 4 << 30   // for this site, over all collections
+	lowerSiteQuotaBytes    = 256 << 20 // for each site below
+	withinCountyQuotaBytes = 512 << 20 // for all sites within one county, which could invent a million of them
 
 	countyDigits = 6
 	objectBytes  = 64
 )
 
-// charge is a change to a sum that has a bound; 0 is none.
+// charge is a change to a quota counter. A limit of 0 means unlimited.
 type charge struct {
 	sum           string
 	amount, limit int64
@@ -29,7 +29,7 @@ func chargedBytes(p itemKey, r row) int64 {
 	return int64(max(len(r), r.weight()) + 2*len(p.bytes()))
 }
 
-// charges are those for a row that takes another's place. Either may be nil.
+// charges returns the counter changes for replacing the row old with r. Either may be nil.
 func (s *Store) charges(p itemKey, old, r row) []charge {
 	origin, here, collection := string(p.origin), string(s.cfg.Site), string(itemKey{p.collection, p.origin, ""}.bytes())
 	size, quota, digits := chargedBytes(p, r)-chargedBytes(p, old), int64(lowerSiteQuotaBytes), countyDigits
@@ -38,10 +38,10 @@ func (s *Store) charges(p itemKey, old, r row) []charge {
 	}
 	list := []charge{
 		{origin, size, quota},
-		{collection + "bytes", size, quota / 4 * 3}, // a shelf that runs full leaves room for the others
+		{collection + "bytes", size, quota / 4 * 3}, // a full collection leaves space for the others
 		{collection, int64(boolByte(r.live())) - int64(boolByte(old.live())), int64(s.optionsOf(p.collection).MaxKeysPerOrigin)},
 	}
-	if strings.HasPrefix(origin, here) { // a county tells its own children apart
+	if strings.HasPrefix(origin, here) { // a county gives each of its own children a separate quota
 		digits = len(here) + 2
 	}
 	if len(origin) > digits {
@@ -54,9 +54,10 @@ func (s *Store) fitsQuotas(t tables, p itemKey, old, r row) bool {
 	return !slices.ContainsFunc(s.charges(p, old, r), func(c charge) bool { return c.amount > 0 && c.limit > 0 && t.sum([]byte(c.sum))+c.amount > c.limit })
 }
 
-// estimateMemory estimates a value in memory, where watchers keep it. That is its length unpacked, unless it is a list of {} or null: each becomes a whole struct.
+// estimateMemory estimates the size of a decoded value, as watchers hold it in memory. That is its uncompressed length,
+// except for a list of {} or null, where each element becomes a whole struct.
 func estimateMemory(packed []byte) int {
-	text, _ := s2.Decode(nil, packed) // nothing of a deletion, or of what nobody can read
+	text, _ := s2.Decode(nil, packed) // empty for a tombstone or an undecodable value
 	objects, quoted := 0, false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
@@ -68,6 +69,6 @@ func estimateMemory(packed []byte) int {
 			objects++
 		}
 	}
-	length, _ := s2.DecodedLen(packed) // also of what is damaged: the next store goes by it
+	length, _ := s2.DecodedLen(packed) // also for a damaged value, because the receiving store relies on this length
 	return max(length, objects*objectBytes)
 }

@@ -17,47 +17,49 @@ import (
 )
 
 const (
-	maxClockSkew  = 10 * time.Minute    // what a child dates later is dated on arrival, or no honest write could follow it
-	fallbackTTL   = 90 * 24 * time.Hour // deletions, and items of shelves that only a newer version knows
+	maxClockSkew  = 10 * time.Minute    // a child's later timestamps are replaced by the arrival time, or valid writes would lose to them
+	fallbackTTL   = 90 * 24 * time.Hour // for tombstones, and for collections that only a newer version knows
 	sweepInterval = time.Hour
 )
 
-// Config is what a store needs.
+// Config configures a Store.
 type Config struct {
 	Site   identity.Site
 	Path   string
 	Sealer *gmcrypto.Sealer
 	Clock  *clockguard.Guard
-	Tree   *topology.Lineage // nil: by the codes
+	Tree   *topology.Lineage // nil: use the site codes alone
 	Logger *slog.Logger      // nil: discard
 
-	// Limits of this site's items and of all others, as Own and Below count them. 0: only the fixed bounds of each site hold.
+	// Bytes and BytesBelow limit the size of this site's items and of all others, as reported by Own and Below. With 0,
+	// only the fixed per-site quotas apply.
 	Bytes, BytesBelow int64
 
 	Damaged func() error // moves the damaged file away; nil: it is renamed
 }
 
-// Store is all shelves of one node.
+// Store holds all collections of one node.
 type Store struct {
-	// Signatures signs what climbs and verifies what children bring; nil does neither. Set it before the store runs.
+	// Signatures signs items that are replicated upward and verifies items from children. If it is nil, neither is
+	// done. Set it before the store runs.
 	Signatures *attest.Service
 
-	quotaShift    uint // tests halve the room of a child so often
+	quotaShift    uint // for tests: number of times a child's quota is halved
 	cfg           Config
-	optionsByName sync.Map             // of Options, by name
-	evictors      sync.Map             // of *evictor, by name
+	optionsByName sync.Map             // collection name → Options
+	evictors      sync.Map             // collection name → *evictor
 	file          atomic.Pointer[file] // nil until something is written
 
-	plainGroup func() []byte // of keys without a separator
+	plainGroup func() []byte // group prefix of keys without a separator
 
-	writeMu       sync.Mutex // held until watchers have been told
+	writeMu       sync.Mutex // held until watchers have been notified
 	watchers      map[string][]func(entry)
 	closed        bool
-	lastTimestamp int64 // the last write to an evicting collection
+	lastTimestamp int64 // of the last write to an evicting collection
 	changed       atomic.Pointer[chan struct{}]
 
 	refused, unreadable atomic.Uint64
-	overLimit           [2]atomic.Uint64 // those of refused that Config.Bytes and BytesBelow have cost
+	overLimit           [2]atomic.Uint64 // the part of refused caused by Config.Bytes and BytesBelow
 	lastRefusal         atomic.Pointer[refusal]
 
 	inbound inboundSessions
@@ -68,7 +70,7 @@ type refusal struct {
 	text string
 }
 
-// itemKey is where an entry lies.
+// itemKey is the full key of an entry.
 type itemKey struct {
 	collection string
 	origin     identity.Site
@@ -82,8 +84,8 @@ type entry struct {
 	replicateUp bool
 	packed      []byte // compressed JSON; empty for a deletion
 
-	proof     []byte // its origin's signature; nil: none
-	signedAt  int64  // the time that was signed, if at is earlier
+	proof     []byte // the origin's signature; nil if unsigned
+	signedAt  int64  // the signed timestamp, if at is earlier
 	unchanged bool   // only the proof or the time is new
 }
 
@@ -99,7 +101,8 @@ func Open(cfg Config) (*Store, error) {
 	return s, s.reopen()
 }
 
-// optionsOf is the shelf of that name. One that this version does not know is kept and passed on for a while.
+// optionsOf returns the options of the named collection. A collection that this version does not know is replicated
+// upward and kept for fallbackTTL.
 func (s *Store) optionsOf(name string) Options {
 	if k, ok := s.optionsByName.Load(name); ok {
 		return k.(Options)
@@ -107,7 +110,7 @@ func (s *Store) optionsOf(name string) Options {
 	return Options{Name: name, ReplicateUp: true, Keep: fallbackTTL}
 }
 
-// notifyWatchers is called with writing held.
+// notifyWatchers signals a change and passes the changed entries to watchers. The caller must hold writeMu.
 func (s *Store) notifyWatchers(list []entry) {
 	if len(list) > 0 {
 		close(*s.changed.Swap(new(make(chan struct{}))))
@@ -122,7 +125,7 @@ func (s *Store) notifyWatchers(list []entry) {
 	}
 }
 
-// waitForFile returns when there is a file; false when ctx has ended before.
+// waitForFile blocks until the store has a file. It returns false if ctx ends first.
 func (s *Store) waitForFile(ctx context.Context) bool {
 	for changed := *s.changed.Load(); s.file.Load() == nil; changed = *s.changed.Load() {
 		select {
@@ -139,13 +142,13 @@ func (s *Store) refuse(p itemKey, reason string) {
 	s.lastRefusal.Store(&refusal{time.Now(), fmt.Sprintf("%.40q of %.20q %s", p.collection, p.origin, reason)})
 }
 
-// Refused counts items that found no room, or came from a site that may not speak for their origin.
+// Refused returns the number of items refused for lack of space, or because their sender was not allowed to send them.
 func (s *Store) Refused() uint64 { return s.refused.Load() }
 
-// Unreadable counts the times an item could not be opened or decoded.
+// Unreadable returns how many times an item could not be decrypted or decoded.
 func (s *Store) Unreadable() uint64 { return s.unreadable.Load() }
 
-// LastRefusal says what was last refused, for a day; else "".
+// LastRefusal describes the most recently refused item, or returns "" if none was refused in the last day.
 func (s *Store) LastRefusal() string {
 	if r := s.lastRefusal.Load(); r != nil && time.Since(r.at) < 24*time.Hour {
 		return r.text
@@ -153,7 +156,7 @@ func (s *Store) LastRefusal() string {
 	return ""
 }
 
-// write takes entries of this node, or of a peer.
+// write stores entries from a peer, or local ones if from is nil.
 func (s *Store) write(list []entry, from *peerCursor) error {
 	if len(list) == 0 {
 		return nil
@@ -175,5 +178,5 @@ func boolByte(b bool) byte {
 	return 0
 }
 
-// Site is the origin of what is written here.
+// Site returns the site that is the origin of local writes.
 func (s *Store) Site() identity.Site { return s.cfg.Site }

@@ -8,10 +8,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// rowOverhead is what a row takes in the file beyond what it is charged: its encrypted key twice, headers, and pages that are half empty.
+// rowOverhead is the file space that a row takes beyond its charged bytes: its encrypted key twice, headers, and
+// half-empty pages.
 const rowOverhead = 500
 
-// Usage is how much room items take. Bytes estimates their part of the file.
+// Usage is the space that items take. Bytes is an estimate of their part of the file.
 type Usage struct{ Items, Bytes int64 }
 
 func fileBytes(charged, items int64) int64 { return charged*2 + items*rowOverhead }
@@ -23,7 +24,7 @@ func usageOf(p itemKey, r row) Usage {
 
 func (u Usage) minus(v Usage) Usage { return Usage{u.Items - v.Items, u.Bytes - v.Bytes} }
 
-// within tells whether u is at most so many eighths of a limit.
+// within reports whether u is at most eighths/8 of limit.
 func (u Usage) within(limit Usage, eighths int64) bool {
 	return u.Items*8 <= limit.Items*eighths && u.Bytes*8 <= limit.Bytes*eighths
 }
@@ -34,7 +35,8 @@ const (
 	sitesBelow
 )
 
-// totals are the bytes of a file's rows. They are summed when it is opened, because an earlier release would not keep them up.
+// totals holds the size in bytes of a file's rows. It is recomputed when the file is opened, because an earlier release
+// would not maintain a stored value.
 type totals [2]atomic.Int64
 
 func (s *Store) totalsIndex(origin identity.Site) int {
@@ -47,7 +49,7 @@ func (s *Store) totalsIndex(origin identity.Site) int {
 func (s *Store) loadTotals(t tables, into *totals) {
 	c := t.sums.Cursor()
 	for k, v := c.First(); k != nil; k, v = c.Next() {
-		if strings.Count(string(k), "\x00") < 2 { // not the sum of one collection
+		if strings.Count(string(k), "\x00") < 2 { // not a per-collection counter
 			continue
 		}
 		n, _ := binary.Varint(v)
@@ -62,7 +64,7 @@ func (s *Store) loadTotals(t tables, into *totals) {
 // Own estimates how much of the file this site's items take, and counts those that Config.Bytes has refused.
 func (s *Store) Own() (bytes int64, refused uint64) { return s.total(ownSite) }
 
-// Below tells the same of the sites below.
+// Below is like Own, for the items of the sites below and Config.BytesBelow.
 func (s *Store) Below() (bytes int64, refused uint64) { return s.total(sitesBelow) }
 
 func (s *Store) total(side int) (bytes int64, refused uint64) {
@@ -72,8 +74,8 @@ func (s *Store) total(side int) (bytes int64, refused uint64) {
 	return bytes, s.overLimit[side].Load()
 }
 
-// withinLimit tells whether the configured limit has room for r in place of old. What another node of the site has accepted is not asked: nodes with
-// different limits would diverge.
+// withinLimit reports whether replacing old with r stays within the configured limit. Entries that another node of the
+// site has accepted are exempt, because nodes with different limits would otherwise diverge.
 func (s *Store) withinLimit(t tables, p itemKey, old, r row, from *peerCursor) bool {
 	side, more := s.totalsIndex(p.origin), usageOf(p, r).minus(usageOf(p, old)).Bytes
 	limit := [...]int64{ownSite: s.cfg.Bytes, sitesBelow: s.cfg.BytesBelow}[side]
