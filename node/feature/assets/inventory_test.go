@@ -252,7 +252,7 @@ func TestMachinesClimbWithoutTheirNames(t *testing.T) {
 func TestFirstSeenOutlastsARestart(t *testing.T) {
 	file, attacker, first := filepath.Join(t.TempDir(), "shelves"), addr("203.0.113.9"), time.Now().Add(-41*day)
 	for _, at := range []time.Time{first, time.Now()} {
-		s := newSite(t, lwwstoretest.At(t, county, file))
+		s := newSite(t, lwwstoretest.OpenPath(t, county, file))
 		var e event.Event
 		e.Reset(event.KindFlow, at)
 		e.Addr(event.SourceIP, attacker)

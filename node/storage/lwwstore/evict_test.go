@@ -222,7 +222,7 @@ func TestTheStoreHasALimitInBytes(t *testing.T) {
 	}
 	used, _ = store.Own()
 	must(t, store.Close())
-	store = lwwstoretest.At(t, "440100", path)
+	store = lwwstoretest.OpenPath(t, "440100", path)
 	again, _ := store.Own()
 	if againBelow, _ := store.Below(); again != used || againBelow != below {
 		t.Errorf("opened again it has %d and %d bytes, before %d and %d", again, againBelow, used, below)

@@ -151,15 +151,15 @@ func TestAShelfHasBoundsInNumberAndTime(t *testing.T) {
 
 func TestTheFileIsSealedAndDamageStopsNoNode(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "shelves.db")
-	store := lwwstoretest.At(t, "440106", path)
+	store := lwwstoretest.OpenPath(t, "440106", path)
 	must(t, scores(store).Put("confidential/a", "confidential"), store.Close())
 	if b, err := os.ReadFile(path); err != nil || bytes.Contains(b, []byte("confidential")) {
 		t.Errorf("key or value lies in clear, or %v", err)
 	}
-	store = lwwstoretest.At(t, "440106", path)
+	store = lwwstoretest.OpenPath(t, "440106", path)
 	holds(t, scores(store), "440106/confidential/a=confidential")
 	must(t, store.Close(), os.WriteFile(path, make([]byte, 1<<16), 0o600))
-	holds(t, scores(lwwstoretest.At(t, "440106", path)), "")
+	holds(t, scores(lwwstoretest.OpenPath(t, "440106", path)), "")
 }
 
 // recording is a peer that says what it has to say and hears nothing.

@@ -17,16 +17,16 @@ import (
 // New is an empty store that lives as long as the test.
 func New(t testing.TB, site identity.Site) *lwwstore.Store {
 	t.Helper()
-	return At(t, site, filepath.Join(t.TempDir(), "shelves.db"))
+	return OpenPath(t, site, filepath.Join(t.TempDir(), "shelves.db"))
 }
 
-// At is the store in a file, which may be opened again after Close.
-func At(t testing.TB, site identity.Site, path string) *lwwstore.Store {
+// OpenPath is the store in a file, which may be opened again after Close.
+func OpenPath(t testing.TB, site identity.Site, path string) *lwwstore.Store {
 	t.Helper()
 	return Open(t, lwwstore.Config{Site: site, Path: path})
 }
 
-// Open is At with further settings.
+// Open is OpenPath with further settings.
 func Open(t testing.TB, cfg lwwstore.Config) *lwwstore.Store {
 	t.Helper()
 	sealer, err := gmcrypto.NewSealer(make([]byte, 16))
