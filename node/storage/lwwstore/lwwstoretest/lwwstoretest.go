@@ -1,4 +1,4 @@
-// Package lwwstoretest makes stores for tests of those who keep things on shelves.
+// Package lwwstoretest creates observation stores for the tests of packages that use them.
 package lwwstoretest
 
 import (
@@ -14,19 +14,19 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// New is an empty store that lives as long as the test.
+// New returns an empty store that is closed when the test ends.
 func New(t testing.TB, site identity.Site) *lwwstore.Store {
 	t.Helper()
 	return OpenPath(t, site, filepath.Join(t.TempDir(), "shelves.db"))
 }
 
-// OpenPath is the store in a file, which may be opened again after Close.
+// OpenPath opens the store in the given file. It may be opened again after Close.
 func OpenPath(t testing.TB, site identity.Site, path string) *lwwstore.Store {
 	t.Helper()
 	return Open(t, lwwstore.Config{Site: site, Path: path})
 }
 
-// Open is OpenPath with further settings.
+// Open is like OpenPath, but takes a full configuration.
 func Open(t testing.TB, cfg lwwstore.Config) *lwwstore.Store {
 	t.Helper()
 	sealer, err := gmcrypto.NewSealer(make([]byte, 16))
@@ -42,13 +42,14 @@ func Open(t testing.TB, cfg lwwstore.Config) *lwwstore.Store {
 	return s
 }
 
-// Join supplies one store from another until the test ends: as its child, or as another node of the same site.
+// Join replicates from one store to another until the test ends, as a child to its parent or as two nodes of the same
+// site.
 func Join(t testing.TB, from, to *lwwstore.Store) *cascadetest.Link {
 	link := cascadetest.NewLink(func(ctx context.Context, conn net.Conn) error {
 		return to.Serve(ctx, conn, identity.Peer{Site: from.Site(), Node: "n1"})
 	})
 	var running sync.WaitGroup
-	running.Go(func() { // both end with nil
+	running.Go(func() { // Uplink and Run always return nil
 		if from.Site() != to.Site() {
 			_ = from.Uplink(t.Context(), link.Open)
 			return
