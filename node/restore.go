@@ -182,7 +182,7 @@ func restoreCommands(source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcr
 		}
 		record.Keys = append(record.Keys, public.Bytes())
 	}
-	body, err := restores.Body(record, sealer)
+	body, err := restores.EncodeCommand(record, sealer)
 	return []ledger.Command{newCommand(docstore.KindChange, body), newCommand(user.KindRules, user.SkipNumbersCommand())}, err
 }
 
@@ -258,7 +258,7 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 	}
 	// The file's time is that of the last commit, and other nodes may have been the leader for a while before it.
 	record := restores.Record{At: time.Now(), Through: out.Through.Add(-time.Hour), Keys: [][]byte{cred.SiteKey().Public().Bytes()}, Node: cfg.Node}
-	body, err := restores.Body(record, cred.Sealer)
+	body, err := restores.EncodeCommand(record, cred.Sealer)
 	if err != nil {
 		return nil, err
 	}

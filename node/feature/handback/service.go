@@ -115,7 +115,7 @@ func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
 func (s *Service) pendingRestores() (list []*restores.Record, _ error) {
 	all, err := s.Restores.List()
 	for _, r := range all {
-		if r.Asked.IsZero() {
+		if r.ParentAnsweredAt.IsZero() {
 			list = append(list, r)
 		}
 	}
@@ -166,7 +166,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 		var changes []docstore.Change
 		for _, r := range waiting {
 			done := *r
-			done.Asked, done.Returned, done.ByHand = time.Now(), out.returned, out.needsReview
+			done.ParentAnsweredAt, done.Returned, done.NeedsReview = time.Now(), out.returned, out.needsReview
 			changes = append(changes, s.Restores.Put(&done))
 		}
 		return errors.Join(err, s.Docs.Commit(ctx, "site", "has its parent's answer after a restore", changes...))
@@ -194,11 +194,11 @@ func (s *Service) Check(context.Context) (telemetry.State, string) {
 	}
 	last := all[len(all)-1]
 	switch {
-	case last.Asked.IsZero():
+	case last.ParentAnsweredAt.IsZero():
 		return telemetry.Degraded, fmt.Sprintf("accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.Through), s.Parent())
-	case len(last.ByHand) > 0 && time.Since(last.Asked) < reviewPeriod:
+	case len(last.NeedsReview) > 0 && time.Since(last.ParentAnsweredAt) < reviewPeriod:
 		return telemetry.Degraded, fmt.Sprintf("after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
-			strings.Join(append(last.ByHand[:len(last.ByHand):len(last.ByHand)], last.Returned...), "; "), s.Parent(), s.Site, beijing.Stamp(last.Through))
+			strings.Join(append(last.NeedsReview[:len(last.NeedsReview):len(last.NeedsReview)], last.Returned...), "; "), s.Parent(), s.Site, beijing.Stamp(last.Through))
 	}
 	return telemetry.OK, strings.Join(last.Returned, "; ")
 }

@@ -20,9 +20,9 @@ type Record struct {
 	From    string    `json:"from,omitempty"` // the node whose place Node takes; "" once its work has moved
 	Node    string    `json:"node"`
 
-	Asked    time.Time `json:"asked,omitzero"`     // when the parent had answered
-	Returned []string  `json:"returned,omitempty"` // what came back
-	ByHand   []string  `json:"by_hand,omitempty"`  // what a person has to look at
+	ParentAnsweredAt time.Time `json:"asked,omitzero"`     // when the parent had answered
+	Returned         []string  `json:"returned,omitempty"` // what came back
+	NeedsReview      []string  `json:"by_hand,omitempty"`  // what a person has to look at
 }
 
 // Log is the records of a site.
@@ -30,12 +30,12 @@ type Log struct{ *docstore.Collection[*Record] }
 
 // Open returns the log. It reads nothing before it is asked.
 func Open(s *docstore.Store) Log {
-	const most = 1000 // more than a site can have epochs
-	return Log{docstore.Open[*Record](s, "restores", most)}
+	const maxRecords = 1000 // more than a site can have epochs
+	return Log{docstore.Open[*Record](s, "restores", maxRecords)}
 }
 
-// Body is the command of the document store that adds a record.
-func Body(r Record, sealer *gmcrypto.Sealer) ([]byte, error) {
+// EncodeCommand is the command of the document store that adds a record.
+func EncodeCommand(r Record, sealer *gmcrypto.Sealer) ([]byte, error) {
 	s := &docstore.Store{Sealer: sealer}
 	r.ID = docstore.NewID()
 	return s.Encode("site", "restored", Open(s).Put(&r))
