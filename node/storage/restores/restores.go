@@ -1,5 +1,6 @@
-// Package restores records in the document store when a site began anew from a backup or from one node. What the site did after that state is unknown to
-// it, so numbers skip ahead, and the parent is asked for what it has received.
+// Package restores records in the document store each time that a site was restored from a backup or from a single
+// node. The site does not know its own activity after the restored state, so it skips numbers ahead and asks the parent
+// for the data that the parent has received.
 package restores
 
 import (
@@ -11,30 +12,30 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Record is one new beginning.
+// Record describes one restore.
 type Record struct {
 	docstore.Head
 	At      time.Time `json:"at"`
-	Through time.Time `json:"through"`        // the state holds what was done until then
-	Keys    [][]byte  `json:"keys"`           // public keys with which the site signed what came after
-	From    string    `json:"from,omitempty"` // the node whose place Node takes; "" once its work has moved
+	Through time.Time `json:"through"`        // the restored state is complete up to this time
+	Keys    [][]byte  `json:"keys"`           // public keys with which the site signed data after Through
+	From    string    `json:"from,omitempty"` // the node that Node replaces; "" once its work has been moved
 	Node    string    `json:"node"`
 
-	ParentAnsweredAt time.Time `json:"asked,omitzero"`     // when the parent had answered
-	Returned         []string  `json:"returned,omitempty"` // what came back
-	NeedsReview      []string  `json:"by_hand,omitempty"`  // what a person has to look at
+	ParentAnsweredAt time.Time `json:"asked,omitzero"`     // zero until the parent has answered
+	Returned         []string  `json:"returned,omitempty"` // the data that the parent returned
+	NeedsReview      []string  `json:"by_hand,omitempty"`  // items that an operator must check
 }
 
-// Log is the records of a site.
+// Log holds the restore records of a site.
 type Log struct{ *docstore.Collection[*Record] }
 
-// Open returns the log. It reads nothing before it is asked.
+// Open returns the log. It does no I/O.
 func Open(s *docstore.Store) Log {
 	const maxRecords = 1000 // more than a site can have epochs
 	return Log{docstore.Open[*Record](s, "restores", maxRecords)}
 }
 
-// EncodeCommand is the command of the document store that adds a record.
+// EncodeCommand returns the body of the document store command that adds r.
 func EncodeCommand(r Record, sealer *gmcrypto.Sealer) ([]byte, error) {
 	s := &docstore.Store{Sealer: sealer}
 	r.ID = docstore.NewID()
@@ -47,7 +48,7 @@ func (l Log) List() ([]*Record, error) {
 	return slices.SortedFunc(maps.Values(all), func(a, b *Record) int { return a.At.Compare(b.At) }), err
 }
 
-// Last is when the site last began anew; zero if it never did.
+// Last returns the time of the latest restore, or the zero time if there was none.
 func (l Log) Last() (time.Time, error) {
 	list, err := l.List()
 	if len(list) == 0 {
