@@ -135,7 +135,7 @@ func (h *Host) Signer() SiteSigner { return SiteSigner{h.Cred} }
 
 // Documents returns the document store, in which modules store decisions made by users.
 func (h *Host) Documents() *docstore.Store {
-	return &docstore.Store{Ledger: h.Table(schema.TableCabinet), Sealer: h.Cred.Sealer, Settle: h.Settle, Clock: h.Clock}
+	return &docstore.Store{Ledger: h.Table(schema.TableDocuments), Sealer: h.Cred.Sealer, Settle: h.Settle, Clock: h.Clock}
 }
 
 // NewID returns a random identifier.

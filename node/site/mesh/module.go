@@ -54,7 +54,7 @@ func (m *Mesh) Spec() module.Spec {
 			{Name: schema.TableRegister, Kinds: register.Kinds(), Table: register.NewTable()},
 			{Name: schema.TableJournal, Kinds: journal.Kinds(), Table: journal.NewTable()},
 			{Name: schema.TableIssue, Kinds: issue.Kinds(), Table: issue.NewTable()},
-			{Name: schema.TableCabinet, Kinds: docstore.Kinds(), Table: docstore.NewTable()},
+			{Name: schema.TableDocuments, Kinds: docstore.Kinds(), Table: docstore.NewTable()},
 		},
 		Open: m.open,
 	}
