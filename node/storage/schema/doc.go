@@ -1,7 +1,9 @@
-// Package schema lists everything the replicated state of a site is made of: every command kind by its number, and every table.
+// Package schema lists the components of a site's replicated state: every command kind with its number, and every
+// table.
 //
-// The numbers are a file format: they stand in Raft logs, snapshots and backups. A number is never changed and never used again; a kind that is
-// gone stays in the list as reserved. testdata/kinds.golden pins them.
+// The numbers are part of the on-disk format of Raft logs, snapshots and backups. A number is never changed or reused;
+// a removed kind stays in the list as reserved. testdata/kinds.golden pins them.
 //
-// It owns no table: each lies beside its domain, and is listed here so that one can read in one place what a site remembers.
+// The package implements no table. Each table is defined in the package of its domain, and is listed here to give an
+// overview of a site's persistent state.
 package schema
