@@ -184,7 +184,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	}
 	cfg := victorialogs.Config{Node: "storage"}
 	for i, n := range days {
-		cfg.Kept[i] = time.Duration(min(max(*n, 1), 36500)) * 24 * time.Hour
+		cfg.Retention[i] = time.Duration(min(max(*n, 1), 36500)) * 24 * time.Hour
 	}
 	self, selfErr := os.Executable()
 	key, keyErr := cluster.LoadKey(*keyFile)

@@ -238,7 +238,7 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
 	own := victorialogs.Config{
 		Node: cfg.Site + "/" + cfg.Node, Dir: filepath.Join(dir, format.StoreDir), Command: []string{self, EngineWord},
-		Kept: victorialogs.Kept{days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays)}, Logger: slog.New(slog.DiscardHandler),
+		Retention: victorialogs.Kept{days(cfg.Store.EventDays), days(cfg.Store.LogDays), days(cfg.Store.AlertDays)}, Logger: slog.New(slog.DiscardHandler),
 	}
 	cluster := own
 	if cfg.Store.URL != "" {
@@ -267,10 +267,10 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return err
 	}
 	if len(cfg.Store.MirrorNodes) > 0 { // the events go to the first copy, and the node fills the second from there
-		if err := victorialogs.SuspectMirror(own.Dir); err != nil {
+		if err := victorialogs.MarkMirrorSuspect(own.Dir); err != nil {
 			return err
 		}
-		defer func(dir string) { err = errors.Join(err, victorialogs.SuspectMirror(dir)) }(own.Dir)
+		defer func(dir string) { err = errors.Join(err, victorialogs.MarkMirrorSuspect(dir)) }(own.Dir)
 	}
 	m := maintenance.Move{Dir: own.Dir, Node: own.Node, From: from, To: to, OnDayDone: func(class string, day time.Time, rows uint64) {
 		e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)

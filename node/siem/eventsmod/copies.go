@@ -58,7 +58,7 @@ func (m *Module) openCopies() (err error) {
 			if origin == m.Config.Node {
 				return m.Store
 			}
-			return m.Store.For(m.Site.String() + "/" + origin)
+			return m.Store.ForNode(m.Site.String() + "/" + origin)
 		},
 		IsRejected: isRefusal,
 		Stored: func() uint64 {
@@ -66,7 +66,7 @@ func (m *Module) openCopies() (err error) {
 			logs, alerts := accounts[event.ClassLog], accounts[event.ClassAlert]
 			return logs.Taken - logs.Waiting + alerts.Taken - alerts.Waiting
 		},
-		StoreFlushDelay: victorialogs.Hold, Keep: m.Store.Kept(event.ClassLog),
+		StoreFlushDelay: victorialogs.DurabilityDelay, Keep: m.Store.Retention(event.ClassLog),
 		Wait: m.Config.Store.CopyWait, Disabled: m.Config.Store.CopyOff, Adopt: m.Config.Store.Adopt, Logger: m.Log.With("part", "log copies"),
 	}
 	if m.Config.Store.IsExternal() {

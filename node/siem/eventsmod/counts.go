@@ -57,7 +57,7 @@ func (m *Module) openCounts() {
 		if node := m.Site.String() + "/" + m.Config.Node; c.record.Node != node {
 			c.record = counts.Record{Node: node, Mark: m.currentMark(class)}
 		}
-		c.record.Retention = m.Store.Kept(class)
+		c.record.Retention = m.Store.Retention(class)
 		m.eventCounts = append(m.eventCounts, c)
 	}
 }

@@ -31,8 +31,8 @@ func (m *Module) openEvents() (err error) {
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
 	cfg := victorialogs.Config{
-		Node: m.Site.String() + "/" + m.Config.Node, URL: m.Config.Store.URL, Quota: m.Config.Store.Quota, Seal: m.masking.Sealing(), Logger: log,
-		Kept: victorialogs.Kept{days(m.Config.Store.EventDays), days(m.Config.Store.LogDays), days(m.Config.Store.AlertDays)},
+		Node: m.Site.String() + "/" + m.Config.Node, URL: m.Config.Store.URL, Quota: m.Config.Store.Quota, NewEncryptor: m.masking.Sealing(), Logger: log,
+		Retention: victorialogs.Kept{days(m.Config.Store.EventDays), days(m.Config.Store.LogDays), days(m.Config.Store.AlertDays)},
 	}
 	if cfg.URL == "" {
 		cfg.Dir, cfg.Command = filepath.Join(m.Config.Data, format.StoreDir), m.Engine
@@ -45,11 +45,11 @@ func (m *Module) openEvents() (err error) {
 	}
 	m.Index = &AlertIndex{nodes: m.nodes}
 	for _, store := range copies {
-		mirror := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Kept(event.ClassAlert), log)
+		mirror := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Retention(event.ClassAlert), log)
 		mirror.Clock = m.Clock
 		m.Index.mirrors = append(m.Index.mirrors, mirror)
 	}
-	pump := eventstore.Config{Journal: m.Journal, Engine: &victorialogs.Ordered{Store: copies[0]}, IsRefused: isRefusal, Hold: victorialogs.Hold, Logger: log}
+	pump := eventstore.Config{Journal: m.Journal, Engine: &victorialogs.Ordered{Store: copies[0]}, IsRefused: isRefusal, Hold: victorialogs.DurabilityDelay, Logger: log}
 	if m.nodes != nil {
 		m.pumpToStorageNodes(&pump)
 	}

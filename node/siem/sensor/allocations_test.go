@@ -93,7 +93,7 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 	}
 	store := made(victorialogs.New(victorialogs.Config{
 		Node: "440106/n1", Dir: t.TempDir(), Command: []string{"never started"}, Logger: log,
-		Seal: func() victorialogs.Sealing { return privacy.NewSeals(sealer, kinds).Sealing() },
+		NewEncryptor: func() victorialogs.FieldEncryptor { return privacy.NewSeals(sealer, kinds).Sealing() },
 	}))
 	judge := engine.New(&engine.Ruleset{Detectors: append(detectors,
 		engine.Tap(asset.NewListener(addresses.Inside).Event), engine.Tap(traffic.New(addresses.Inside, func() {}).Event),
@@ -116,7 +116,7 @@ func eventAllocations(t *testing.T, detectors []engine.Detector) float64 {
 		o.close()
 		for stored := 0; stored < events; stored += read.Len() {
 			made(reader.Next(t.Context(), &read))
-			if rows := store.Prepare(event.ClassTraffic, &read); read.Len() >= 4 && !bytes.Contains(rows, []byte("tel=<sealed_")) {
+			if rows := store.EncodeInsert(event.ClassTraffic, &read); read.Len() >= 4 && !bytes.Contains(rows, []byte("tel=<sealed_")) {
 				t.Fatal("the rows have not passed privacy")
 			}
 		}

@@ -115,7 +115,7 @@ func burstStore(t *testing.T) (*wal.Journal, *eventstore.Pump, func() uint64) {
 	}
 	seals := privacy.NewSeals(sealer, []privacy.Kind{privacy.Credential, privacy.Person, privacy.Excerpt, privacy.Phone, privacy.Identity, privacy.Card, privacy.Email})
 	s, err := victorialogs.New(victorialogs.Config{
-		Node: "440106/n1", Dir: t.TempDir(), Command: []string{self, engineWord}, Seal: func() victorialogs.Sealing { return seals.Sealing() }, Logger: slog.New(slog.DiscardHandler),
+		Node: "440106/n1", Dir: t.TempDir(), Command: []string{self, engineWord}, NewEncryptor: func() victorialogs.FieldEncryptor { return seals.Sealing() }, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -140,7 +140,7 @@ func burstStore(t *testing.T) (*wal.Journal, *eventstore.Pump, func() uint64) {
 	if err := s.Ready(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.StepBack(true); err != nil {
+	if err := s.SetLowPriority(true); err != nil {
 		t.Log("the store does not step back:", err)
 	}
 	return keep, pump, func() (n uint64) {

@@ -14,17 +14,17 @@ import (
 
 // What follows is for measuring: how much does this package cost over the bare engine?
 
-// Prepare returns the request that Insert would make of a batch.
-func (s *Store) Prepare(c event.Class, b *event.Batch) []byte {
+// EncodeInsert returns the request that Insert would make of a batch.
+func (s *Store) EncodeInsert(c event.Class, b *event.Batch) []byte {
 	r := s.clients[c].encode(b)
 	defer s.clients[c].pool.Put(r)
 	return bytes.Clone(r.bytes)
 }
 
-// Bare makes a request of the engine and throws the answer away. Without a body it is a search.
-func (s *Store) Bare(ctx context.Context, c event.Class, path string, form url.Values, body []byte) error {
+// RawRequest makes a request of the engine and throws the answer away. Without a body it is a search.
+func (s *Store) RawRequest(ctx context.Context, c event.Class, path string, form url.Values, body []byte) error {
 	if body != nil {
-		form = url.Values{"version": {protocol}}
+		form = url.Values{"version": {protocolVersion}}
 	}
 	return s.clients[c].do(ctx, path, form, body)
 }

@@ -32,33 +32,33 @@ type Refusal struct{ Text string }
 // Error gives the engine's words.
 func (r *Refusal) Error() string { return r.Text }
 
-// answerMax bounds one answer where none is streamed.
-const answerMax = 64 << 20
+// maxResponseBytes bounds one answer where none is streamed.
+const maxResponseBytes = 64 << 20
 
-// bodyBytesUsual is the most that is reserved for the rows of a batch.
-const bodyBytesUsual = 16 << 20
+// maxPreallocBytes is the most that is reserved for the rows of a batch.
+const maxPreallocBytes = 16 << 20
 
 // client speaks to the engine of one class.
 type client struct {
 	url     string
-	class   class
+	class   classConfig
 	node    string
 	account uint32 // tenant in a cluster
 	proc    *process
 	clock   *clockguard.Guard // nil for a cluster at a URL, which drops rows by its own clock
 	http    *http.Client
 	pool    sync.Pool // *rows
-	streams *streams
+	streams *streamAssigner
 	refused atomic.Uint64
 }
 
-func newClient(base, node string, account uint32, of class, p *process, seal func() Sealing) *client {
-	c := &client{url: strings.TrimSuffix(base, "/"), class: of, node: node, account: account, proc: p, streams: newStreams()}
+func newClient(base, node string, account uint32, cls classConfig, p *process, seal func() FieldEncryptor) *client {
+	c := &client{url: strings.TrimSuffix(base, "/"), class: cls, node: node, account: account, proc: p, streams: newStreamAssigner()}
 	if p != nil {
 		c.clock = p.cfg.Clock
 	}
 	c.pool.New = func() any {
-		r := &rows{node: node, account: account, streams: c.streams}
+		r := &rowEncoder{node: node, account: account, streams: c.streams}
 		if seal != nil {
 			r.seal = seal()
 		}
@@ -77,12 +77,12 @@ func newClient(base, node string, account uint32, of class, p *process, seal fun
 
 // call makes one request. The caller closes the body.
 func (c *client) call(ctx context.Context, path string, form url.Values, body []byte) (io.ReadCloser, error) {
-	if c.proc != nil && c.proc.life() == 0 {
+	if c.proc != nil && c.proc.generation() == 0 {
 		return nil, fmt.Errorf("%s: %w", c.class.name, ErrDown)
 	}
-	kind := "application/octet-stream"
+	contentType := "application/octet-stream"
 	if body == nil {
-		kind, body = "application/x-www-form-urlencoded", []byte(form.Encode())
+		contentType, body = "application/x-www-form-urlencoded", []byte(form.Encode())
 	} else {
 		path += "?" + form.Encode()
 	}
@@ -90,11 +90,11 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 	if err != nil {
 		return nil, fmt.Errorf("ask the event store: %w", err)
 	}
-	r.Header.Set("Content-Type", kind)
+	r.Header.Set("Content-Type", contentType)
 	if c.account != 0 && path[:len("/select")] == "/select" {
 		r.Header.Set("AccountID", strconv.FormatUint(uint64(c.account), 10))
 	}
-	answer, err := c.http.Do(r)
+	resp, err := c.http.Do(r)
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
@@ -102,32 +102,32 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 	default:
 		return nil, fmt.Errorf("%s: %w (%w)", c.class.name, ErrDown, err)
 	}
-	if answer.StatusCode/100 == 2 {
-		return answer.Body, nil
+	if resp.StatusCode/100 == 2 {
+		return resp.Body, nil
 	}
-	defer answer.Body.Close()
-	said, _ := io.ReadAll(io.LimitReader(answer.Body, 4096))
-	if answer.StatusCode == http.StatusTooManyRequests {
+	defer resp.Body.Close()
+	errorBody, _ := io.ReadAll(io.LimitReader(resp.Body, 4096))
+	if resp.StatusCode == http.StatusTooManyRequests {
 		return nil, fmt.Errorf("%s: %w", c.class.name, ErrFull)
 	}
-	if answer.StatusCode >= http.StatusInternalServerError {
-		return nil, fmt.Errorf("%s: %w (status %d: %s)", c.class.name, ErrDown, answer.StatusCode, said)
+	if resp.StatusCode >= http.StatusInternalServerError {
+		return nil, fmt.Errorf("%s: %w (status %d: %s)", c.class.name, ErrDown, resp.StatusCode, errorBody)
 	}
-	text := strings.TrimSpace(string(said))
-	if _, why, found := strings.Cut(text, "err: "); found {
-		text = why
+	text := strings.TrimSpace(string(errorBody))
+	if _, reason, found := strings.Cut(text, "err: "); found {
+		text = reason
 	}
 	return nil, &Refusal{text}
 }
 
 // do is call for an answer nobody reads.
 func (c *client) do(ctx context.Context, path string, form url.Values, body []byte) error {
-	answer, err := c.call(ctx, path, form, body)
+	respBody, err := c.call(ctx, path, form, body)
 	if err != nil {
 		return err
 	}
-	_, _ = io.Copy(io.Discard, io.LimitReader(answer, answerMax)) // so that the connection can be used again
-	return answer.Close()
+	_, _ = io.Copy(io.Discard, io.LimitReader(respBody, maxResponseBytes)) // so that the connection can be used again
+	return respBody.Close()
 }
 
 // insertPath is where rows go. An embedded engine gathers them into full blocks; a cluster has only the engine's own request.
@@ -139,13 +139,13 @@ func (c *client) insertPath() string {
 }
 
 // encode makes rows of a batch. The caller puts them back into the pool.
-func (c *client) encode(b *event.Batch) *rows {
-	r := c.pool.Get().(*rows)
-	r.reset(time.Now(), c.class.kept)
+func (c *client) encode(b *event.Batch) *rowEncoder {
+	r := c.pool.Get().(*rowEncoder)
+	r.reset(time.Now(), c.class.retention)
 	if !c.clock.Trusted() {
-		r.acceptTimesNear(c.clock.Status().Expected, c.class.kept)
+		r.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
 	}
-	r.bytes = slices.Grow(r.bytes, min(2*b.Size(), bodyBytesUsual)) // the pool forgets its buffers, and growing one by steps copies it five times
+	r.bytes = slices.Grow(r.bytes, min(2*b.Size(), maxPreallocBytes)) // the pool forgets its buffers, and growing one by steps copies it five times
 	var e event.Event
 	for i := range b.Len() {
 		b.Event(i, &e)
@@ -156,21 +156,21 @@ func (c *client) encode(b *event.Batch) *rows {
 
 // Insert gives a batch to the engine. All of it is taken, or an error says that perhaps none is.
 func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
-	to := s.clients[c]
-	if s.quota.full() {
-		return fmt.Errorf("%s: %w", to.class.name, ErrFull)
+	cl := s.clients[c]
+	if s.quota.isFull() {
+		return fmt.Errorf("%s: %w", cl.class.name, ErrFull)
 	}
-	r := to.encode(b)
-	defer to.pool.Put(r)
+	r := cl.encode(b)
+	defer cl.pool.Put(r)
 	if len(r.bytes) == 0 {
 		return nil
 	}
-	form := url.Values{"version": {protocol}}
-	if c == event.ClassAlert && to.proc != nil { // after a crash, the alert index looks for gaps only near the newest alert that it finds
+	form := url.Values{"version": {protocolVersion}}
+	if c == event.ClassAlert && cl.proc != nil { // after a crash, the alert index looks for gaps only near the newest alert that it finds
 		form.Set("ordered", "1")
 	}
-	if err := to.do(ctx, to.insertPath(), form, r.bytes); err != nil {
-		to.refused.Add(1)
+	if err := cl.do(ctx, cl.insertPath(), form, r.bytes); err != nil {
+		cl.refused.Add(1)
 		return fmt.Errorf("insert %d events into the store: %w", b.Len(), err)
 	}
 	return nil
@@ -187,19 +187,19 @@ func (s *Store) Flush(ctx context.Context, c event.Class) error {
 // Has returns which of this node's events from sequence first to last a class holds, in order. It is how a journal learns, after the engine died,
 // what to send again.
 func (s *Store) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
-	from := s.clients[c]
+	cl := s.clients[c]
 	if err := s.Flush(ctx, c); err != nil {
 		return nil, err
 	}
-	q := Query{Query: fmt.Sprintf("{%s=%q} %s:range[%d,%d] | fields %s | sort by (%s)", event.Node, from.node, columnSequence, first, last, columnSequence, columnSequence)}
-	var held []uint64
+	q := Query{Query: fmt.Sprintf("{%s=%q} %s:range[%d,%d] | fields %s | sort by (%s)", event.Node, cl.node, columnSequence, first, last, columnSequence, columnSequence)}
+	var stored []uint64
 	err := s.Query(ctx, c, q, func(r Row) error {
 		n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
 		if err != nil {
 			return fmt.Errorf("read a sequence number from the store: %w", err)
 		}
-		held = append(held, n)
+		stored = append(stored, n)
 		return nil
 	})
-	return held, err
+	return stored, err
 }

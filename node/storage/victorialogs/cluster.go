@@ -32,41 +32,41 @@ func (s *Store) CheckCluster(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	flags, err := s.flags(ctx, s.cfg.URL)
+	flags, err := s.fetchFlags(ctx, s.cfg.URL)
 	if err != nil {
 		return err
 	}
 	if flags["storageNode"] == "" {
-		return s.longEnough(s.cfg.URL, flags)
+		return s.checkRetention(s.cfg.URL, flags)
 	}
 	for _, node := range strings.Split(flags["storageNode"], ",") {
-		of, err := s.flags(ctx, "http://"+node)
+		nodeFlags, err := s.fetchFlags(ctx, "http://"+node)
 		if err != nil {
 			return err
 		}
-		if err := s.longEnough(node, of); err != nil {
+		if err := s.checkRetention(node, nodeFlags); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Store) longEnough(node string, flags map[string]string) error {
-	kept, err := readPeriod(flags["retentionPeriod"])
+func (s *Store) checkRetention(node string, flags map[string]string) error {
+	retention, err := parseRetentionPeriod(flags["retentionPeriod"])
 	if err != nil {
 		return fmt.Errorf("read -retentionPeriod of %s: %w", node, err)
 	}
 	for _, c := range s.clients {
-		if kept < c.class.kept {
+		if retention < c.class.retention {
 			return fmt.Errorf("%s keeps events for %d days, %s have to be kept for %d: start it with -retentionPeriod=%dd",
-				node, kept/(24*time.Hour), c.class.name, c.class.kept/(24*time.Hour), c.class.kept/(24*time.Hour))
+				node, retention/(24*time.Hour), c.class.name, c.class.retention/(24*time.Hour), c.class.retention/(24*time.Hour))
 		}
 	}
 	return nil
 }
 
-// readPeriod reads a duration as the engine writes it: 8w, 184d, 1y; a number alone means months.
-func readPeriod(s string) (time.Duration, error) {
+// parseRetentionPeriod reads a duration as the engine writes it: 8w, 184d, 1y; a number alone means months.
+func parseRetentionPeriod(s string) (time.Duration, error) {
 	const day = 24 * time.Hour
 	unit := time.Duration(0)
 	switch {
@@ -90,18 +90,18 @@ func readPeriod(s string) (time.Duration, error) {
 	return time.Duration(n * float64(unit)), nil
 }
 
-// flags reads the settings an engine runs with.
-func (s *Store) flags(ctx context.Context, url string) (map[string]string, error) {
+// fetchFlags reads the settings an engine runs with.
+func (s *Store) fetchFlags(ctx context.Context, url string) (map[string]string, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimSuffix(url, "/")+"/flags", nil)
 	if err != nil {
 		return nil, fmt.Errorf("read the settings of %s: %w", url, err)
 	}
-	answer, err := s.clients[0].http.Do(r)
+	resp, err := s.clients[0].http.Do(r)
 	if err != nil {
 		return nil, fmt.Errorf("read the settings of %s: %w", url, err)
 	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, 1<<20))
+	defer resp.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
 	if err != nil {
 		return nil, fmt.Errorf("read the settings of %s: %w", url, err)
 	}

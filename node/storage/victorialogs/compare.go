@@ -81,17 +81,17 @@ func (s *Store) OtherNodes(ctx context.Context, c event.Class) (map[string]uint6
 
 // Sequences returns the numbers of the events in a span.
 func (s *Store) Sequences(ctx context.Context, span Span) (map[uint64]bool, error) {
-	held := map[uint64]bool{}
+	stored := map[uint64]bool{}
 	err := s.Query(ctx, span.Class, span.query("fields "+columnSequence), func(r Row) error {
 		n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
-		held[n] = true
+		stored[n] = true
 		return err
 	})
-	return held, err
+	return stored, err
 }
 
-// narrow returns the smallest span with the same events, and their number.
-func (s *Store) narrow(ctx context.Context, span Span) (Span, uint64, error) {
+// shrinkSpan returns the smallest span with the same events, and their number.
+func (s *Store) shrinkSpan(ctx context.Context, span Span) (Span, uint64, error) {
 	var count uint64
 	q := span.query(fmt.Sprintf("stats count() n, min(%[1]s) low, max(%[1]s) high", columnSequence))
 	err := s.Query(ctx, span.Class, q, func(r Row) error {
@@ -108,7 +108,7 @@ func (s *Store) narrow(ctx context.Context, span Span) (Span, uint64, error) {
 
 // FindMissing calls found for each piece of a span in which target lacks events that s has, with their numbers.
 func (s *Store) FindMissing(ctx context.Context, target *Store, span Span, found func(piece Span, missing map[uint64]bool) error) error {
-	span, count, err := s.narrow(ctx, span)
+	span, count, err := s.shrinkSpan(ctx, span)
 	if err != nil || count == 0 {
 		return err
 	}
@@ -177,13 +177,13 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 
 // StoredTime returns the time under which an event of the journal was stored. It reports false if the event is too old to be stored under that time again.
 func (s *Store) StoredTime(c event.Class, e *event.Event, now time.Time) (time.Time, bool) {
-	var clock rows
+	var clock rowEncoder
 	at := e.Time
 	if e.Ingest != 0 {
-		clock.setClock(time.Unix(0, e.Ingest), s.Kept(c))
+		clock.setClock(time.Unix(0, e.Ingest), s.Retention(c))
 		at, _ = clock.timeOf(e)
 	}
-	clock.setClock(now, s.Kept(c))
+	clock.setClock(now, s.Retention(c))
 	atNow, _ := clock.timeOf(e)
 	return time.Unix(0, at), at == atNow
 }

@@ -148,7 +148,7 @@ func conform(t *testing.T, s *victorialogs.Store) {
 	count(event.ClassLog, "*", 0)           // the classes are apart
 
 	top, rest, err := s.Top(ctx, event.ClassTraffic, victorialogs.Query{Query: "*"}, "destination.port", 2)
-	if err != nil || !slices.Equal(top, []victorialogs.Many{{Value: "1", Count: 300}, {Value: "2", Count: 200}}) || rest != 200 {
+	if err != nil || !slices.Equal(top, []victorialogs.ValueCount{{Value: "1", Count: 300}, {Value: "2", Count: 200}}) || rest != 200 {
 		t.Errorf("top: %v, rest %d, %v", top, rest, err)
 	}
 	q := victorialogs.Query{Query: "*", Start: start, End: start.Add(time.Hour)}

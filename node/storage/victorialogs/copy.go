@@ -14,14 +14,14 @@ import (
 
 // Copy gives rows of another store to the engine, as they stand there: what is sealed stays so.
 func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
-	to, b := s.clients[c], []byte(nil)
+	cl, b := s.clients[c], []byte(nil)
 	var words logsql.Words
 	for _, r := range list {
 		at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
 		if err != nil {
 			return fmt.Errorf("copy an event: read its time: %w", err)
 		}
-		b = binary.BigEndian.AppendUint32(b, to.account)
+		b = binary.BigEndian.AppendUint32(b, cl.account)
 		b = binary.BigEndian.AppendUint32(b, 0)
 		fields, count := text(text(nil, columnPart), partKnown), uint64(1)
 		for _, v := range r {
@@ -35,7 +35,7 @@ func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
 			fields = text(text(fields, logsql.WordsField), string(words.Append(nil)))
 			count++
 		}
-		part := to.streams.part(r.Get(columnDataset), r.Get(event.Sender.String()), fields)
+		part := cl.streams.part(r.Get(columnDataset), r.Get(event.Sender.String()), fields)
 		copy(fields[partOffset:], part)
 		stream := streamTags(nil, part, r.Get(columnDataset), r.Get(event.Node.String()))
 		b = append(binary.AppendUvarint(b, uint64(len(stream))), stream...)
@@ -45,7 +45,7 @@ func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
 	if len(b) == 0 {
 		return nil
 	}
-	if err := to.do(ctx, "/internal/insert", url.Values{"version": {protocol}}, b); err != nil {
+	if err := cl.do(ctx, "/internal/insert", url.Values{"version": {protocolVersion}}, b); err != nil {
 		return fmt.Errorf("copy %d events: %w", len(list), err)
 	}
 	return nil

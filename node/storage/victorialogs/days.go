@@ -18,14 +18,14 @@ import (
 
 // Days opens, closes and freezes the days of a storage whose engine runs. Any process of its owner may have one.
 type Days struct {
-	dir    string
-	http   *http.Client
-	handle *os.File
+	dir     string
+	http    *http.Client
+	dirFile *os.File
 }
 
 // OpenDays finds the engine that keeps the storage in dir; nil when none runs.
 func OpenDays(dir string) (*Days, error) {
-	socket, handle, err := socketIn(dir)
+	socket, handle, err := socketPath(dir)
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil, nil
@@ -36,7 +36,7 @@ func OpenDays(dir string) (*Days, error) {
 		var d net.Dialer
 		return d.DialContext(ctx, "unix", socket)
 	}
-	d := &Days{dir: dir, http: &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}}, handle: handle}
+	d := &Days{dir: dir, http: &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}}, dirFile: handle}
 	c, err := dial(context.Background(), "", "")
 	if err == nil {
 		return d, c.Close()
@@ -50,10 +50,10 @@ func OpenDays(dir string) (*Days, error) {
 
 // Close frees what OpenDays took.
 func (d *Days) Close() error {
-	if d.handle == nil {
+	if d.dirFile == nil {
 		return nil
 	}
-	return d.handle.Close()
+	return d.dirFile.Close()
 }
 
 func (d *Days) call(ctx context.Context, path, name, value string) ([]byte, error) {
@@ -62,13 +62,13 @@ func (d *Days) call(ctx context.Context, path, name, value string) ([]byte, erro
 		return nil, err
 	}
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	answer, err := d.http.Do(r)
+	resp, err := d.http.Do(r)
 	if err != nil {
 		return nil, fmt.Errorf("ask the event store's engine: %w", err)
 	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, 1<<20))
-	if err == nil && answer.StatusCode/100 != 2 {
+	defer resp.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
+	if err == nil && resp.StatusCode/100 != 2 {
 		err = errors.New(strings.TrimSpace(string(text)))
 	}
 	return text, err
@@ -107,8 +107,8 @@ func (d *Days) absolute(path string) string {
 	return filepath.Join(d.dir, path)
 }
 
-// Forget removes what Snapshot made.
-func (d *Days) Forget(ctx context.Context, snapshot string) error {
+// DeleteSnapshot removes what Snapshot made.
+func (d *Days) DeleteSnapshot(ctx context.Context, snapshot string) error {
 	path, err := filepath.Rel(d.dir, snapshot)
 	if err != nil {
 		return err
@@ -117,9 +117,9 @@ func (d *Days) Forget(ctx context.Context, snapshot string) error {
 	return err
 }
 
-// socketIn names the engine's socket so that it can be dialled: a path of more than 107 bytes is none, so a long one goes by way of the open directory,
+// socketPath names the engine's socket so that it can be dialled: a path of more than 107 bytes is none, so a long one goes by way of the open directory,
 // which must stay open then.
-func socketIn(dir string) (socket string, handle *os.File, err error) {
+func socketPath(dir string) (socket string, handle *os.File, err error) {
 	if socket = filepath.Join(dir, socketName); len(socket) <= 107 {
 		return socket, nil, nil
 	}

@@ -12,26 +12,26 @@ import (
 // DiskAlarm is how full the store's volume may be before it is told; a twentieth below, the alarm is over.
 const DiskAlarm = 0.80
 
-// disk is the volume a storage lies on.
-type disk struct {
+// diskUsage is the volume a storage lies on.
+type diskUsage struct {
 	size, free int64
 	alarm      bool
 }
 
-func (d disk) used() float64 {
+func (d diskUsage) usedFraction() float64 {
 	if d.size == 0 {
 		return 0
 	}
 	return 1 - float64(d.free)/float64(d.size)
 }
 
-// look reads how full the volume is. It tells whether the alarm began or ended.
-func (d *disk) look(size, free int64) (changed bool) {
+// update reads how full the volume is. It tells whether the alarm began or ended.
+func (d *diskUsage) update(size, free int64) (changed bool) {
 	d.size, d.free = size, free
 	was := d.alarm
-	if d.used() >= DiskAlarm {
+	if d.usedFraction() >= DiskAlarm {
 		d.alarm = true
-	} else if d.used() < DiskAlarm-0.05 {
+	} else if d.usedFraction() < DiskAlarm-0.05 {
 		d.alarm = false
 	}
 	return d.alarm != was
@@ -39,37 +39,37 @@ func (d *disk) look(size, free int64) (changed bool) {
 
 // quota is what the storages of a node may take together.
 type quota struct {
-	most  int64 // 0 = the volume
-	taken [classes]atomic.Int64
+	maxBytes  int64 // 0 = the volume
+	usedBytes [numClasses]atomic.Int64
 }
 
-func (q *quota) sum() (n int64) {
-	for i := range q.taken {
-		n += q.taken[i].Load()
+func (q *quota) totalUsed() (n int64) {
+	for i := range q.usedBytes {
+		n += q.usedBytes[i].Load()
 	}
 	return n
 }
 
-// full tells that there is no room left.
-func (q *quota) full() bool { return q.most > 0 && q.sum() >= q.most }
+// isFull tells that there is no room left.
+func (q *quota) isFull() bool { return q.maxBytes > 0 && q.totalUsed() >= q.maxBytes }
 
-// within is the room there is: that of the volume, or what is left of the quota where that is fuller.
-func (q *quota) within(size, free int64) (int64, int64) {
-	if q.most == 0 {
+// effectiveSpace is the room there is: that of the volume, or what is left of the quota where that is fuller.
+func (q *quota) effectiveSpace(size, free int64) (int64, int64) {
+	if q.maxBytes == 0 {
 		return size, free
 	}
-	left := max(0, q.most-q.sum())
-	if float64(left)/float64(q.most) < float64(free)/float64(max(size, 1)) {
-		return q.most, left
+	left := max(0, q.maxBytes-q.totalUsed())
+	if float64(left)/float64(q.maxBytes) < float64(free)/float64(max(size, 1)) {
+		return q.maxBytes, left
 	}
 	return size, free
 }
 
-// measureEvery is how often the files of a storage are counted, in ticks of watchDisk.
-const measureEvery = 30
+// measureIntervalTicks is how often the files of a storage are counted, in ticks of watchDisk.
+const measureIntervalTicks = 30
 
-// sizeOf is how many bytes lie below a directory.
-func sizeOf(dir string) (sum int64) {
+// dirSize is how many bytes lie below a directory.
+func dirSize(dir string) (sum int64) {
 	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // what goes away meanwhile takes no room
 		if err == nil && e.Type().IsRegular() {
 			if info, err := e.Info(); err == nil {
@@ -87,20 +87,20 @@ func (p *process) watchDisk(ctx context.Context) {
 	tick := time.NewTicker(10 * time.Second)
 	defer tick.Stop()
 	for n := 0; ; n++ {
-		if p.quota.most > 0 && n%measureEvery == 0 {
-			p.taken.Store(sizeOf(p.dir))
+		if p.quota.maxBytes > 0 && n%measureIntervalTicks == 0 {
+			p.usedBytes.Store(dirSize(p.dir))
 		}
 		var volume syscall.Statfs_t
 		if err := syscall.Statfs(p.cfg.Dir, &volume); err == nil {
 			p.mu.Lock()
 			free := int64(volume.Bavail) * volume.Bsize // what is kept for root counts neither as free nor as there, as df has it
 			p.volumeFree = max(free, 1)
-			changed, now := p.disk.look(p.quota.within(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free)), p.disk
+			changed, now := p.disk.update(p.quota.effectiveSpace(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free)), p.disk
 			p.mu.Unlock()
 			if changed && now.alarm {
-				p.log.Warn("the event store's volume is filling up: give it room; nothing is deleted before its time", "used", now.used(), "free", now.free)
+				p.log.Warn("the event store's volume is filling up: give it room; nothing is deleted before its time", "used", now.usedFraction(), "free", now.free)
 			} else if changed {
-				p.log.Info("the event store's volume has room again", "used", now.used(), "free", now.free)
+				p.log.Info("the event store's volume has room again", "used", now.usedFraction(), "free", now.free)
 			}
 		}
 		select {

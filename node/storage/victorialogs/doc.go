@@ -5,7 +5,7 @@
 // is started again when it dies, ends when its parent does, and its fall takes nothing else along. With Config.URL the same client speaks to a
 // VictoriaLogs cluster instead, a tenant a class.
 //
-// Insert returns when the engine has the rows in memory. That is no promise: after its death the rows of up to Hold are gone, and Has tells
+// Insert returns when the engine has the rows in memory. That is no promise: after its death the rows of up to DurabilityDelay are gone, and Has tells
 // what is there. Whoever must not lose anything keeps its events until then (node/storage/eventstore/wal).
 //
 // The package decides neither who may ask nor how a question is written (node/storage/eventstore/logsql).

@@ -37,11 +37,11 @@ func (d *Days) Count(ctx context.Context, node string, first, next uint64) (map[
 	if next <= first {
 		return days, nil
 	}
-	engine := &client{url: "http://engine", class: class{name: "count"}, http: d.http}
+	engine := &client{url: "http://engine", class: classConfig{name: "count"}, http: d.http}
 	if err := engine.do(ctx, "/internal/force_flush", url.Values{}, nil); err != nil {
 		return nil, err
 	}
-	s := Store{clients: [classes]*client{engine}}
+	s := Store{clients: [numClasses]*client{engine}}
 	q := Query{Query: fmt.Sprintf("%s:=%q %s:range[%d,%d] | stats by (_time:1d) count() n", event.Node, node, columnSequence, first, next-1)}
 	err := s.Query(ctx, 0, q, func(r Row) error {
 		at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))

@@ -41,7 +41,7 @@ func (p *process) runExpiry(ctx context.Context) {
 	}
 	var lastEmergency time.Time
 	var lastError string
-	for p.ready(ctx) == nil {
+	for p.waitReady(ctx) == nil {
 		err := p.deleteExpiredDays(ctx, &lastEmergency)
 		if err != nil && ctx.Err() == nil && err.Error() != lastError {
 			lastError = err.Error()
@@ -62,17 +62,17 @@ func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Tim
 		return err
 	}
 	for _, day := range stored {
-		if p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) < p.class.kept {
+		if p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) < p.class.retention {
 			continue
 		}
-		if p.cfg.Clock.SpanAge(day.start, day.end) < p.class.kept {
+		if p.cfg.Clock.SpanAge(day.start, day.end) < p.class.retention {
 			if !p.isAboutToRefuse() || time.Since(*lastEmergency) < emergencyInterval {
 				return nil
 			}
 			*lastEmergency = time.Now()
 			p.log.Warn("the event store is full, so its oldest day is deleted although the clock is not confirmed", "day", day.name)
 		}
-		if err := noteExpiry(p.dir, day.end); err != nil {
+		if err := recordExpiry(p.dir, day.end); err != nil {
 			p.log.Warn("the expiry of a day could not be recorded, so it may be reported as lost", "day", day.name, "error", err)
 		}
 		if err := p.deleteDay(ctx, day.name); err != nil {
@@ -85,7 +85,7 @@ func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Tim
 
 // isAboutToRefuse reports whether the store is so full that it will soon take no more events.
 func (p *process) isAboutToRefuse() bool {
-	if p.quota != nil && p.quota.most > 0 && p.quota.sum() >= p.quota.most/100*emergencyQuotaPercent {
+	if p.quota != nil && p.quota.maxBytes > 0 && p.quota.totalUsed() >= p.quota.maxBytes/100*emergencyQuotaPercent {
 		return true
 	}
 	p.mu.Lock()

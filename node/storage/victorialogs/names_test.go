@@ -41,7 +41,7 @@ func sendNames(t *testing.T, s *victorialogs.Store, first, next, names int) {
 // mergeLogs forces a merge and waits for its end.
 func mergeLogs(t *testing.T, s *victorialogs.Store) {
 	t.Helper()
-	if err := s.Bare(t.Context(), event.ClassLog, "/internal/force_merge", url.Values{}, nil); err != nil {
+	if err := s.RawRequest(t.Context(), event.ClassLog, "/internal/force_merge", url.Values{}, nil); err != nil {
 		t.Fatal(err)
 	}
 	for end := time.Now().Add(5 * time.Minute); time.Now().Before(end); <-time.After(20 * time.Millisecond) {

@@ -17,14 +17,14 @@ const samplePages = 100
 // The engine finds the newest rows by halving the time range, which without bounds takes over 30 steps. Each step reads rows until it
 // has two pages of matches, so a word with a few hundred matches makes many steps read most of the store. Newest first finds a time
 // from which on there is a full page, and lets the engine search only from there.
-func (s *Store) Newest(ctx context.Context, c event.Class, q Query, show func(Row) error) error {
+func (s *Store) Newest(ctx context.Context, c event.Class, q Query, yield func(Row) error) error {
 	rows, err := s.readFirstRows(ctx, c, q, q.Limit+1)
 	if err != nil {
 		return err
 	}
 	if len(rows) <= q.Limit { // These are all matches, and one pass has found them.
 		for _, row := range rows {
-			if err := show(row); err != nil {
+			if err := yield(row); err != nil {
 				return err
 			}
 		}
@@ -37,7 +37,7 @@ func (s *Store) Newest(ctx context.Context, c event.Class, q Query, show func(Ro
 	if start.After(q.Start) {
 		q.Start = start
 	}
-	return s.Query(ctx, c, q, show)
+	return s.Query(ctx, c, q, yield)
 }
 
 // readFirstRows returns the first matches that the engine meets, up to limit.

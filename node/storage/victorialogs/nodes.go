@@ -19,8 +19,8 @@ import (
 // clusterDir lies in Config.Dir, beside the storages of a node that has kept its own events before.
 const clusterDir = "cluster"
 
-// useNodes makes the client of a class that is kept on storage nodes. Its local engine only merges their answers.
-func (s *Store) useNodes(of class) (*client, error) {
+// newStorageNodeClient makes the client of a class that is kept on storage nodes. Its local engine only merges their answers.
+func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	key, err := cluster.LoadKey(s.cfg.KeyFile)
 	if err != nil {
 		return nil, err
@@ -31,16 +31,16 @@ func (s *Store) useNodes(of class) (*client, error) {
 	}
 	cfg := s.cfg
 	cfg.Repair = nil
-	p := newProcess(cfg, of, ClusterDir(cfg.Dir, of.name))
+	p := newProcess(cfg, cls, ClusterDir(cfg.Dir, cls.name))
 	p.quota, p.flags = &quota{}, []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
 	for _, use := range []string{"CA", "Cert", "Key"} {
 		p.flags = append(p.flags, "-storageNode.tls"+use+"File="+strconv.Quote(file))
 	}
-	c := newClient("http://"+of.name, cfg.Node, 0, of, p, cfg.Seal)
+	c := newClient("http://"+cls.name, cfg.Node, 0, cls, p, cfg.NewEncryptor)
 	pool, err := cluster.New(cluster.Config{
-		Class: of.name, Sender: cfg.Node + cfg.Purpose, Nodes: cfg.Nodes, Dir: outboxDir(cfg.Dir, of.name), TLS: key, Days: days(of.kept),
-		Hold: Hold, Version: protocol, Merger: whenReady{c.http.Transport, p}, Logger: p.log, Clock: cfg.Clock,
-		Second: cfg.Purpose == mirrorPurpose, OtherDir: otherOutboxDir(cfg, of.name),
+		Class: cls.name, Sender: cfg.Node + cfg.Purpose, Nodes: cfg.Nodes, Dir: outboxDir(cfg.Dir, cls.name), TLS: key, Days: wholeDays(cls.retention),
+		Hold: DurabilityDelay, Version: protocolVersion, Merger: waitReadyTransport{c.http.Transport, p}, Logger: p.log, Clock: cfg.Clock,
+		Second: cfg.Purpose == mirrorPurpose, OtherDir: otherOutboxDir(cfg, cls.name),
 	})
 	if err != nil {
 		return nil, err
@@ -50,29 +50,29 @@ func (s *Store) useNodes(of class) (*client, error) {
 	return c, nil
 }
 
-// whenReady lets a request wait for an engine that is starting.
-type whenReady struct {
+// waitReadyTransport lets a request wait for an engine that is starting.
+type waitReadyTransport struct {
 	next    http.RoundTripper
 	process *process
 }
 
 // RoundTrip implements http.RoundTripper.
-func (w whenReady) RoundTrip(r *http.Request) (*http.Response, error) {
-	ctx, cancel := context.WithTimeout(r.Context(), 2*pauseMax)
+func (w waitReadyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), 2*maxRestartDelay)
 	defer cancel()
-	_ = w.process.ready(ctx) // else the request fails
+	_ = w.process.waitReady(ctx) // else the request fails
 	return w.next.RoundTrip(r)
 }
 
-func days(d time.Duration) int { return int(d / (24 * time.Hour)) }
+func wholeDays(d time.Duration) int { return int(d / (24 * time.Hour)) }
 
 // Nodes lists the storage nodes. One counts as down when any of its classes is.
 func (s *Store) Nodes() (list []cluster.Node) {
-	place := map[string]int{}
+	indexOf := map[string]int{}
 	for _, pool := range s.pools {
 		for _, n := range pool.Nodes() {
-			if i, seen := place[n.Address]; !seen {
-				place[n.Address], list = len(list), append(list, n)
+			if i, seen := indexOf[n.Address]; !seen {
+				indexOf[n.Address], list = len(list), append(list, n)
 			} else if list[i].Fault == nil {
 				list[i].Fault = n.Fault
 			}
@@ -115,7 +115,7 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 // they have nothing beyond a number, Ordered answers for them, so that the loss of one does not hold up new events.
 type Ordered struct {
 	*Store
-	next [classes]atomic.Uint64 // no storage node has this number or a later one; 0 = not known
+	next [numClasses]atomic.Uint64 // no storage node has this number or a later one; 0 = not known
 }
 
 // Insert is Store.Insert.
@@ -135,17 +135,17 @@ func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([
 	if next != 0 && first >= next {
 		return nil, nil
 	}
-	held, err := o.Store.Has(ctx, c, first, last)
+	stored, err := o.Store.Has(ctx, c, first, last)
 	if err != nil || next != 0 || len(o.pools) == 0 {
-		return held, err
+		return stored, err
 	}
 	// The ledger's alerts have numbers of their own.
 	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset, "alert", columnSequence, last, int64(math.MaxInt64))
 	if n, err := o.Count(ctx, c, Query{Query: later}); err == nil && n == 0 {
-		if next = max(first, 1); len(held) > 0 {
-			next = held[len(held)-1] + 1
+		if next = max(first, 1); len(stored) > 0 {
+			next = stored[len(stored)-1] + 1
 		}
 		o.next[c].Store(next)
 	}
-	return held, nil
+	return stored, nil
 }

@@ -56,8 +56,8 @@ type fieldSpan struct {
 	noWords     bool // the value is a number, an address or a time, which have no word in mixed case
 }
 
-// end returns where field i ends.
-func (r *rows) end(i int) int {
+// fieldEnd returns where field i ends.
+func (r *rowEncoder) fieldEnd(i int) int {
 	if i+1 < len(r.spans) {
 		return r.spans[i+1].from
 	}
@@ -65,7 +65,7 @@ func (r *rows) end(i int) int {
 }
 
 // sortFields puts the fields of the row in hand into the order of their ranks. A row has no name twice.
-func (r *rows) sortFields() {
+func (r *rowEncoder) sortFields() {
 	for i, s := range r.spans {
 		r.present[s.rank/64] |= 1 << (s.rank % 64)
 		r.spanOf[s.rank] = uint16(i)
@@ -76,7 +76,7 @@ func (r *rows) sortFields() {
 	for word, set := range r.present {
 		for ; set != 0; set &= set - 1 {
 			i := int(r.spanOf[word*64+bits.TrailingZeros64(set)])
-			at += copy(r.bytes[at:], r.scratch[r.spans[i].from-begin:r.end(i)-begin])
+			at += copy(r.bytes[at:], r.scratch[r.spans[i].from-begin:r.fieldEnd(i)-begin])
 		}
 	}
 	clear(r.present)

@@ -23,7 +23,7 @@ func TestRowsOfTheDictionaryAreInTheEnginesOrder(t *testing.T) {
 	e.Str(event.Message, "用户admin登录")
 	e.Uint(event.DestinationPort, 80)
 	e.Strs(event.DNSAnswersData, []string{"a", "bC"})
-	r := rows{node: "440106/n1", streams: newStreams()}
+	r := rowEncoder{node: "440106/n1", streams: newStreamAssigner()}
 	r.reset(now, RetentionMin)
 	r.add(&e)
 

@@ -2,37 +2,37 @@ package victorialogs
 
 import "errors"
 
-// behind is the niceness of engines while packets press: what is left over is enough, since the journal holds the rest.
-const behind = 19
+// lowPriorityNice is the niceness of engines while packets press: what is left over is enough, since the journal holds the rest.
+const lowPriorityNice = 19
 
 // errPriority means that this process may take priority away, and not give it back.
 var errPriority = errors.New("the event store's engine cannot step behind packets: the node lacks CAP_SYS_NICE")
 
-// StepBack lets everything else on the machine go before the engines, or ends that. It says so when it may not: then nothing is changed.
-func (s *Store) StepBack(back bool) error {
-	var faults []error
+// SetLowPriority lets everything else on the machine go before the engines, or ends that. It says so when it may not: then nothing is changed.
+func (s *Store) SetLowPriority(low bool) error {
+	var errs []error
 	for _, p := range s.procs {
-		faults = append(faults, p.stepBack(back))
+		errs = append(errs, p.setLowPriority(low))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-func (p *process) stepBack(back bool) error {
+func (p *process) setLowPriority(low bool) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.up || p.back == back {
+	if !p.up || p.lowPriority == low {
 		return nil
 	}
 	nice := ownNice()
-	if back {
-		if setNice(p.pid, min(nice+1, behind)) != nil || setNice(p.pid, nice) != nil {
+	if low {
+		if setNice(p.pid, min(nice+1, lowPriorityNice)) != nil || setNice(p.pid, nice) != nil {
 			return errPriority
 		}
-		nice = behind
+		nice = lowPriorityNice
 	}
 	if err := setNice(p.pid, nice); err != nil {
 		return err
 	}
-	p.back = back
+	p.lowPriority = low
 	return nil
 }

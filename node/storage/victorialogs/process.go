@@ -19,50 +19,50 @@ import (
 
 const (
 	socketName = "engine.sock"
-	// Hold is how long an engine must live on for an inserted row to be on disk. The row waits child.BufferAge for its block, and its part up to two flush
+	// DurabilityDelay is how long an engine must live on for an inserted row to be on disk. The row waits child.BufferAge for its block, and its part up to two flush
 	// intervals; four seconds are left for writing.
-	Hold          = 15 * time.Second
-	flushInterval = 3 * time.Second
-	// servedFlushInterval is that of a storage node, where a row waits only for the second of the engine's own buffer.
-	servedFlushInterval = 5 * time.Second
+	DurabilityDelay = 15 * time.Second
+	flushInterval   = 3 * time.Second
+	// storageNodeFlushInterval is that of a storage node, where a row waits only for the second of the engine's own buffer.
+	storageNodeFlushInterval = 5 * time.Second
 
-	readyMax = 2 * time.Minute  // opening a storage after a crash reads all its parts
-	endMax   = 20 * time.Second // for the engine to write what it holds
-	pauseMin = 100 * time.Millisecond
-	pauseMax = 3 * time.Second // so it is back within 5 s of any death
+	startTimeout    = 2 * time.Minute  // opening a storage after a crash reads all its parts
+	stopTimeout     = 20 * time.Second // for the engine to write what it holds
+	minRestartDelay = 100 * time.Millisecond
+	maxRestartDelay = 3 * time.Second // so it is back within 5 s of any death
 )
 
 // process is a storage's engine, started again whenever it ends.
 type process struct {
-	class  class
-	dir    string
-	cfg    Config
-	flags  []string      // for the engine, beside those of every storage
-	flush  time.Duration // how often the engine writes to disk what it took
-	log    *slog.Logger
-	mu     sync.Mutex
-	up     bool
-	starts uint64
-	last   string
-	pid    int  // while it is up
-	back   bool // it lets others go first
-	disk   disk
-	quota  *quota
-	taken  *atomic.Int64 // of it, by this storage
-	change chan struct{} // closed and replaced when up changes
-	socket string        // how this process reaches it
-	handle *os.File
+	class          classConfig
+	dir            string
+	cfg            Config
+	flags          []string      // for the engine, beside those of every storage
+	flush          time.Duration // how often the engine writes to disk what it took
+	log            *slog.Logger
+	mu             sync.Mutex
+	up             bool
+	starts         uint64
+	lastExitReason string
+	pid            int  // while it is up
+	lowPriority    bool // it lets others go first
+	disk           diskUsage
+	quota          *quota
+	usedBytes      *atomic.Int64 // of it, by this storage
+	upChanged      chan struct{} // closed and replaced when up changes
+	socket         string        // how this process reaches it
+	dirFile        *os.File
 
 	// volumeFree is the free space of the volume in bytes, whatever the quota; 0 before it is first measured.
 	volumeFree int64
 	dropped    atomic.Uint64
 }
 
-func newProcess(cfg Config, of class, dir string) *process {
-	return &process{class: of, dir: dir, cfg: cfg, flush: flushInterval, log: cfg.Logger.With("store", of.name), change: make(chan struct{})}
+func newProcess(cfg Config, cls classConfig, dir string) *process {
+	return &process{class: cls, dir: dir, cfg: cfg, flush: flushInterval, log: cfg.Logger.With("store", cls.name), upChanged: make(chan struct{})}
 }
 
-func (p *process) life() uint64 {
+func (p *process) generation() uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.up {
@@ -71,18 +71,18 @@ func (p *process) life() uint64 {
 	return p.starts
 }
 
-func (p *process) tell(s *State) {
+func (p *process) fillState(s *State) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	s.Up, s.Starts, s.Last = p.up, p.starts, p.last
+	s.Up, s.Starts, s.Last = p.up, p.starts, p.lastExitReason
 	s.Dropped = p.dropped.Load()
-	s.Used, s.Free, s.Alarm = p.disk.used(), p.disk.free, p.disk.alarm
+	s.Used, s.Free, s.Alarm = p.disk.usedFraction(), p.disk.free, p.disk.alarm
 }
 
-func (p *process) ready(ctx context.Context) error {
+func (p *process) waitReady(ctx context.Context) error {
 	for {
 		p.mu.Lock()
-		up, change := p.up, p.change
+		up, change := p.up, p.upChanged
 		p.mu.Unlock()
 		if up {
 			return nil
@@ -95,19 +95,19 @@ func (p *process) ready(ctx context.Context) error {
 	}
 }
 
-func (p *process) set(up bool, why string) {
+func (p *process) setUp(up bool, exitReason string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if up {
 		p.starts++
 	}
-	if why != "" {
-		p.last = why
+	if exitReason != "" {
+		p.lastExitReason = exitReason
 	}
 	if p.up != up {
 		p.up = up
-		close(p.change)
-		p.change = make(chan struct{})
+		close(p.upChanged)
+		p.upChanged = make(chan struct{})
 	}
 }
 
@@ -126,19 +126,19 @@ func (p *process) run(ctx context.Context) {
 	defer cancel()
 	wg.Go(func() { p.watchDisk(ctx) })
 	wg.Go(func() { p.runExpiry(ctx) })
-	retry := task.Backoff{First: pauseMin, Max: pauseMax}
-	for lastWords := ""; ; {
+	retry := task.Backoff{First: minRestartDelay, Max: maxRestartDelay}
+	for exitReason := ""; ; {
 		if p.cfg.Repair != nil {
-			p.cfg.Repair(ctx, p.dir, lastWords)
+			p.cfg.Repair(ctx, p.dir, exitReason)
 		}
 		began := time.Now()
-		err := p.once(ctx)
+		err := p.runOnce(ctx)
 		if ctx.Err() != nil {
-			p.set(false, "")
+			p.setUp(false, "")
 			return
 		}
-		lastWords = err.Error()
-		p.set(false, lastWords)
+		exitReason = err.Error()
+		p.setUp(false, exitReason)
 		p.log.Error("the event store's engine ended and is started again; what it had not written comes again from the journal", "error", err)
 		if time.Since(began) > time.Minute {
 			retry.Reset()
@@ -149,9 +149,9 @@ func (p *process) run(ctx context.Context) {
 	}
 }
 
-// once runs one engine from its start to its end.
-func (p *process) once(ctx context.Context) error {
-	if err := p.enter(); err != nil {
+// runOnce runs one engine from its start to its end.
+func (p *process) runOnce(ctx context.Context) error {
+	if err := p.prepareDir(); err != nil {
 		return err
 	}
 	args := append(append([]string(nil), p.cfg.Command[1:]...), filepath.Join(p.dir, socketName),
@@ -175,8 +175,8 @@ func (p *process) once(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("make a pipe from the engine: %w", err)
 	}
-	said := &speech{log: p.log, dropped: &p.dropped}
-	cmd.Stderr = said
+	stderr := &engineLog{log: p.log, dropped: &p.dropped}
+	cmd.Stderr = stderr
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start the engine: %w", err)
 	}
@@ -188,24 +188,24 @@ func (p *process) once(ctx context.Context) error {
 		if line == "ready\n" {
 			close(ready)
 		}
-		ended <- said.reason(cmd.Wait())
+		ended <- stderr.exitError(cmd.Wait())
 	}()
-	late := time.NewTimer(readyMax)
-	defer late.Stop()
+	startTimer := time.NewTimer(startTimeout)
+	defer startTimer.Stop()
 	for {
 		select {
 		case <-ready:
 			p.mu.Lock()
-			p.pid, p.back = cmd.Process.Pid, false
+			p.pid, p.lowPriority = cmd.Process.Pid, false
 			p.mu.Unlock()
-			p.set(true, "")
+			p.setUp(true, "")
 			p.log.Info("the event store's engine answers", "pid", cmd.Process.Pid)
-			late.Stop()
+			startTimer.Stop()
 			ready = nil
-		case <-late.C:
+		case <-startTimer.C:
 			_ = cmd.Process.Kill() // its end comes by the channel
 			p.log.Debug("the event store's engine was killed", "ended", <-ended)
-			return fmt.Errorf("the engine did not open its storage within %s", readyMax)
+			return fmt.Errorf("the engine did not open its storage within %s", startTimeout)
 		case err := <-ended:
 			return err
 		case <-ctx.Done():
@@ -213,17 +213,17 @@ func (p *process) once(ctx context.Context) error {
 			select {
 			case err := <-ended:
 				p.log.Debug("the event store's engine ended", "error", err)
-			case <-time.After(endMax):
+			case <-time.After(stopTimeout):
 				_ = cmd.Process.Kill()
-				p.log.Error("the event store's engine did not end by itself and was killed", "after", endMax, "ended", <-ended)
+				p.log.Error("the event store's engine did not end by itself and was killed", "after", stopTimeout, "ended", <-ended)
 			}
 			return nil
 		}
 	}
 }
 
-// enter makes the storage's directory and finds a name for its socket.
-func (p *process) enter() error {
+// prepareDir makes the storage's directory and finds a name for its socket.
+func (p *process) prepareDir() error {
 	if err := os.MkdirAll(p.dir, 0o700); err != nil {
 		return fmt.Errorf("make the store's directory: %w", err)
 	}
@@ -233,6 +233,6 @@ func (p *process) enter() error {
 		return nil
 	}
 	var err error
-	p.socket, p.handle, err = socketIn(p.dir)
+	p.socket, p.dirFile, err = socketPath(p.dir)
 	return err
 }

@@ -78,11 +78,11 @@ func TestKilledEngineComesBackWithWhatWasOnDisk(t *testing.T) {
 
 func TestRetentionBelowTheFloorIsRefused(t *testing.T) {
 	cfg := victorialogs.Config{Node: node, Dir: t.TempDir(), Command: []string{"x"}, Logger: slog.New(slog.DiscardHandler)}
-	cfg.Kept[event.ClassLog] = 150 * 24 * time.Hour
+	cfg.Retention[event.ClassLog] = 150 * 24 * time.Hour
 	if _, err := victorialogs.New(cfg); err == nil || !strings.Contains(err.Error(), "keep logs for 150 days") || !strings.Contains(err.Error(), "article 21") {
 		t.Errorf("five months: %v", err)
 	}
-	cfg.Kept[event.ClassLog] = victorialogs.RetentionMin
+	cfg.Retention[event.ClassLog] = victorialogs.RetentionMin
 	if _, err := victorialogs.New(cfg); err != nil {
 		t.Errorf("six months: %v", err)
 	}
@@ -113,7 +113,7 @@ func TestEnginesStepBackAndComeForward(t *testing.T) {
 		return all
 	}
 	before := nice()
-	if err := s.StepBack(true); err != nil {
+	if err := s.SetLowPriority(true); err != nil {
 		if got := nice(); !slices.Equal(got, before) {
 			t.Errorf("%v changed niceness from %v to %v", err, before, got)
 		}
@@ -122,7 +122,7 @@ func TestEnginesStepBackAndComeForward(t *testing.T) {
 	if got := nice(); !slices.Equal(got, []int{19}) {
 		t.Errorf("behind others: %v", got)
 	}
-	if err := s.StepBack(false); err != nil || !slices.Equal(nice(), before) {
+	if err := s.SetLowPriority(false); err != nil || !slices.Equal(nice(), before) {
 		t.Errorf("again: %v, %v", nice(), err)
 	}
 }

@@ -71,7 +71,7 @@ func (r Row) Get(name string) string {
 }
 
 // Query shows each row that answers q. An error of show ends the question.
-func (s *Store) Query(ctx context.Context, c event.Class, q Query, show func(Row) error) error {
+func (s *Store) Query(ctx context.Context, c event.Class, q Query, yield func(Row) error) error {
 	body, err := s.clients[c].call(ctx, "/select/logsql/query", q.form(), nil)
 	if err != nil {
 		return fmt.Errorf("search the store: %w", err)
@@ -82,7 +82,7 @@ func (s *Store) Query(ctx context.Context, c event.Class, q Query, show func(Row
 	var long []byte
 	for {
 		line, err := lines.ReadSlice('\n')
-		if errors.Is(err, bufio.ErrBufferFull) && len(long) < answerMax {
+		if errors.Is(err, bufio.ErrBufferFull) && len(long) < maxResponseBytes {
 			long = append(long, line...)
 			continue
 		}
@@ -91,11 +91,11 @@ func (s *Store) Query(ctx context.Context, c event.Class, q Query, show func(Row
 			long = long[:0]
 		}
 		if len(line) > 1 {
-			row, bad := parseRow(&p, line)
-			if bad != nil {
-				return bad
+			row, parseErr := parseRow(&p, line)
+			if parseErr != nil {
+				return parseErr
 			}
-			if err := show(row); err != nil {
+			if err := yield(row); err != nil {
 				return err
 			}
 		}
@@ -129,14 +129,14 @@ func parseRow(p *fastjson.Parser, line []byte) (Row, error) {
 	return row, nil
 }
 
-// ask reads a whole answer of JSON.
-func (s *Store) ask(ctx context.Context, c event.Class, path string, form url.Values) (*fastjson.Value, error) {
+// fetchJSON reads a whole answer of JSON.
+func (s *Store) fetchJSON(ctx context.Context, c event.Class, path string, form url.Values) (*fastjson.Value, error) {
 	body, err := s.clients[c].call(ctx, path, form, nil)
 	if err != nil {
 		return nil, fmt.Errorf("ask the store: %w", err)
 	}
 	defer body.Close()
-	text, err := io.ReadAll(io.LimitReader(body, answerMax))
+	text, err := io.ReadAll(io.LimitReader(body, maxResponseBytes))
 	if err != nil {
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
@@ -162,7 +162,7 @@ func (s *Store) Histogram(ctx context.Context, c event.Class, q Query, step, off
 	f.Set("step", strconv.FormatInt(int64(step), 10)+"ns")
 	f.Set("offset", strconv.FormatInt(-int64(offset), 10)+"ns") // the engine shifts the rows, not the steps
 	f.Del("limit")
-	v, err := s.ask(ctx, c, "/select/logsql/hits", f)
+	v, err := s.fetchJSON(ctx, c, "/select/logsql/hits", f)
 	if err != nil {
 		return nil, err
 	}
@@ -192,14 +192,14 @@ func (s *Store) Count(ctx context.Context, c event.Class, q Query) (n uint64, er
 	return n, err
 }
 
-// Many is a value and how many rows have it.
-type Many struct {
+// ValueCount is a value and how many rows have it.
+type ValueCount struct {
 	Value string
 	Count uint64
 }
 
 // Top returns the k most frequent values of a field, and the count of the last when there may be more: no other value has a higher one.
-func (s *Store) Top(ctx context.Context, c event.Class, q Query, field string, k int) (list []Many, rest uint64, err error) {
+func (s *Store) Top(ctx context.Context, c event.Class, q Query, field string, k int) (list []ValueCount, rest uint64, err error) {
 	name := strconv.Quote(field)
 	q.Query, q.Limit = q.Query+"\n| filter "+name+":* | top "+strconv.Itoa(k)+" by ("+name+") hits as n", 0
 	err = s.Query(ctx, c, q, func(r Row) error {
@@ -207,7 +207,7 @@ func (s *Store) Top(ctx context.Context, c event.Class, q Query, field string, k
 		if err != nil {
 			return fmt.Errorf("read a count of the store: %w", err)
 		}
-		list = append(list, Many{r.Get(field), n})
+		list = append(list, ValueCount{r.Get(field), n})
 		return nil
 	})
 	if err == nil && len(list) == k {

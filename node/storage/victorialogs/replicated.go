@@ -28,7 +28,7 @@ type Replicated struct {
 	// Copies answer from one copy each, complete or not. They are not to be run.
 	Copies []*Store
 
-	routers [classes]*cluster.Copies
+	routers [numClasses]*cluster.Copies
 }
 
 // NewReplicated prepares a store on the storage nodes of cfg.Nodes. If mirror is not nil, it lists those of a second copy.
@@ -55,7 +55,7 @@ func NewReplicated(cfg Config, mirror func() []string) (*Replicated, error) {
 			pools = append(pools, one.pools[class])
 		}
 		r.routers[class] = cluster.NewCopies(pools...)
-		r.clients[class] = newClient(first.url, cfg.Node, 0, first.class, nil, cfg.Seal)
+		r.clients[class] = newClient(first.url, cfg.Node, 0, first.class, nil, cfg.NewEncryptor)
 		r.clients[class].http.Transport = r.routers[class]
 	}
 	return r, nil
@@ -82,18 +82,18 @@ func otherOutboxDir(cfg Config, class string) string {
 	return outboxDir(filepath.Join(cfg.Dir, mirrorDir), class)
 }
 
-// SuspectMirror tells the node with the store directory dir, running or not, that its second copy lacks events of the first.
-func SuspectMirror(dir string) error {
-	for _, of := range classesOf() {
-		if err := cluster.MarkSuspect(outboxDir(filepath.Join(dir, mirrorDir), of.name)); err != nil {
+// MarkMirrorSuspect tells the node with the store directory dir, running or not, that its second copy lacks events of the first.
+func MarkMirrorSuspect(dir string) error {
+	for _, cls := range defaultClasses() {
+		if err := cluster.MarkSuspect(outboxDir(filepath.Join(dir, mirrorDir), cls.name)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// noteExpiry records, before a day of the storage in dir is deleted on purpose, that nobody should miss it or an earlier one.
-func noteExpiry(dir string, dayEnd time.Time) error {
+// recordExpiry records, before a day of the storage in dir is deleted on purpose, that nobody should miss it or an earlier one.
+func recordExpiry(dir string, dayEnd time.Time) error {
 	day := dayEnd.UTC().Format("20060102")
 	known, err := readExpiry(dir)
 	if err != nil || day <= known {

@@ -15,7 +15,7 @@ func TestExpiryMarkOnlyMovesForward(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, day := range []int{3, 9, 5} {
-		if err := noteExpiry(dir, time.Date(2026, 6, day, 0, 0, 0, 0, time.UTC)); err != nil {
+		if err := recordExpiry(dir, time.Date(2026, 6, day, 0, 0, 0, 0, time.UTC)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -30,7 +30,7 @@ func TestEventFromTheFutureGetsTheSameTimeInALateCopy(t *testing.T) {
 	e.Reset("syslog", arrival.Add(3*time.Hour))
 	e.Ingest = arrival.UnixNano()
 	for _, delay := range []time.Duration{0, 5 * time.Hour} {
-		var r rows
+		var r rowEncoder
 		r.setClock(arrival.Add(delay), 184*24*time.Hour)
 		if at, claimed := r.timeOf(&e); at != e.Ingest || !claimed {
 			t.Errorf("written after %v: stored at %v", delay, time.Unix(0, at).UTC())

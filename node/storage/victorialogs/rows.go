@@ -19,7 +19,7 @@ import (
 //	row    = tenant(8) text(stream) time(8) count field…
 //	stream = count (text(name) text(value))…     sorted by name, each also a field
 //	field  = text(name) text(value)              text = length, bytes; numbers are varints
-const protocol = "v1"
+const protocolVersion = "v1"
 
 // The engine leaves out whole rows, and answers 200, when they pass these.
 const (
@@ -33,40 +33,40 @@ const listBytesMax = 1 << 20
 
 // names of the columns every row has.
 const (
-	columnMessage  = "_msg"
-	columnDataset  = "event.dataset"
-	columnSequence = "event.sequence"
-	columnSeverity = "event.severity"
-	columnIngested = "event.ingested"
-	columnRest     = "event._"
+	columnMessage      = "_msg"
+	columnDataset      = "event.dataset"
+	columnSequence     = "event.sequence"
+	columnSeverity     = "event.severity"
+	columnIngested     = "event.ingested"
+	reservedNamePrefix = "event._"
 )
 
-// rows encodes events. It is reused.
-type rows struct {
-	node    string
-	account uint32
-	seal    Sealing // nil: in clear
-	streams *streams
-	words   logsql.Words
-	bytes   []byte
-	seen    []uint32 // by name of the dictionary: the row that had it last
-	row     uint32
-	own     []string    // names of this row that the dictionary does not know
-	spans   []fieldSpan // the fields of this row
-	present []uint64    // a bit for each rank among them
-	spanOf  []uint16    // by rank
-	scratch []byte
-	times   timeText
-	cut     bool // something of this row was left out
-	oldest  int64
-	newest  int64
-	now     int64
+// rowEncoder encodes events. It is reused.
+type rowEncoder struct {
+	node        string
+	account     uint32
+	seal        FieldEncryptor // nil: in clear
+	streams     *streamAssigner
+	words       logsql.Words
+	bytes       []byte
+	seen        []uint32 // by name of the dictionary: the row that had it last
+	row         uint32
+	customNames []string    // names of this row that the dictionary does not know
+	spans       []fieldSpan // the fields of this row
+	present     []uint64    // a bit for each rank among them
+	spanOf      []uint16    // by rank
+	scratch     []byte
+	times       timeFormatter
+	truncated   bool // something of this row was left out
+	oldest      int64
+	newest      int64
+	now         int64
 }
 
 // reset begins a body. Times outside (now-kept, now+1h] are replaced: such rows would expire at once, or lie where nobody searches.
-func (r *rows) reset(now time.Time, kept time.Duration) {
+func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.bytes = r.bytes[:0]
-	r.setClock(now, kept)
+	r.setClock(now, retention)
 	if r.seen == nil {
 		r.seen = make([]uint32, event.Names())
 		r.present, r.spanOf = make([]uint64, knownColumns.ranks/64+1), make([]uint16, knownColumns.ranks)
@@ -74,18 +74,18 @@ func (r *rows) reset(now time.Time, kept time.Duration) {
 }
 
 // acceptTimesNear widens the range of times for a second opinion on what time it is, so that logs keep their true dates while the clock is wrong.
-func (r *rows) acceptTimesNear(expected time.Time, kept time.Duration) {
-	r.oldest = min(r.oldest, expected.Add(24*time.Hour-kept).UnixNano())
+func (r *rowEncoder) acceptTimesNear(expected time.Time, retention time.Duration) {
+	r.oldest = min(r.oldest, expected.Add(24*time.Hour-retention).UnixNano())
 	r.newest = max(r.newest, expected.Add(time.Hour).UnixNano())
 }
 
-func (r *rows) setClock(now time.Time, kept time.Duration) {
+func (r *rowEncoder) setClock(now time.Time, retention time.Duration) {
 	r.now = now.UnixNano()
-	r.oldest, r.newest = now.Add(24*time.Hour-kept).UnixNano(), now.Add(time.Hour).UnixNano()
+	r.oldest, r.newest = now.Add(24*time.Hour-retention).UnixNano(), now.Add(time.Hour).UnixNano()
 }
 
 // timeOf returns the time of an event's row, and whether that differs from the time which the event claims.
-func (r *rows) timeOf(e *event.Event) (at int64, claimed bool) {
+func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
 	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil // detection needed the capture's time
 	// This is measured from the arrival, so that every copy of the event gets the same time, however late it is written.
 	early := e.Ingest != 0 && e.Time > e.Ingest+(r.newest-r.now)
@@ -99,9 +99,9 @@ func (r *rows) timeOf(e *event.Event) (at int64, claimed bool) {
 }
 
 // add appends an event as a row.
-func (r *rows) add(e *event.Event) {
+func (r *rowEncoder) add(e *event.Event) {
 	r.row++
-	r.own, r.spans, r.cut = r.own[:0], r.spans[:0], false
+	r.customNames, r.spans, r.truncated = r.customNames[:0], r.spans[:0], false
 	begin := len(r.bytes)
 	b := binary.BigEndian.AppendUint32(r.bytes, r.account)
 	b = binary.BigEndian.AppendUint32(b, 0)
@@ -110,23 +110,23 @@ func (r *rows) add(e *event.Event) {
 	b = streamTags(b, partKnown, e.Kind, r.node)
 	size := len(b) - stream
 	b[stream-2], b[stream-1] = byte(size)|0x80, byte(size>>7)
-	at, claimed := r.timeOf(e)
+	at, replaced := r.timeOf(e)
 	b = binary.BigEndian.AppendUint64(b, uint64(at))
 	count := len(b)
 	b = append(b, 0, 0) // the number of fields, below 2^14
 	r.bytes = b
 
-	r.text(knownColumns.part, partKnown)
-	r.text(knownColumns.dataset, e.Kind)
-	r.text(knownColumns.byName[event.Node], r.node)
+	r.addText(knownColumns.part, partKnown)
+	r.addText(knownColumns.dataset, e.Kind)
+	r.addText(knownColumns.byName[event.Node], r.node)
 	r.seen[event.Node] = r.row
-	r.uint(knownColumns.sequence, e.Sequence)
-	r.uint(knownColumns.severity, uint64(e.Severity))
+	r.addUint(knownColumns.sequence, e.Sequence)
+	r.addUint(knownColumns.severity, uint64(e.Severity))
 	if e.Ingest != 0 && e.Ingest != at {
-		r.time(knownColumns.ingested, e.Ingest)
+		r.addTime(knownColumns.ingested, e.Ingest)
 	}
-	if claimed {
-		r.time(knownColumns.byName[event.TimeClaimed], e.Time)
+	if replaced {
+		r.addTime(knownColumns.byName[event.TimeClaimed], e.Time)
 		r.seen[event.TimeClaimed] = r.row
 	}
 	if r.seal != nil {
@@ -135,7 +135,7 @@ func (r *rows) add(e *event.Event) {
 	r.addFields(e, begin)
 	r.addWords()
 	r.bytes[count], r.bytes[count+1] = byte(len(r.spans))|0x80, byte(len(r.spans)>>7)
-	if len(r.own) == 0 {
+	if len(r.customNames) == 0 {
 		r.sortFields()
 		return
 	}
@@ -146,7 +146,7 @@ func (r *rows) add(e *event.Event) {
 }
 
 // addWords does for the row in hand what listWords does, without reading values that can have no such word.
-func (r *rows) addWords() {
+func (r *rowEncoder) addWords() {
 	r.words.Reset()
 	for _, s := range r.spans {
 		if !s.noWords {
@@ -155,8 +155,8 @@ func (r *rows) addWords() {
 		}
 	}
 	if !r.words.Empty() {
-		r.name(knownColumns.words)
-		r.value(r.words.Append)
+		r.beginField(knownColumns.words)
+		r.addValue(r.words.Append)
 	}
 }
 
@@ -174,65 +174,65 @@ func listWords(words *logsql.Words, fields []byte) bool {
 
 // addFields appends what the event says, as far as the row that began at begin has room. Of equal names the first wins. A field is measured when it is
 // written: sealing and escaping make it many times longer.
-func (r *rows) addFields(e *event.Event, begin int) {
+func (r *rowEncoder) addFields(e *event.Event, begin int) {
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
 		f, end := &fields[i], e.End(i)
-		if len(r.spans) >= fieldsMax || len(r.own) >= fieldsMax {
-			r.cut = true
+		if len(r.spans) >= fieldsMax || len(r.customNames) >= fieldsMax {
+			r.truncated = true
 			break
 		}
 		size, count := len(r.bytes), len(r.spans)
 		if f.Name() == event.EventTruncated {
-			r.cut = r.cut || string(e.AppendValue(nil, f)) == "true"
-		} else if r.first(e, f) {
+			r.truncated = r.truncated || string(e.AppendValue(nil, f)) == "true"
+		} else if r.beginFieldOnce(e, f) {
 			if f.InList() {
-				r.value(func(b []byte) []byte { return r.list(b, e, fields[i:end]) })
+				r.addValue(func(b []byte) []byte { return r.appendList(b, e, fields[i:end]) })
 			} else {
-				r.one(e, f)
+				r.addScalar(e, f)
 			}
 		}
 		if len(r.bytes)-begin > rowBytesMax {
-			r.bytes, r.spans, r.cut = r.bytes[:size], r.spans[:count], true
+			r.bytes, r.spans, r.truncated = r.bytes[:size], r.spans[:count], true
 		}
 		i = end
 	}
-	if r.cut {
-		r.text(knownColumns.byName[event.EventTruncated], "true")
+	if r.truncated {
+		r.addText(knownColumns.byName[event.EventTruncated], "true")
 	}
 }
 
-// first writes the name of a field, unless the row has it already.
-func (r *rows) first(e *event.Event, f *event.Field) bool {
+// beginFieldOnce writes the name of a field, unless the row has it already.
+func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	if n := f.Name(); n.Known() {
 		if r.seen[n] == r.row {
 			return false
 		}
 		r.seen[n] = r.row
-		r.name(knownColumns.byName[n])
+		r.beginField(knownColumns.byName[n])
 		return true
 	}
 	name := e.NameOf(f)
-	if reserved(name) {
-		name = columnRest + name
+	if isReservedName(name) {
+		name = reservedNamePrefix + name
 	}
 	if long := name; len(long) > nameBytesMax {
-		if name = clip(long, nameBytesMax); slices.Contains(r.own, name) { // long names that begin alike stay apart
+		if name = clip(long, nameBytesMax); slices.Contains(r.customNames, name) { // long names that begin alike stay apart
 			name = fmt.Sprintf("%s~%08x", clip(long, nameBytesMax-9), crc32.ChecksumIEEE([]byte(long)))
 		}
 	}
-	if slices.Contains(r.own, name) {
+	if slices.Contains(r.customNames, name) {
 		return false
 	}
-	r.own = append(r.own, name)
+	r.customNames = append(r.customNames, name)
 	from := len(r.bytes)
 	r.bytes = text(r.bytes, name)
 	r.spans = append(r.spans, fieldSpan{from: from, value: len(r.bytes)})
 	return true
 }
 
-// reserved tells the names that no field may have: those of an event's head, and the engine's own, which begin with an underscore.
-func reserved(name string) bool {
+// isReservedName tells the names that no field may have: those of an event's head, and the engine's own, which begin with an underscore.
+func isReservedName(name string) bool {
 	switch name {
 	case "", "@timestamp", columnDataset, columnSequence, columnSeverity, columnIngested:
 		return true
@@ -241,63 +241,63 @@ func reserved(name string) bool {
 }
 
 // clip shortens s, which is longer than most bytes, between two characters.
-func clip(s string, most int) string {
-	for least := most - utf8.UTFMax + 1; most > least && !utf8.RuneStart(s[most]); {
-		most--
+func clip(s string, maxBytes int) string {
+	for minBytes := maxBytes - utf8.UTFMax + 1; maxBytes > minBytes && !utf8.RuneStart(s[maxBytes]); {
+		maxBytes--
 	}
-	return s[:most]
+	return s[:maxBytes]
 }
 
-// name begins a field.
-func (r *rows) name(c rankedName) {
+// beginField begins a field.
+func (r *rowEncoder) beginField(c rankedName) {
 	r.spans = append(r.spans, fieldSpan{rank: c.rank, from: len(r.bytes), value: len(r.bytes) + len(c.encoded)})
 	r.bytes = append(r.bytes, c.encoded...)
 }
 
-// wordless writes the value of a number, an address or a time.
-func (r *rows) wordless(add func([]byte) []byte) {
+// addWordlessValue writes the value of a number, an address or a time.
+func (r *rowEncoder) addWordlessValue(add func([]byte) []byte) {
 	r.spans[len(r.spans)-1].noWords = true
-	r.value(add)
+	r.addValue(add)
 }
 
-func (r *rows) time(c rankedName, nanos int64) {
-	r.name(c)
-	r.wordless(func(b []byte) []byte { return r.times.append(b, nanos) })
+func (r *rowEncoder) addTime(c rankedName, nanos int64) {
+	r.beginField(c)
+	r.addWordlessValue(func(b []byte) []byte { return r.times.append(b, nanos) })
 }
 
-func (r *rows) text(c rankedName, v string) {
-	r.name(c)
+func (r *rowEncoder) addText(c rankedName, v string) {
+	r.beginField(c)
 	r.bytes = text(r.bytes, v)
 }
 
-func (r *rows) uint(c rankedName, v uint64) {
+func (r *rowEncoder) addUint(c rankedName, v uint64) {
 	if v != 0 {
-		r.name(c)
-		r.wordless(func(b []byte) []byte { return strconv.AppendUint(b, v, 10) })
+		r.beginField(c)
+		r.addWordlessValue(func(b []byte) []byte { return strconv.AppendUint(b, v, 10) })
 	}
 }
 
-// one writes a value that is no list.
-func (r *rows) one(e *event.Event, f *event.Field) {
+// addScalar writes a value that is no list.
+func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 	raw := e.Raw(f)
 	if raw != nil && !utf8.Valid(raw) {
-		raw = escape(nil, raw)
+		raw = escapeInvalidUTF8(nil, raw)
 	}
 	if raw == nil && r.seal != nil && !f.Name().Known() { // a sender's own number may be that of a telephone
 		raw = e.AppendValue(nil, f)
 	}
 	switch {
 	case raw == nil:
-		r.wordless(func(b []byte) []byte { return e.AppendValue(b, f) })
+		r.addWordlessValue(func(b []byte) []byte { return e.AppendValue(b, f) })
 	case r.seal != nil:
-		r.value(func(b []byte) []byte { return r.seal.Text(b, f.Name(), raw) })
+		r.addValue(func(b []byte) []byte { return r.seal.Text(b, f.Name(), raw) })
 	default:
 		r.bytes = append(binary.AppendUvarint(r.bytes, uint64(len(raw))), raw...)
 	}
 }
 
-// value writes what add appends, with its length in front.
-func (r *rows) value(add func([]byte) []byte) {
+// addValue writes what add appends, with its length in front.
+func (r *rowEncoder) addValue(add func([]byte) []byte) {
 	at := len(r.bytes)
 	r.bytes = add(append(r.bytes, 0))
 	size := len(r.bytes) - at - 1
@@ -316,8 +316,8 @@ func text(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-// escape writes bytes that are no text as \xNN.
-func escape(b, raw []byte) []byte {
+// escapeInvalidUTF8 writes bytes that are no text as \xNN.
+func escapeInvalidUTF8(b, raw []byte) []byte {
 	const hex = "0123456789abcdef"
 	for len(raw) > 0 {
 		c, size := utf8.DecodeRune(raw)
@@ -331,8 +331,8 @@ func escape(b, raw []byte) []byte {
 	return b
 }
 
-// list writes the items of a list as a JSON array, which is what the engine's json_array_contains_any reads.
-func (r *rows) list(b []byte, e *event.Event, items []event.Field) []byte {
+// appendList writes the items of a list as a JSON array, which is what the engine's json_array_contains_any reads.
+func (r *rowEncoder) appendList(b []byte, e *event.Event, items []event.Field) []byte {
 	begin := len(b)
 	b = append(b, '[')
 	for i := range items {
@@ -347,7 +347,7 @@ func (r *rows) list(b []byte, e *event.Event, items []event.Field) []byte {
 			b = e.AppendJSONValue(b, &items[i])
 		}
 		if len(b)-begin > listBytesMax {
-			b, r.cut = b[:size], true
+			b, r.truncated = b[:size], true
 			break
 		}
 	}

@@ -22,9 +22,9 @@ import (
 func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Config) error {
 	mux := http.NewServeMux()
 	for _, c := range s.clients {
-		c.proc.flush = servedFlushInterval
+		c.proc.flush = storageNodeFlushInterval
 		prefix := "/" + c.class.name
-		handler := cluster.NewServer(&served{RoundTripper: c.http.Transport, process: c.proc})
+		handler := cluster.NewServer(&servedEngine{RoundTripper: c.http.Transport, process: c.proc})
 		handler.Clock = s.cfg.Clock
 		mux.Handle(prefix+"/", http.StripPrefix(prefix, handler))
 	}
@@ -41,18 +41,18 @@ func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Confi
 	return nil
 }
 
-// served implements cluster.Engine.
-type served struct {
+// servedEngine implements cluster.Engine.
+type servedEngine struct {
 	http.RoundTripper
 	process *process
 	mu      sync.Mutex // for making the ID
 }
 
 // Life implements cluster.Engine.
-func (e *served) Life() uint64 { return e.process.life() }
+func (e *servedEngine) Life() uint64 { return e.process.generation() }
 
 // Status implements cluster.Engine. The ID lies among the engine's files, so that it is lost with them.
-func (e *served) Status() (cluster.Status, error) {
+func (e *servedEngine) Status() (cluster.Status, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	p := e.process
@@ -65,6 +65,6 @@ func (e *served) Status() (cluster.Status, error) {
 	size, sizeErr := durable.VolumeSize(p.dir)
 	free, freeErr := durable.FreeSpace(p.dir)
 	expiredBefore, expiryErr := readExpiry(p.dir)
-	status := cluster.Status{ID: string(id), Days: days(p.class.kept), Size: size, Free: free, Full: free < uint64(p.cfg.MinFree), ExpiredBefore: expiredBefore}
+	status := cluster.Status{ID: string(id), Days: wholeDays(p.class.retention), Size: size, Free: free, Full: free < uint64(p.cfg.MinFree), ExpiredBefore: expiredBefore}
 	return status, errors.Join(err, sizeErr, freeErr, expiryErr)
 }

@@ -12,56 +12,56 @@ import (
 	"github.com/valyala/fastjson"
 )
 
-// saidMax is how much of one line of the engine's log is passed on.
-const saidMax = 512
+// maxLogLineBytes is how much of one line of the engine's log is passed on.
+const maxLogLineBytes = 512
 
-// speech passes on what the engine logs, and remembers the last complaint: it is what it died of.
-type speech struct {
-	log     *slog.Logger
-	rest    []byte
-	last    string
-	dropped *atomic.Uint64 // rows that it says it has dropped
+// engineLog passes on what the engine logs, and remembers the last complaint: it is what it died of.
+type engineLog struct {
+	log         *slog.Logger
+	partialLine []byte
+	lastError   string
+	dropped     *atomic.Uint64 // rows that it says it has dropped
 }
 
 // Write implements io.Writer for the engine's standard error.
-func (s *speech) Write(b []byte) (int, error) {
-	s.rest = append(s.rest, b...)
+func (l *engineLog) Write(b []byte) (int, error) {
+	l.partialLine = append(l.partialLine, b...)
 	for {
-		end := bytes.IndexByte(s.rest, '\n')
+		end := bytes.IndexByte(l.partialLine, '\n')
 		if end < 0 {
-			s.rest = s.rest[:min(len(s.rest), 64<<10)] // the rest of an endless line is thrown away
+			l.partialLine = l.partialLine[:min(len(l.partialLine), 64<<10)] // the rest of an endless line is thrown away
 			return len(b), nil
 		}
-		s.line(string(s.rest[:end]))
-		s.rest = append(s.rest[:0], s.rest[end+1:]...)
+		l.handleLine(string(l.partialLine[:end]))
+		l.partialLine = append(l.partialLine[:0], l.partialLine[end+1:]...)
 	}
 }
 
-func (s *speech) line(line string) {
+func (l *engineLog) handleLine(line string) {
 	level, text := parseLog(line)
-	text = text[:min(len(text), saidMax)]
+	text = text[:min(len(text), maxLogLineBytes)]
 	if n := droppedRows(text); n > 0 && level == slog.LevelWarn {
-		s.dropped.Add(n)
-		s.log.Error("the event store's engine has dropped events", "events", n, "says", text)
+		l.dropped.Add(n)
+		l.log.Error("the event store's engine has dropped events", "events", n, "says", text)
 		return
 	}
-	if level >= slog.LevelError && (s.last == "" || strings.HasPrefix(line, "{") || strings.HasPrefix(line, "panic")) {
-		s.last = text
-		s.log.Error("event store's engine", "says", text)
+	if level >= slog.LevelError && (l.lastError == "" || strings.HasPrefix(line, "{") || strings.HasPrefix(line, "panic")) {
+		l.lastError = text
+		l.log.Error("event store's engine", "says", text)
 		return
 	}
-	s.log.Log(context.Background(), min(level, slog.LevelWarn), "event store's engine", "says", text)
+	l.log.Log(context.Background(), min(level, slog.LevelWarn), "event store's engine", "says", text)
 }
 
-// reason joins how a process ended with what it said last.
-func (s *speech) reason(err error) error {
+// exitError joins how a process ended with what it said last.
+func (l *engineLog) exitError(err error) error {
 	if err == nil {
 		err = errors.New("it ended by itself")
 	}
-	if s.last == "" {
+	if l.lastError == "" {
 		return err
 	}
-	return fmt.Errorf("%w: %s", err, s.last)
+	return fmt.Errorf("%w: %s", err, l.lastError)
 }
 
 // parseLog reads a line of the engine's log; what is no line of it comes from a crash.

@@ -18,20 +18,20 @@ import (
 const RetentionMin = 184 * 24 * time.Hour
 
 // Kept says how long events of each class are kept; 0 is the default.
-type Kept [classes]time.Duration
+type Kept [numClasses]time.Duration
 
-const classes = int(event.ClassAlert) + 1
+const numClasses = int(event.ClassAlert) + 1
 
-// class is what each storage holds and may use.
-type class struct {
-	name   string
-	kept   time.Duration
-	memory int64 // of caches
+// classConfig is what each storage holds and may use.
+type classConfig struct {
+	name      string
+	retention time.Duration
+	memory    int64 // of caches
 }
 
-// classesOf lists them by event.Class.
-func classesOf() [classes]class {
-	return [classes]class{
+// defaultClasses lists them by event.Class.
+func defaultClasses() [numClasses]classConfig {
+	return [numClasses]classConfig{
 		event.ClassTraffic: {"events", RetentionMin, 512 << 20},
 		event.ClassLog:     {"logs", RetentionMin, 256 << 20},
 		event.ClassAlert:   {"alerts", 366 * 24 * time.Hour, 64 << 20},
@@ -40,11 +40,11 @@ func classesOf() [classes]class {
 
 // Config is what a Store needs.
 type Config struct {
-	Node    string   // site/node: a column and the stream of every row
-	Dir     string   // of the storages; the embedded engine only
-	Command []string // starts this program as an engine; the socket and the engine's flags are appended
-	URL     string   // of a VictoriaLogs cluster; "" = embedded
-	Kept    Kept
+	Node      string   // site/node: a column and the stream of every row
+	Dir       string   // of the storages; the embedded engine only
+	Command   []string // starts this program as an engine; the socket and the engine's flags are appended
+	URL       string   // of a VictoriaLogs cluster; "" = embedded
+	Retention Kept
 	// Nodes lists the storage nodes that keep the events, as host:port; nil = there are none. The embedded engines then only merge their answers.
 	Nodes   func() []string
 	KeyFile string // of the storage nodes
@@ -52,17 +52,17 @@ type Config struct {
 	// MinFree is the free disk below which the engine takes nothing more; 0 = 1 GiB.
 	MinFree int64
 	// Quota is the disk the embedded storages may take together; 0 = all there is. When it is used up they take nothing more, and delete nothing.
-	Quota  int64
-	Seal   func() Sealing // one for each goroutine that writes; nil = everything is stored in clear
-	Logger *slog.Logger
+	Quota        int64
+	NewEncryptor func() FieldEncryptor // one for each goroutine that writes; nil = everything is stored in clear
+	Logger       *slog.Logger
 	// Clock decides which days have expired. Without one, as in commands that only open a store, no day is deleted.
 	Clock *clockguard.Guard
 	// Repair is called before each start of an embedded engine, with its storage and with why it has ended, if it has; optional.
 	Repair func(ctx context.Context, dir, lastWords string)
 }
 
-// Sealing changes what may not lie in the store in clear. It serves one event at a time.
-type Sealing interface {
+// FieldEncryptor changes what may not lie in the store in clear. It serves one event at a time.
+type FieldEncryptor interface {
 	// Start looks at an event whose texts come next.
 	Start(e *event.Event)
 	// Text appends what a field reads in the store.
@@ -71,10 +71,10 @@ type Sealing interface {
 
 // Check refuses what the law forbids: it names the clause.
 func (c *Config) Check() error {
-	for i, of := range classesOf() {
-		if kept := c.Kept[i]; kept != 0 && kept < RetentionMin {
+	for i, cls := range defaultClasses() {
+		if retention := c.Retention[i]; retention != 0 && retention < RetentionMin {
 			return fmt.Errorf("keep %s for %d days: at least %d are required (Cybersecurity Law of the PRC, article 21 (3): network logs are kept for no less than six months)",
-				of.name, kept/(24*time.Hour), RetentionMin/(24*time.Hour))
+				cls.name, retention/(24*time.Hour), RetentionMin/(24*time.Hour))
 		}
 	}
 	if c.Node == "" || c.Logger == nil || (c.URL == "") == (len(c.Command) == 0 || c.Dir == "") {
@@ -86,7 +86,7 @@ func (c *Config) Check() error {
 // Store is where events are kept, a storage a class.
 type Store struct {
 	cfg     Config
-	clients [classes]*client
+	clients [numClasses]*client
 	procs   []*process      // none with a URL
 	pools   []*cluster.Pool // by class; none without storage nodes
 	quota   quota
@@ -100,25 +100,25 @@ func New(cfg Config) (*Store, error) {
 	if cfg.MinFree == 0 {
 		cfg.MinFree = 1 << 30
 	}
-	s := &Store{cfg: cfg, quota: quota{most: cfg.Quota}}
-	for i, of := range classesOf() {
-		if cfg.Kept[i] != 0 {
-			of.kept = cfg.Kept[i]
+	s := &Store{cfg: cfg, quota: quota{maxBytes: cfg.Quota}}
+	for i, cls := range defaultClasses() {
+		if cfg.Retention[i] != 0 {
+			cls.retention = cfg.Retention[i]
 		}
 		if cfg.URL != "" {
-			s.clients[i] = newClient(cfg.URL, cfg.Node, uint32(i+1), of, nil, cfg.Seal)
+			s.clients[i] = newClient(cfg.URL, cfg.Node, uint32(i+1), cls, nil, cfg.NewEncryptor)
 			continue
 		}
 		if cfg.Nodes != nil {
 			var err error
-			if s.clients[i], err = s.useNodes(of); err != nil {
+			if s.clients[i], err = s.newStorageNodeClient(cls); err != nil {
 				return nil, err
 			}
 			continue
 		}
-		p := newProcess(cfg, of, filepath.Join(cfg.Dir, of.name))
-		p.quota, p.taken = &s.quota, &s.quota.taken[i]
-		s.procs, s.clients[i] = append(s.procs, p), newClient("http://"+of.name, cfg.Node, 0, of, p, cfg.Seal)
+		p := newProcess(cfg, cls, filepath.Join(cfg.Dir, cls.name))
+		p.quota, p.usedBytes = &s.quota, &s.quota.usedBytes[i]
+		s.procs, s.clients[i] = append(s.procs, p), newClient("http://"+cls.name, cfg.Node, 0, cls, p, cfg.NewEncryptor)
 	}
 	return s, nil
 }
@@ -144,7 +144,7 @@ func (s *Store) Run(ctx context.Context) error {
 // Ready returns when every storage answers, or with ctx's error.
 func (s *Store) Ready(ctx context.Context) error {
 	for _, p := range s.procs {
-		if err := p.ready(ctx); err != nil {
+		if err := p.waitReady(ctx); err != nil {
 			return fmt.Errorf("wait for the store of %s: %w", p.class.name, err)
 		}
 	}
@@ -158,13 +158,13 @@ func (s *Store) Generation(c event.Class) uint64 {
 		return s.pools[c].Life()
 	}
 	if p := s.clients[c].proc; p != nil {
-		return p.life()
+		return p.generation()
 	}
 	return 1
 }
 
-// Kept is how long events of a class are kept.
-func (s *Store) Kept(c event.Class) time.Duration { return s.clients[c].class.kept }
+// Retention is how long events of a class are kept.
+func (s *Store) Retention(c event.Class) time.Duration { return s.clients[c].class.retention }
 
 // State is what an operator wants to know of one storage.
 type State struct {
@@ -182,11 +182,11 @@ type State struct {
 
 // States tells of every storage.
 func (s *Store) States() []State {
-	list := make([]State, 0, classes)
+	list := make([]State, 0, numClasses)
 	for _, c := range s.clients {
-		st := State{Class: c.class.name, Kept: c.class.kept, Up: true, Refused: c.refused.Load()}
+		st := State{Class: c.class.name, Kept: c.class.retention, Up: true, Refused: c.refused.Load()}
 		if c.proc != nil {
-			c.proc.tell(&st)
+			c.proc.fillState(&st)
 		}
 		list = append(list, st)
 	}

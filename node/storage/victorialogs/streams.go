@@ -24,9 +24,9 @@ const (
 	openStreamsMax   = 1024
 )
 
-// streams chooses the stream of rows whose names a sender chose. A stream's tag is random and is never used again once the stream is full or forgotten,
+// streamAssigner chooses the stream of rows whose names a sender chose. A stream's tag is random and is never used again once the stream is full or forgotten,
 // so nothing has to survive a restart, and no row joins a stream that an earlier release has filled.
-type streams struct {
+type streamAssigner struct {
 	seed  maphash.Seed
 	mu    sync.Mutex
 	open  map[streamKey]*stream
@@ -40,43 +40,43 @@ type stream struct {
 	names map[uint64]struct{} // hashed
 }
 
-func newStreams() *streams {
-	return &streams{seed: maphash.MakeSeed(), open: map[streamKey]*stream{}}
+func newStreamAssigner() *streamAssigner {
+	return &streamAssigner{seed: maphash.MakeSeed(), open: map[streamKey]*stream{}}
 }
 
 // part returns the tag for a row with these encoded fields.
-func (s *streams) part(dataset, sender string, fields []byte) string {
+func (s *streamAssigner) part(dataset, sender string, fields []byte) string {
 	key := streamKey{maphash.String(s.seed, dataset), maphash.String(s.seed, sender) % senderGroups}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	to, added := s.open[key], 0
+	current, added := s.open[key], 0
 	s.names = s.names[:0]
 	for len(fields) > 0 {
 		var name []byte
 		name, fields = cutText(fields)
 		_, fields = cutText(fields)
-		sum := maphash.Bytes(s.seed, name)
-		s.names = append(s.names, sum)
-		if to != nil {
-			if _, has := to.names[sum]; !has {
+		hash := maphash.Bytes(s.seed, name)
+		s.names = append(s.names, hash)
+		if current != nil {
+			if _, has := current.names[hash]; !has {
 				added++
 			}
 		}
 	}
-	if to != nil && added == 0 {
-		return to.part
+	if current != nil && added == 0 {
+		return current.part
 	}
-	if to == nil && len(s.open) >= openStreamsMax {
+	if current == nil && len(s.open) >= openStreamsMax {
 		clear(s.open)
 	}
-	if to == nil || len(to.names)+added > min(max(streamNamesUsual, 4*len(s.names)), streamNamesMax) {
-		to = &stream{part: rand.Text()[:len(partKnown)], names: map[uint64]struct{}{}}
-		s.open[key] = to
+	if current == nil || len(current.names)+added > min(max(streamNamesUsual, 4*len(s.names)), streamNamesMax) {
+		current = &stream{part: rand.Text()[:len(partKnown)], names: map[uint64]struct{}{}}
+		s.open[key] = current
 	}
-	for _, sum := range s.names {
-		to.names[sum] = struct{}{}
+	for _, hash := range s.names {
+		current.names[hash] = struct{}{}
 	}
-	return to.part
+	return current.part
 }
 
 // cutText undoes text.

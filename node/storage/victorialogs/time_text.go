@@ -2,13 +2,13 @@ package victorialogs
 
 import "time"
 
-// timeText writes times in UTC as time.RFC3339Nano does. Neighbouring events mostly share their second, so its text is kept.
-type timeText struct {
+// timeFormatter writes times in UTC as time.RFC3339Nano does. Neighbouring events mostly share their second, so its text is kept.
+type timeFormatter struct {
 	second int64
 	text   []byte // of that second; empty before the first time
 }
 
-func (t *timeText) append(b []byte, nanos int64) []byte {
+func (t *timeFormatter) append(b []byte, nanos int64) []byte {
 	at := time.Unix(0, nanos).UTC()
 	if len(t.text) == 0 || at.Unix() != t.second {
 		t.second, t.text = at.Unix(), at.AppendFormat(t.text[:0], "2006-01-02T15:04:05")

@@ -14,7 +14,7 @@ func TestTimeTextEqualsRFC3339Nano(t *testing.T) {
 		at := int64(random.Uint64())
 		times = append(times, at, at/1e3*1e3, at/1e8*1e8, at/1e9*1e9)
 	}
-	var text timeText
+	var text timeFormatter
 	for _, at := range times {
 		if got, want := string(text.append(nil, at)), time.Unix(0, at).UTC().Format(time.RFC3339Nano); got != want {
 			t.Fatalf("%d reads %s, want %s", at, got, want)

@@ -109,7 +109,7 @@ func mixedStore(t *testing.T, r phrases) *victorialogs.Store {
 	}
 	batch.Number(1)
 	ctx := t.Context()
-	for _, err := range []error{s.Insert(ctx, event.ClassLog, &batch), s.Copy(ctx, event.ClassLog, copied), s.Bare(ctx, event.ClassLog, "/internal/insert", nil, earlier), s.Flush(ctx, event.ClassLog)} {
+	for _, err := range []error{s.Insert(ctx, event.ClassLog, &batch), s.Copy(ctx, event.ClassLog, copied), s.RawRequest(ctx, event.ClassLog, "/internal/insert", nil, earlier), s.Flush(ctx, event.ClassLog)} {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -29,7 +29,7 @@ const (
 type Store interface {
 	Flush(context.Context, event.Class) error
 	Query(context.Context, event.Class, victorialogs.Query, func(victorialogs.Row) error) error
-	Kept(event.Class) time.Duration
+	Retention(event.Class) time.Duration
 }
 
 // Group is a set of events that have the same value in one indicator field.
@@ -57,7 +57,7 @@ func Search(ctx context.Context, store Store, node string, claims []claim.Claim,
 			return err
 		}
 		for _, p := range intel.Places() {
-			q, span := victorialogs.Query{Query: filter(p, claims), End: before, Only: []string{fmt.Sprintf("{%s=%q}", event.Node, node)}}, store.Kept(class)+week
+			q, span := victorialogs.Query{Query: filter(p, claims), End: before, Only: []string{fmt.Sprintf("{%s=%q}", event.Node, node)}}, store.Retention(class)+week
 			oldest := before.Add(-span)
 			if len(claims) > MaxFilterValues || len(q.Query) > filterBytesMax {
 				q.Query, span = p.Field.String()+":*", week

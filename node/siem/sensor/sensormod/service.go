@@ -221,7 +221,7 @@ func (m *Module) prioritizeCapture(ctx context.Context) error {
 		}
 		st := m.events.Journal.Stats()
 		full = st.PinnedBytes > st.BytesMax/2 || full && st.PinnedBytes > st.BytesMax/4
-		if err := m.events.Store.StepBack(m.Service.IsReading() && !full); err != nil && !logged {
+		if err := m.events.Store.SetLowPriority(m.Service.IsReading() && !full); err != nil && !logged {
 			logged = true
 			m.Log.Info("packets and the event store share the processors alike", "reason", err)
 		}

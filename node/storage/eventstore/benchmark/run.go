@@ -109,9 +109,9 @@ func (m *measurement) measureInserts(ctx context.Context) error {
 	var encoding time.Duration
 	if err := m.forEachBatch(func(b *event.Batch) error {
 		before := cpuTime()
-		body := m.store.Prepare(spareClass, b)
+		body := m.store.EncodeInsert(spareClass, b)
 		encoding += cpuTime() - before
-		return m.store.Bare(ctx, spareClass, "/internal/insert", nil, body)
+		return m.store.RawRequest(ctx, spareClass, "/internal/insert", nil, body)
 	}); err != nil {
 		return err
 	}
@@ -230,7 +230,7 @@ func (m *measurement) measureQueries(ctx context.Context) error {
 			}
 			cpu += after - before
 			began = time.Now()
-			if err := m.store.Bare(ctx, event.ClassTraffic, q.path, q.form, nil); err != nil {
+			if err := m.store.RawRequest(ctx, event.ClassTraffic, q.path, q.form, nil); err != nil {
 				return fmt.Errorf("%s: %w", q.name, err)
 			}
 			bare = append(bare, time.Since(began))

@@ -60,7 +60,7 @@ func backupDay(ctx context.Context, dir, to, name, day string, engine Engine, va
 		if from, err = engine.Snapshot(ctx, day); err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, engine.Forget(context.WithoutCancel(ctx), from)) }()
+		defer func() { err = errors.Join(err, engine.DeleteSnapshot(context.WithoutCancel(ctx), from)) }()
 	}
 	current, err := newDayIndex(dir, from, day)
 	if err != nil {

@@ -209,7 +209,7 @@ type Engine interface {
 	Attach(ctx context.Context, day string) error
 	// Snapshot creates a snapshot of a day and returns its directory. Forget removes the snapshot.
 	Snapshot(ctx context.Context, day string) (string, error)
-	Forget(ctx context.Context, snapshot string) error
+	DeleteSnapshot(ctx context.Context, snapshot string) error
 }
 
 // Quarantine moves a damaged part out of its day, which stays usable without it. If the part belongs to the index of

@@ -12,7 +12,7 @@ import (
 const (
 	// blockBytes is the size, as logstorage.EstimatedJSONRowLen counts, from which the engine regards a block as full.
 	blockBytes = 2 << 20
-	// BufferAge is how long a row waits for its block to fill while nobody searches. It counts toward victorialogs.Hold.
+	// BufferAge is how long a row waits for its block to fill while nobody searches. It counts toward victorialogs.DurabilityDelay.
 	BufferAge = 5 * time.Second
 	// searchAge is the age from which a search must find a row. The engine's own buffer holds rows as long.
 	searchAge = time.Second
