@@ -12,16 +12,16 @@ import (
 	"fengsui/capture/event"
 )
 
-// What follows is for measuring: how much does this package cost over the bare engine?
+// This file supports benchmarks that measure this package's overhead over the engine alone.
 
-// EncodeInsert returns the request that Insert would make of a batch.
+// EncodeInsert returns the request body that Insert would send for a batch.
 func (s *Store) EncodeInsert(c event.Class, b *event.Batch) []byte {
 	r := s.clients[c].encode(b)
 	defer s.clients[c].pool.Put(r)
 	return bytes.Clone(r.bytes)
 }
 
-// RawRequest makes a request of the engine and throws the answer away. Without a body it is a search.
+// RawRequest sends a request to the engine and discards the response. A request without a body is a search.
 func (s *Store) RawRequest(ctx context.Context, c event.Class, path string, form url.Values, body []byte) error {
 	if body != nil {
 		form = url.Values{"version": {protocolVersion}}
@@ -29,7 +29,7 @@ func (s *Store) RawRequest(ctx context.Context, c event.Class, path string, form
 	return s.clients[c].do(ctx, path, form, body)
 }
 
-// Metric reads a figure the engine has of itself. All but engine_cpu_seconds_total are up to a second old.
+// Metric reads one of the engine's own metrics. All but engine_cpu_seconds_total are up to a second old.
 func (s *Store) Metric(ctx context.Context, c event.Class, name string) (float64, error) {
 	body, err := s.clients[c].call(ctx, "/metrics", nil, nil)
 	if err != nil {

@@ -20,25 +20,25 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Errors a caller may act on.
+// Errors that callers may check for.
 var (
 	ErrDown = errors.New("the event store's engine does not answer; it is started again by itself")
 	ErrFull = errors.New("the event store takes nothing more: its disk, or its quota, is full")
 )
 
-// Refusal is a question that the engine did not accept, in its own words.
+// Refusal is the error for a query that the engine rejected. Text is the engine's message.
 type Refusal struct{ Text string }
 
-// Error gives the engine's words.
+// Error returns the engine's message.
 func (r *Refusal) Error() string { return r.Text }
 
-// maxResponseBytes bounds one answer where none is streamed.
+// maxResponseBytes limits the size of a response that is not streamed.
 const maxResponseBytes = 64 << 20
 
-// maxPreallocBytes is the most that is reserved for the rows of a batch.
+// maxPreallocBytes limits the buffer that is preallocated for the rows of a batch.
 const maxPreallocBytes = 16 << 20
 
-// client speaks to the engine of one class.
+// client sends requests to the engine of one class.
 type client struct {
 	url     string
 	class   classConfig
@@ -120,17 +120,18 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 	return nil, &Refusal{text}
 }
 
-// do is call for an answer nobody reads.
+// do is like call, but discards the response.
 func (c *client) do(ctx context.Context, path string, form url.Values, body []byte) error {
 	respBody, err := c.call(ctx, path, form, body)
 	if err != nil {
 		return err
 	}
-	_, _ = io.Copy(io.Discard, io.LimitReader(respBody, maxResponseBytes)) // so that the connection can be used again
+	_, _ = io.Copy(io.Discard, io.LimitReader(respBody, maxResponseBytes)) // so that the connection can be reused
 	return respBody.Close()
 }
 
-// insertPath is where rows go. An embedded engine gathers them into full blocks; a cluster has only the engine's own request.
+// insertPath returns the URL path for inserts. An embedded engine has an endpoint that gathers rows into full blocks; a
+// cluster has only the standard one.
 func (c *client) insertPath() string {
 	if c.proc != nil {
 		return "/insert/blocks"
@@ -138,14 +139,14 @@ func (c *client) insertPath() string {
 	return "/internal/insert"
 }
 
-// encode makes rows of a batch. The caller puts them back into the pool.
+// encode encodes a batch as rows. The caller returns the encoder to the pool.
 func (c *client) encode(b *event.Batch) *rowEncoder {
 	r := c.pool.Get().(*rowEncoder)
 	r.reset(time.Now(), c.class.retention)
 	if !c.clock.Trusted() {
 		r.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
 	}
-	r.bytes = slices.Grow(r.bytes, min(2*b.Size(), maxPreallocBytes)) // the pool forgets its buffers, and growing one by steps copies it five times
+	r.bytes = slices.Grow(r.bytes, min(2*b.Size(), maxPreallocBytes)) // the pool may drop its buffers, and growing one stepwise copies it five times
 	var e event.Event
 	for i := range b.Len() {
 		b.Event(i, &e)
@@ -154,7 +155,8 @@ func (c *client) encode(b *event.Batch) *rowEncoder {
 	return r
 }
 
-// Insert gives a batch to the engine. All of it is taken, or an error says that perhaps none is.
+// Insert sends a batch to the engine. On success the engine has accepted the whole batch; after an error it may have
+// accepted none of it.
 func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	cl := s.clients[c]
 	if s.quota.isFull() {
@@ -176,7 +178,7 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 	return nil
 }
 
-// Flush makes visible what was inserted so far. Without it that takes a second.
+// Flush makes all inserted rows visible to queries. Without Flush, that takes a second.
 func (s *Store) Flush(ctx context.Context, c event.Class) error {
 	if err := s.clients[c].do(ctx, "/internal/force_flush", nil, nil); err != nil {
 		return fmt.Errorf("make the store's newest rows visible: %w", err)
@@ -184,8 +186,8 @@ func (s *Store) Flush(ctx context.Context, c event.Class) error {
 	return nil
 }
 
-// Has returns which of this node's events from sequence first to last a class holds, in order. It is how a journal learns, after the engine died,
-// what to send again.
+// Has returns, in order, the sequence numbers from first to last of this node's events that a class holds. After the
+// engine has died, the journal uses it to find the events to resend.
 func (s *Store) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
 	cl := s.clients[c]
 	if err := s.Flush(ctx, c); err != nil {

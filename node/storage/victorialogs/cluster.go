@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// watchCluster asks a cluster, now and every hour, whether it keeps events as long as they have to be kept.
+// watchCluster checks a cluster's retention period at once and then every hour.
 func (s *Store) watchCluster(ctx context.Context) error {
 	tick := time.NewTicker(time.Hour)
 	defer tick.Stop()
@@ -25,7 +25,8 @@ func (s *Store) watchCluster(ctx context.Context) error {
 	}
 }
 
-// CheckCluster reads the retention of a cluster from its own settings: of each storage node, where the URL leads to a front.
+// CheckCluster checks in a cluster's settings that its retention period is long enough. If the URL points to a front
+// end, it checks each storage node behind that.
 func (s *Store) CheckCluster(ctx context.Context) error {
 	if s.pools != nil {
 		return s.checkNodes(ctx)
@@ -65,13 +66,14 @@ func (s *Store) checkRetention(node string, flags map[string]string) error {
 	return nil
 }
 
-// parseRetentionPeriod reads a duration as the engine writes it: 8w, 184d, 1y; a number alone means months.
+// parseRetentionPeriod parses a duration in the engine's format, such as 8w, 184d or 1y. A number without a unit means
+// months.
 func parseRetentionPeriod(s string) (time.Duration, error) {
 	const day = 24 * time.Hour
 	unit := time.Duration(0)
 	switch {
 	case s == "":
-		return 7 * day, nil // its default
+		return 7 * day, nil // the engine's default
 	case strings.HasSuffix(s, "d"):
 		unit = day
 	case strings.HasSuffix(s, "w"):
@@ -90,7 +92,7 @@ func parseRetentionPeriod(s string) (time.Duration, error) {
 	return time.Duration(n * float64(unit)), nil
 }
 
-// fetchFlags reads the settings an engine runs with.
+// fetchFlags returns the command-line flags of the engine at url.
 func (s *Store) fetchFlags(ctx context.Context, url string) (map[string]string, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimSuffix(url, "/")+"/flags", nil)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// HourLayout names an hour in UTC.
+// HourLayout is the time layout that identifies an hour in UTC.
 const HourLayout = "2006010215"
 
 const (
@@ -31,12 +31,13 @@ type Span struct {
 
 // InHour narrows the span to an hour in HourLayout.
 func (s Span) InHour(hour string) Span {
-	s.Start, _ = time.Parse(HourLayout, hour) // from CountByHour
+	s.Start, _ = time.Parse(HourLayout, hour) // hour comes from CountByHour, so it is valid
 	s.End = s.Start.Add(time.Hour)
 	return s
 }
 
-// journalFilter leaves out the ledger's alerts, which have small numbers of their own. Those of the journal begin at the clock in microseconds.
+// journalFilter returns a filter that excludes the ledger's alerts, which have small sequence numbers of their own. The
+// journal's numbers start at the current time in microseconds.
 func journalFilter(c event.Class) string {
 	if c == event.ClassAlert {
 		return fmt.Sprintf(`!(%s:="alert" %s:range[0,%d))`, columnDataset, columnSequence, uint64(1)<<40)
@@ -44,7 +45,8 @@ func journalFilter(c event.Class) string {
 	return "*"
 }
 
-// query uses no stream filter, because a killed engine may have rows whose stream it has not written.
+// query returns a query over the span. It uses no stream filter, because a killed engine may have written rows but not
+// their stream.
 func (s Span) query(pipes string) Query {
 	text := fmt.Sprintf("%s %s:=%q %s:range[%d,%d) | %s", journalFilter(s.Class), event.Node, s.Node, columnSequence, s.First, s.Next, pipes)
 	return Query{Query: text, Start: s.Start, End: s.End}
@@ -67,7 +69,7 @@ func (s *Store) CountByHour(ctx context.Context, span Span) (map[string]uint64, 
 	return hours, err
 }
 
-// OtherNodes returns, for each other node of which the store has events, the sequence number after its last.
+// OtherNodes returns, for each other node with events in the store, the sequence number after its last event.
 func (s *Store) OtherNodes(ctx context.Context, c event.Class) (map[string]uint64, error) {
 	text := fmt.Sprintf("%s !%s:=%q %s:* | stats by (%[2]s) max(%[4]s) last", journalFilter(c), event.Node, s.cfg.Node, columnSequence)
 	nodes := map[string]uint64{}
@@ -79,7 +81,7 @@ func (s *Store) OtherNodes(ctx context.Context, c event.Class) (map[string]uint6
 	return nodes, err
 }
 
-// Sequences returns the numbers of the events in a span.
+// Sequences returns the sequence numbers of the events in a span.
 func (s *Store) Sequences(ctx context.Context, span Span) (map[uint64]bool, error) {
 	stored := map[uint64]bool{}
 	err := s.Query(ctx, span.Class, span.query("fields "+columnSequence), func(r Row) error {
@@ -90,7 +92,7 @@ func (s *Store) Sequences(ctx context.Context, span Span) (map[uint64]bool, erro
 	return stored, err
 }
 
-// shrinkSpan returns the smallest span with the same events, and their number.
+// shrinkSpan returns the smallest span with the same events, and their count.
 func (s *Store) shrinkSpan(ctx context.Context, span Span) (Span, uint64, error) {
 	var count uint64
 	q := span.query(fmt.Sprintf("stats count() n, min(%[1]s) low, max(%[1]s) high", columnSequence))
@@ -106,7 +108,8 @@ func (s *Store) shrinkSpan(ctx context.Context, span Span) (Span, uint64, error)
 	return span, count, err
 }
 
-// FindMissing calls found for each piece of a span in which target lacks events that s has, with their numbers.
+// FindMissing calls found for each piece of a span in which target lacks events that s has, with the sequence numbers
+// of those events.
 func (s *Store) FindMissing(ctx context.Context, target *Store, span Span, found func(piece Span, missing map[uint64]bool) error) error {
 	span, count, err := s.shrinkSpan(ctx, span)
 	if err != nil || count == 0 {
@@ -140,7 +143,8 @@ func (s *Store) FindMissing(ctx context.Context, target *Store, span Span, found
 	return found(span, missing)
 }
 
-// CopyMissing gives target the events of a span that s has and it lacks, and returns how many. Nobody else may write that span to target meanwhile.
+// CopyMissing copies to target the events of a span that s has and target lacks, and returns their count. There must be
+// no concurrent write of that span to target.
 func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copied uint64, err error) {
 	var batch []Row
 	size := 0

@@ -12,7 +12,7 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Copy gives rows of another store to the engine, as they stand there: what is sealed stays so.
+// Copy inserts rows from another store unchanged. Encrypted values stay encrypted.
 func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
 	cl, b := s.clients[c], []byte(nil)
 	var words logsql.Words

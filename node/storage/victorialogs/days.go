@@ -16,14 +16,15 @@ import (
 	"syscall"
 )
 
-// Days opens, closes and freezes the days of a storage whose engine runs. Any process of its owner may have one.
+// Days detaches, attaches and snapshots the daily partitions of a storage whose engine is running. Any process of the
+// storage's owner may use it.
 type Days struct {
 	dir     string
 	http    *http.Client
 	dirFile *os.File
 }
 
-// OpenDays finds the engine that keeps the storage in dir; nil when none runs.
+// OpenDays connects to the engine of the storage in dir. It returns nil if no engine is running.
 func OpenDays(dir string) (*Days, error) {
 	socket, handle, err := socketPath(dir)
 	if err != nil {
@@ -48,7 +49,7 @@ func OpenDays(dir string) (*Days, error) {
 	return nil, fmt.Errorf("reach the event store's engine: %w", err)
 }
 
-// Close frees what OpenDays took.
+// Close releases the directory handle, if OpenDays opened one.
 func (d *Days) Close() error {
 	if d.dirFile == nil {
 		return nil
@@ -74,19 +75,19 @@ func (d *Days) call(ctx context.Context, path, name, value string) ([]byte, erro
 	return text, err
 }
 
-// Detach closes a day: until Attach its files are the caller's, and nobody finds its events.
+// Detach closes a day's partition. Until Attach, the caller owns its files, and queries do not find its events.
 func (d *Days) Detach(ctx context.Context, day string) error {
 	_, err := d.call(ctx, "detach", "name", day)
 	return err
 }
 
-// Attach opens a day again, or one that was put there.
+// Attach opens a day's partition that was detached or placed in the storage's directory.
 func (d *Days) Attach(ctx context.Context, day string) error {
 	_, err := d.call(ctx, "attach", "name", day)
 	return err
 }
 
-// Snapshot freezes a day as it is now and returns where that lies.
+// Snapshot takes a snapshot of a day's partition and returns its path.
 func (d *Days) Snapshot(ctx context.Context, day string) (string, error) {
 	text, err := d.call(ctx, "snapshot/create", "partition_prefix", day)
 	var paths []string
@@ -99,7 +100,7 @@ func (d *Days) Snapshot(ctx context.Context, day string) (string, error) {
 	return d.absolute(paths[0]), nil
 }
 
-// absolute is a path as this process has it: the engine's are relative to its directory.
+// absolute resolves a path from the engine, which is relative to the storage's directory.
 func (d *Days) absolute(path string) string {
 	if filepath.IsAbs(path) {
 		return path
@@ -107,7 +108,7 @@ func (d *Days) absolute(path string) string {
 	return filepath.Join(d.dir, path)
 }
 
-// DeleteSnapshot removes what Snapshot made.
+// DeleteSnapshot deletes a snapshot that Snapshot made.
 func (d *Days) DeleteSnapshot(ctx context.Context, snapshot string) error {
 	path, err := filepath.Rel(d.dir, snapshot)
 	if err != nil {
@@ -117,8 +118,8 @@ func (d *Days) DeleteSnapshot(ctx context.Context, snapshot string) error {
 	return err
 }
 
-// socketPath names the engine's socket so that it can be dialled: a path of more than 107 bytes is none, so a long one goes by way of the open directory,
-// which must stay open then.
+// socketPath returns a path by which the engine's socket can be dialled. A socket path is limited to 107 bytes, so a
+// longer one is replaced by a path through the returned directory handle, which must then stay open.
 func socketPath(dir string) (socket string, handle *os.File, err error) {
 	if socket = filepath.Join(dir, socketName); len(socket) <= 107 {
 		return socket, nil, nil

@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// DiskAlarm is how full the store's volume may be before it is told; a twentieth below, the alarm is over.
+// DiskAlarm is the used fraction of the store's volume at which an alarm begins. The alarm ends 0.05 below it.
 const DiskAlarm = 0.80
 
-// diskUsage is the volume a storage lies on.
+// diskUsage describes the volume that holds a storage.
 type diskUsage struct {
 	size, free int64
 	alarm      bool
@@ -25,7 +25,7 @@ func (d diskUsage) usedFraction() float64 {
 	return 1 - float64(d.free)/float64(d.size)
 }
 
-// update reads how full the volume is. It tells whether the alarm began or ended.
+// update records the volume's size and free space, and reports whether the alarm began or ended.
 func (d *diskUsage) update(size, free int64) (changed bool) {
 	d.size, d.free = size, free
 	was := d.alarm
@@ -37,9 +37,9 @@ func (d *diskUsage) update(size, free int64) (changed bool) {
 	return d.alarm != was
 }
 
-// quota is what the storages of a node may take together.
+// quota limits the disk space that a node's storages may use together.
 type quota struct {
-	maxBytes  int64 // 0 = the volume
+	maxBytes  int64 // 0 = limited only by the volume
 	usedBytes [numClasses]atomic.Int64
 }
 
@@ -50,10 +50,10 @@ func (q *quota) totalUsed() (n int64) {
 	return n
 }
 
-// isFull tells that there is no room left.
+// isFull reports whether the quota is used up.
 func (q *quota) isFull() bool { return q.maxBytes > 0 && q.totalUsed() >= q.maxBytes }
 
-// effectiveSpace is the room there is: that of the volume, or what is left of the quota where that is fuller.
+// effectiveSpace returns the size and free space of the volume or of the quota, whichever is fuller.
 func (q *quota) effectiveSpace(size, free int64) (int64, int64) {
 	if q.maxBytes == 0 {
 		return size, free
@@ -65,12 +65,12 @@ func (q *quota) effectiveSpace(size, free int64) (int64, int64) {
 	return size, free
 }
 
-// measureIntervalTicks is how often the files of a storage are counted, in ticks of watchDisk.
+// measureIntervalTicks is how often the size of a storage's files is measured, in ticks of watchDisk.
 const measureIntervalTicks = 30
 
-// dirSize is how many bytes lie below a directory.
+// dirSize returns the total size in bytes of the files under dir.
 func dirSize(dir string) (sum int64) {
-	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // what goes away meanwhile takes no room
+	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error { // files deleted during the walk use no space
 		if err == nil && e.Type().IsRegular() {
 			if info, err := e.Info(); err == nil {
 				sum += info.Size()
@@ -81,8 +81,8 @@ func dirSize(dir string) (sum int64) {
 	return sum
 }
 
-// watchDisk warns before the volume is full. Nothing is deleted for room: what is younger than the law says stays, the engine stops taking rows at
-// Config.MinFree, and the journal holds what comes.
+// watchDisk warns before the volume is full. It deletes nothing, because events must be kept for the legal retention
+// period. The engine stops accepting rows at Config.MinFree, and the journal then holds new events.
 func (p *process) watchDisk(ctx context.Context) {
 	tick := time.NewTicker(10 * time.Second)
 	defer tick.Stop()
@@ -93,7 +93,7 @@ func (p *process) watchDisk(ctx context.Context) {
 		var volume syscall.Statfs_t
 		if err := syscall.Statfs(p.cfg.Dir, &volume); err == nil {
 			p.mu.Lock()
-			free := int64(volume.Bavail) * volume.Bsize // what is kept for root counts neither as free nor as there, as df has it
+			free := int64(volume.Bavail) * volume.Bsize // as in df, blocks reserved for root count toward neither the free space nor the size
 			p.volumeFree = max(free, 1)
 			changed, now := p.disk.update(p.quota.effectiveSpace(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free)), p.disk
 			p.mu.Unlock()

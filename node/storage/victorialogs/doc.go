@@ -1,14 +1,16 @@
-// Package victorialogs keeps events in VictoriaLogs and asks them back.
+// Package victorialogs stores events in VictoriaLogs (the engine) and queries them.
 //
-// A Store has one Storage a class of events, because the engine knows one retention a storage. Embedded, each storage is a process of its own:
-// this very program, started again by Run (package child says what it does then), answering on a unix socket that only its owner may open. It
-// is started again when it dies, ends when its parent does, and its fall takes nothing else along. With Config.URL the same client speaks to a
-// VictoriaLogs cluster instead, a tenant a class.
+// A Store has one storage for each class of events, because the engine supports only one retention period per storage.
+// In embedded mode, each storage runs in its own process: Run starts this same program again (see package child), and
+// the child listens on a unix socket that only its owner may open. The child is restarted when it dies and exits with
+// its parent, and its crash affects nothing else. With Config.URL, the same client uses a VictoriaLogs cluster instead,
+// with one tenant for each class.
 //
-// Insert returns when the engine has the rows in memory. That is no promise: after its death the rows of up to DurabilityDelay are gone, and Has tells
-// what is there. Whoever must not lose anything keeps its events until then (node/storage/eventstore/wal).
+// Insert returns when the engine has the rows in memory, so they are not yet durable. If the engine dies, rows inserted
+// within the last DurabilityDelay may be lost, and Has reports which remain. A caller that must not lose events keeps
+// them for that long (node/storage/eventstore/wal).
 //
-// The package decides neither who may ask nor how a question is written (node/storage/eventstore/logsql).
+// The package does not authorize queries or build their text (node/storage/eventstore/logsql).
 //
-// Concurrency: everything may be called by any number of goroutines. Run blocks, and is called once.
+// All functions and methods are safe for concurrent use. Run blocks, and must be called only once.
 package victorialogs

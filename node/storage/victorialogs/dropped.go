@@ -11,7 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// droppedRows reads from a warning of the engine how many rows it has dropped. That is a lower bound: it repeats most warnings only every 5 seconds.
+// droppedRows parses the number of dropped rows from an engine warning. The sum is a lower bound, because the engine
+// repeats most warnings only every 5 seconds.
 func droppedRows(warning string) uint64 {
 	if rest, ok := strings.CutPrefix(warning, "ignoring "); ok {
 		if number, _, ok := strings.Cut(rest, " rows in the block"); ok {

@@ -14,13 +14,15 @@ import (
 )
 
 const (
-	// engineRetention is the longest that VictoriaLogs accepts. The engine deletes by the system clock alone, in both directions, so expiry is done here.
+	// engineRetention is the longest retention that VictoriaLogs accepts. The engine would delete both old and future
+	// days by the system clock alone, so this package handles expiry instead.
 	engineRetention = "36500d"
 
 	expiryInterval = 5 * time.Second
-	// emergencyInterval limits how fast a full store deletes days by an unconfirmed clock. One day in this time makes more room than new events take.
+	// emergencyInterval limits how fast a full store deletes days by an unconfirmed clock. Deleting one day per
+	// interval frees more space than new events use.
 	emergencyInterval = 6 * time.Hour
-	// emergencyQuotaPercent is the use of the quota from which a store is about to refuse events.
+	// emergencyQuotaPercent is the quota usage at which a store is considered about to refuse events.
 	emergencyQuotaPercent = 98
 
 	dayNameLayout = "20060102"
@@ -83,7 +85,7 @@ func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Tim
 	return nil
 }
 
-// isAboutToRefuse reports whether the store is so full that it will soon take no more events.
+// isAboutToRefuse reports whether the store is so full that it will soon accept no more events.
 func (p *process) isAboutToRefuse() bool {
 	if p.quota != nil && p.quota.maxBytes > 0 && p.quota.totalUsed() >= p.quota.maxBytes/100*emergencyQuotaPercent {
 		return true

@@ -12,11 +12,12 @@ import (
 // search stops after a small part of them.
 const samplePages = 100
 
-// Newest shows the newest q.Limit rows, in any order. The query must be a filter, followed at most by pipes that delete fields.
+// Newest calls yield for the newest q.Limit rows, in any order. The query must be a filter, followed at most by pipes
+// that delete fields.
 //
-// The engine finds the newest rows by halving the time range, which without bounds takes over 30 steps. Each step reads rows until it
-// has two pages of matches, so a word with a few hundred matches makes many steps read most of the store. Newest first finds a time
-// from which on there is a full page, and lets the engine search only from there.
+// The engine finds the newest rows by bisecting the time range, which takes over 30 steps without bounds. Each step
+// reads rows until it has two pages of matches, so for a word with a few hundred matches, many steps read most of the
+// store. Newest first finds a time after which there is a full page, and lets the engine search only from that time.
 func (s *Store) Newest(ctx context.Context, c event.Class, q Query, yield func(Row) error) error {
 	rows, err := s.readFirstRows(ctx, c, q, q.Limit+1)
 	if err != nil {
@@ -40,7 +41,7 @@ func (s *Store) Newest(ctx context.Context, c event.Class, q Query, yield func(R
 	return s.Query(ctx, c, q, yield)
 }
 
-// readFirstRows returns the first matches that the engine meets, up to limit.
+// readFirstRows returns the first matches that the engine finds, up to limit.
 func (s *Store) readFirstRows(ctx context.Context, c event.Class, q Query, limit int) ([]Row, error) {
 	q.Query += fmt.Sprintf("\n| limit %d", limit)
 	q.Limit = 0

@@ -16,10 +16,12 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// clusterDir lies in Config.Dir, beside the storages of a node that has kept its own events before.
+// clusterDir is a subdirectory of Config.Dir. It is separate from the storages that remain if the node previously
+// stored its events itself.
 const clusterDir = "cluster"
 
-// newStorageNodeClient makes the client of a class that is kept on storage nodes. Its local engine only merges their answers.
+// newStorageNodeClient returns the client for a class that is stored on storage nodes. Its local engine only merges
+// their responses.
 func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	key, err := cluster.LoadKey(s.cfg.KeyFile)
 	if err != nil {
@@ -50,7 +52,7 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	return c, nil
 }
 
-// waitReadyTransport lets a request wait for an engine that is starting.
+// waitReadyTransport delays a request until a starting engine is ready.
 type waitReadyTransport struct {
 	next    http.RoundTripper
 	process *process
@@ -60,13 +62,13 @@ type waitReadyTransport struct {
 func (w waitReadyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), 2*maxRestartDelay)
 	defer cancel()
-	_ = w.process.waitReady(ctx) // else the request fails
+	_ = w.process.waitReady(ctx) // if the engine is not ready, the request itself fails
 	return w.next.RoundTrip(r)
 }
 
 func wholeDays(d time.Duration) int { return int(d / (24 * time.Hour)) }
 
-// Nodes lists the storage nodes. One counts as down when any of its classes is.
+// Nodes lists the storage nodes. A node counts as down if any of its classes is down.
 func (s *Store) Nodes() (list []cluster.Node) {
 	indexOf := map[string]int{}
 	for _, pool := range s.pools {
@@ -81,7 +83,7 @@ func (s *Store) Nodes() (list []cluster.Node) {
 	return list
 }
 
-// Drain returns when the storage nodes have written all that they were given.
+// Drain waits until the storage nodes have written all rows sent to them.
 func (s *Store) Drain(ctx context.Context) error {
 	for _, pool := range s.pools {
 		for !pool.Drained() {
@@ -96,7 +98,7 @@ func (s *Store) Drain(ctx context.Context) error {
 	return nil
 }
 
-// checkNodes asks every storage node now, and returns why any is down.
+// checkNodes probes every storage node, and returns an error for each one that is down.
 func (s *Store) checkNodes(ctx context.Context) (err error) {
 	for _, pool := range s.pools {
 		if err := pool.Check(ctx); err != nil {
@@ -111,14 +113,15 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 	return err
 }
 
-// Ordered is a Store for the node's event journal, whose numbers only rise. Storage nodes say what they have only when all are up; once they have said that
-// they have nothing beyond a number, Ordered answers for them, so that the loss of one does not hold up new events.
+// Ordered wraps a Store for the node's event journal, whose sequence numbers only increase. Has normally needs all
+// storage nodes to be up. Once they have confirmed that they hold nothing beyond some number, Ordered answers for later
+// numbers itself, so that the loss of one node does not block new events.
 type Ordered struct {
 	*Store
 	next [numClasses]atomic.Uint64 // no storage node has this number or a later one; 0 = not known
 }
 
-// Insert is Store.Insert.
+// Insert calls Store.Insert and tracks the highest sequence number sent.
 func (o *Ordered) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	err := o.Store.Insert(ctx, c, b)
 	if next := o.next[c].Load(); next != 0 && b.Len() > 0 && (err == nil || ctx.Err() != nil) {
@@ -129,7 +132,7 @@ func (o *Ordered) Insert(ctx context.Context, c event.Class, b *event.Batch) err
 	return err
 }
 
-// Has is Store.Has.
+// Has is like Store.Has, but skips the query for sequence numbers that are known not to be stored.
 func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
 	next := o.next[c].Load()
 	if next != 0 && first >= next {
@@ -139,7 +142,7 @@ func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([
 	if err != nil || next != 0 || len(o.pools) == 0 {
 		return stored, err
 	}
-	// The ledger's alerts have numbers of their own.
+	// Exclude the ledger's alerts, which have their own sequence numbers.
 	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset, "alert", columnSequence, last, int64(math.MaxInt64))
 	if n, err := o.Count(ctx, c, Query{Query: later}); err == nil && n == 0 {
 		if next = max(first, 1); len(stored) > 0 {

@@ -8,22 +8,23 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// The engine sorts the fields of every row by name. That is much cheaper here, where names are numbers, and the engine then only checks the order.
+// The engine sorts the fields of every row by name. Sorting is much cheaper here, where names are numbers, and the
+// engine then only checks the order.
 
-// rankedName is a name that is known in advance, and its place in the engine's order.
+// rankedName is a field name that is known in advance, and its position in the engine's sort order.
 type rankedName struct {
-	encoded string // with its length in front
+	encoded string // length-prefixed
 	rank    uint32
 }
 
-// rankedNames are the names of the dictionary, and those of a row's head.
+// rankedNames holds the names in the event dictionary and the columns that every row has.
 type rankedNames struct {
 	byName                                             []rankedName // by event.Name
 	part, words, dataset, sequence, severity, ingested rankedName
-	ranks                                              int // all are below it
+	ranks                                              int // exceeds every rank
 }
 
-// knownColumns is never written.
+// knownColumns is read-only after initialization.
 var knownColumns = func() *rankedNames {
 	names := make([]string, event.Names())
 	for n := range names {
@@ -49,14 +50,14 @@ var knownColumns = func() *rankedNames {
 	return c
 }()
 
-// fieldSpan is where a field of the row in hand begins, and where its value does.
+// fieldSpan holds the offsets of a field of the current row and of its value.
 type fieldSpan struct {
 	rank        uint32
 	from, value int
 	noWords     bool // the value is a number, an address or a time, which have no word in mixed case
 }
 
-// fieldEnd returns where field i ends.
+// fieldEnd returns the offset at which field i ends.
 func (r *rowEncoder) fieldEnd(i int) int {
 	if i+1 < len(r.spans) {
 		return r.spans[i+1].from
@@ -64,7 +65,7 @@ func (r *rowEncoder) fieldEnd(i int) int {
 	return len(r.bytes)
 }
 
-// sortFields puts the fields of the row in hand into the order of their ranks. A row has no name twice.
+// sortFields sorts the fields of the current row by rank. Field names are unique within a row.
 func (r *rowEncoder) sortFields() {
 	for i, s := range r.spans {
 		r.present[s.rank/64] |= 1 << (s.rank % 64)

@@ -1,6 +1,7 @@
 package victorialogs
 
-// ForNode returns the same store for the events that another node took, as site/node: it inserts them and finds their numbers under that name. It is not to be run.
+// ForNode returns a view of the store for the events that another node received. The view inserts events and looks up
+// sequence numbers under that node's name (site/node). Do not call Run on it.
 func (s *Store) ForNode(node string) *Store {
 	other := &Store{cfg: s.cfg, pools: s.pools}
 	other.cfg.Node = node

@@ -2,13 +2,15 @@ package victorialogs
 
 import "errors"
 
-// lowPriorityNice is the niceness of engines while packets press: what is left over is enough, since the journal holds the rest.
+// lowPriorityNice is the niceness of the engines while packet capture is under load. The leftover CPU time is enough,
+// since the journal buffers the backlog.
 const lowPriorityNice = 19
 
-// errPriority means that this process may take priority away, and not give it back.
+// errPriority means that this process could lower an engine's priority but not restore it.
 var errPriority = errors.New("the event store's engine cannot step behind packets: the node lacks CAP_SYS_NICE")
 
-// SetLowPriority lets everything else on the machine go before the engines, or ends that. It says so when it may not: then nothing is changed.
+// SetLowPriority gives the engines the lowest CPU priority, or restores their normal priority. If it lacks the
+// permission, it returns an error and changes nothing.
 func (s *Store) SetLowPriority(low bool) error {
 	var errs []error
 	for _, p := range s.procs {

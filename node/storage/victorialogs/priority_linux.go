@@ -9,16 +9,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ownNice is the niceness of this process, which its children began with.
+// ownNice returns the niceness of this process, which its children inherit.
 func ownNice() int {
 	n, err := unix.Getpriority(unix.PRIO_PROCESS, 0)
 	if err != nil {
 		return 0
 	}
-	return 20 - n // as the kernel says it
+	return 20 - n // the system call returns 20 minus the niceness
 }
 
-// setNice gives every thread of a process a niceness. A thread made meanwhile has that of the one that made it, which may be the old one: so twice.
+// setNice sets the niceness of every thread of a process. It makes two passes, because a thread created during the
+// first may inherit the old niceness.
 func setNice(pid, nice int) error {
 	for range 2 {
 		tasks, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))

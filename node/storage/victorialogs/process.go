@@ -19,38 +19,40 @@ import (
 
 const (
 	socketName = "engine.sock"
-	// DurabilityDelay is how long an engine must live on for an inserted row to be on disk. The row waits child.BufferAge for its block, and its part up to two flush
-	// intervals; four seconds are left for writing.
+	// DurabilityDelay is how long the engine must keep running for an inserted row to reach the disk. The row waits up
+	// to child.BufferAge for its block, and its part waits up to two flush intervals, which leaves four seconds for
+	// writing.
 	DurabilityDelay = 15 * time.Second
 	flushInterval   = 3 * time.Second
-	// storageNodeFlushInterval is that of a storage node, where a row waits only for the second of the engine's own buffer.
+	// storageNodeFlushInterval is the flush interval on a storage node, where a row first waits only one second, in the
+	// engine's own buffer.
 	storageNodeFlushInterval = 5 * time.Second
 
 	startTimeout    = 2 * time.Minute  // opening a storage after a crash reads all its parts
-	stopTimeout     = 20 * time.Second // for the engine to write what it holds
+	stopTimeout     = 20 * time.Second // for the engine to write its buffered rows
 	minRestartDelay = 100 * time.Millisecond
-	maxRestartDelay = 3 * time.Second // so it is back within 5 s of any death
+	maxRestartDelay = 3 * time.Second // so that the engine is back within 5 s of any crash
 )
 
-// process is a storage's engine, started again whenever it ends.
+// process supervises a storage's engine and restarts it whenever it exits.
 type process struct {
 	class          classConfig
 	dir            string
 	cfg            Config
-	flags          []string      // for the engine, beside those of every storage
-	flush          time.Duration // how often the engine writes to disk what it took
+	flags          []string      // engine flags in addition to the common ones
+	flush          time.Duration // interval at which the engine writes rows to disk
 	log            *slog.Logger
 	mu             sync.Mutex
 	up             bool
 	starts         uint64
 	lastExitReason string
-	pid            int  // while it is up
-	lowPriority    bool // it lets others go first
+	pid            int  // valid while up
+	lowPriority    bool // the engine runs at lowPriorityNice
 	disk           diskUsage
 	quota          *quota
-	usedBytes      *atomic.Int64 // of it, by this storage
+	usedBytes      *atomic.Int64 // this storage's use of the quota
 	upChanged      chan struct{} // closed and replaced when up changes
-	socket         string        // how this process reaches it
+	socket         string        // path by which this process dials the engine
 	dirFile        *os.File
 
 	// volumeFree is the free space of the volume in bytes, whatever the quota; 0 before it is first measured.
@@ -111,14 +113,14 @@ func (p *process) setUp(up bool, exitReason string) {
 	}
 }
 
-// address is the socket as this process can name it: a path of more than 107 bytes is none, so a long one goes by way of the open directory.
+// address returns the path by which this process dials the engine's socket; see socketPath.
 func (p *process) address() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.socket
 }
 
-// run starts the engine, and again after each end, until ctx ends.
+// run starts the engine, and restarts it after each exit, until ctx ends.
 func (p *process) run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	wg := task.Group{Stop: cancel}
@@ -149,7 +151,7 @@ func (p *process) run(ctx context.Context) {
 	}
 }
 
-// runOnce runs one engine from its start to its end.
+// runOnce starts the engine and waits until it exits.
 func (p *process) runOnce(ctx context.Context) error {
 	if err := p.prepareDir(); err != nil {
 		return err
@@ -180,7 +182,7 @@ func (p *process) runOnce(ctx context.Context) error {
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start the engine: %w", err)
 	}
-	defer stdin.Close() // also after a panic: an engine without its keeper ends
+	defer stdin.Close() // the engine exits when its stdin closes, so it also stops after a panic here
 	ended := make(chan error, 1)
 	ready := make(chan struct{})
 	go func() {
@@ -203,13 +205,13 @@ func (p *process) runOnce(ctx context.Context) error {
 			startTimer.Stop()
 			ready = nil
 		case <-startTimer.C:
-			_ = cmd.Process.Kill() // its end comes by the channel
+			_ = cmd.Process.Kill() // the exit is reported on ended
 			p.log.Debug("the event store's engine was killed", "ended", <-ended)
 			return fmt.Errorf("the engine did not open its storage within %s", startTimeout)
 		case err := <-ended:
 			return err
 		case <-ctx.Done():
-			_ = stdin.Close() // which asks it to end
+			_ = stdin.Close() // asks the engine to exit
 			select {
 			case err := <-ended:
 				p.log.Debug("the event store's engine ended", "error", err)
@@ -222,7 +224,7 @@ func (p *process) runOnce(ctx context.Context) error {
 	}
 }
 
-// prepareDir makes the storage's directory and finds a name for its socket.
+// prepareDir creates the storage's directory and determines the path of its socket.
 func (p *process) prepareDir() error {
 	if err := os.MkdirAll(p.dir, 0o700); err != nil {
 		return fmt.Errorf("make the store's directory: %w", err)

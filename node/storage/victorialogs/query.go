@@ -18,19 +18,19 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Query is what may be asked. Its time is bounded by its context: closing the request ends the work.
+// Query describes a search. Its context bounds its duration, because closing the request stops the engine's work.
 type Query struct {
 	Query      string    // LogsQL
-	Start, End time.Time // from Start on and before End; zero = not bounded
-	Only       []string  // filters every row must pass as well, from the caller's rights
-	Hidden     []string  // fields that can neither be read nor asked for; "x.*" hides all that begin so
+	Start, End time.Time // Start is inclusive, End exclusive; zero = unbounded
+	Only       []string  // extra filters that every row must pass, from the caller's rights
+	Hidden     []string  // fields that can be neither read nor searched; "x.*" hides all with that prefix
 	Limit      int       // the newest rows only; 0 = all, in any order
-	Indexed    bool      // Query is from logsql.Indexed; for all others logsql.WordsField is hidden
+	Indexed    bool      // Query comes from logsql.Indexed; otherwise logsql.WordsField is hidden
 }
 
 func (q *Query) form() url.Values {
 	f := url.Values{"query": {q.Query}, "extra_filters": q.Only}
-	f.Set("time", time.Now().UTC().Format(time.RFC3339Nano)) // what "_time:5m" counts from; else it would be End
+	f.Set("time", time.Now().UTC().Format(time.RFC3339Nano)) // the reference time for "_time:5m", which would otherwise be End
 	if !q.Start.IsZero() {
 		f.Set("start", q.Start.UTC().Format(time.RFC3339Nano))
 	}
@@ -57,10 +57,10 @@ func (q *Query) form() url.Values {
 // Value is one column of a row.
 type Value struct{ Name, Text string }
 
-// Row is what the engine returned of one event, or of a group.
+// Row is one result row: an event or a group.
 type Row []Value
 
-// Get returns a column, "" where there is none.
+// Get returns the value of a column, or "" if the row has none.
 func (r Row) Get(name string) string {
 	for i := range r {
 		if r[i].Name == name {
@@ -70,7 +70,7 @@ func (r Row) Get(name string) string {
 	return ""
 }
 
-// Query shows each row that answers q. An error of show ends the question.
+// Query calls yield for each row that matches q. An error from yield ends the query.
 func (s *Store) Query(ctx context.Context, c event.Class, q Query, yield func(Row) error) error {
 	body, err := s.clients[c].call(ctx, "/select/logsql/query", q.form(), nil)
 	if err != nil {
@@ -129,7 +129,7 @@ func parseRow(p *fastjson.Parser, line []byte) (Row, error) {
 	return row, nil
 }
 
-// fetchJSON reads a whole answer of JSON.
+// fetchJSON makes a request and parses the entire response as JSON.
 func (s *Store) fetchJSON(ctx context.Context, c event.Class, path string, form url.Values) (*fastjson.Value, error) {
 	body, err := s.clients[c].call(ctx, path, form, nil)
 	if err != nil {
@@ -150,13 +150,13 @@ func (s *Store) fetchJSON(ctx context.Context, c event.Class, path string, form 
 	return v, nil
 }
 
-// Bucket is how many rows there are from At on, for one step.
+// Bucket is the number of rows in the histogram step that begins at At.
 type Bucket struct {
 	At    time.Time
 	Count uint64
 }
 
-// Histogram counts rows by time, in steps that begin at offset after 1970. Steps without rows are left out.
+// Histogram counts rows by time, in steps aligned to the Unix epoch plus offset. It omits steps without rows.
 func (s *Store) Histogram(ctx context.Context, c event.Class, q Query, step, offset time.Duration) ([]Bucket, error) {
 	f := q.form()
 	f.Set("step", strconv.FormatInt(int64(step), 10)+"ns")
@@ -182,7 +182,7 @@ func (s *Store) Histogram(ctx context.Context, c event.Class, q Query, step, off
 	return list, nil
 }
 
-// Count tells how many rows answer q.
+// Count returns the number of rows that match q.
 func (s *Store) Count(ctx context.Context, c event.Class, q Query) (n uint64, err error) {
 	q.Query, q.Limit = q.Query+"\n| count() n", 0
 	err = s.Query(ctx, c, q, func(r Row) error {
@@ -192,13 +192,14 @@ func (s *Store) Count(ctx context.Context, c event.Class, q Query) (n uint64, er
 	return n, err
 }
 
-// ValueCount is a value and how many rows have it.
+// ValueCount is a field value and the number of rows that have it.
 type ValueCount struct {
 	Value string
 	Count uint64
 }
 
-// Top returns the k most frequent values of a field, and the count of the last when there may be more: no other value has a higher one.
+// Top returns the k most frequent values of a field. If there may be more values, rest is the count of the last one,
+// and so an upper bound for the others.
 func (s *Store) Top(ctx context.Context, c event.Class, q Query, field string, k int) (list []ValueCount, rest uint64, err error) {
 	name := strconv.Quote(field)
 	q.Query, q.Limit = q.Query+"\n| filter "+name+":* | top "+strconv.Itoa(k)+" by ("+name+") hits as n", 0

@@ -13,25 +13,26 @@ import (
 )
 
 const (
-	// mirrorDir lies in Config.Dir, and is the Config.Dir of the second copy.
+	// mirrorDir is the subdirectory of Config.Dir that serves as the Config.Dir of the second copy.
 	mirrorDir = "mirror"
 	// mirrorPurpose is the Config.Purpose of the second copy.
 	mirrorPurpose = " mirror"
-	// expiredBeforeFile lies among the engine's files, so that it is restored and lost with them.
+	// expiredBeforeFile is stored among the engine's files, so that it is restored and lost with them.
 	expiredBeforeFile = "data/fengsui-expired-before"
 )
 
-// Replicated is one or two full copies of the events, each on storage nodes of its own.
+// Replicated holds one or two full copies of the events, each on its own storage nodes.
 type Replicated struct {
 	// Store runs all copies, and sends each search to a complete one.
 	*Store
-	// Copies answer from one copy each, complete or not. They are not to be run.
+	// Copies each query one copy, complete or not. Do not call Run on them.
 	Copies []*Store
 
 	routers [numClasses]*cluster.Copies
 }
 
-// NewReplicated prepares a store on the storage nodes of cfg.Nodes. If mirror is not nil, it lists those of a second copy.
+// NewReplicated prepares a store on the storage nodes of cfg.Nodes. If mirror is not nil, it lists the storage nodes of
+// a second copy.
 func NewReplicated(cfg Config, mirror func() []string) (*Replicated, error) {
 	configs := []Config{cfg}
 	if mirror != nil {
@@ -61,7 +62,7 @@ func NewReplicated(cfg Config, mirror func() []string) (*Replicated, error) {
 	return r, nil
 }
 
-// Router returns what chooses a copy for the searches of a class.
+// Router returns the router that chooses a copy for the searches of a class.
 func (r *Replicated) Router(c event.Class) *cluster.Copies { return r.routers[c] }
 
 // Pool returns the storage nodes of one copy of a class.
@@ -69,12 +70,13 @@ func (r *Replicated) Pool(copyIndex int, c event.Class) *cluster.Pool {
 	return r.Copies[copyIndex].pools[c]
 }
 
-// ClusterDir is where a node with the store directory dir keeps its own files about a class on storage nodes.
+// ClusterDir returns the directory in which a node keeps its local files for a class on storage nodes. dir is the
+// node's store directory.
 func ClusterDir(dir, class string) string { return filepath.Join(dir, clusterDir, class) }
 
 func outboxDir(dir, class string) string { return filepath.Join(ClusterDir(dir, class), "outbox") }
 
-// otherOutboxDir returns the outboxes of the copy that cfg does not describe.
+// otherOutboxDir returns the outbox directory of the copy that cfg does not describe.
 func otherOutboxDir(cfg Config, class string) string {
 	if cfg.Purpose == mirrorPurpose {
 		return outboxDir(filepath.Dir(cfg.Dir), class)
@@ -82,7 +84,8 @@ func otherOutboxDir(cfg Config, class string) string {
 	return outboxDir(filepath.Join(cfg.Dir, mirrorDir), class)
 }
 
-// MarkMirrorSuspect tells the node with the store directory dir, running or not, that its second copy lacks events of the first.
+// MarkMirrorSuspect records in the store directory dir that the second copy lacks events of the first. The node may be
+// running or stopped.
 func MarkMirrorSuspect(dir string) error {
 	for _, cls := range defaultClasses() {
 		if err := cluster.MarkSuspect(outboxDir(filepath.Join(dir, mirrorDir), cls.name)); err != nil {
@@ -92,7 +95,8 @@ func MarkMirrorSuspect(dir string) error {
 	return nil
 }
 
-// recordExpiry records, before a day of the storage in dir is deleted on purpose, that nobody should miss it or an earlier one.
+// recordExpiry records that the day ending at dayEnd and all earlier days have expired, so that they are not treated as
+// missing. Call it before deleting a day of the storage in dir.
 func recordExpiry(dir string, dayEnd time.Time) error {
 	day := dayEnd.UTC().Format("20060102")
 	known, err := readExpiry(dir)

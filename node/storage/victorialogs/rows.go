@@ -14,24 +14,24 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Rows travel in the engine's own binary form, a third of the cost of JSON:
+// Rows are sent in the engine's binary format, which costs a third as much as JSON:
 //
 //	row    = tenant(8) text(stream) time(8) count field…
 //	stream = count (text(name) text(value))…     sorted by name, each also a field
 //	field  = text(name) text(value)              text = length, bytes; numbers are varints
 const protocolVersion = "v1"
 
-// The engine leaves out whole rows, and answers 200, when they pass these.
+// The engine drops rows that exceed these limits, and still responds with status 200.
 const (
 	nameBytesMax = 128
 	rowBytesMax  = 1500 << 10
 	fieldsMax    = 900
 )
 
-// listBytesMax leaves room in a row for what follows a list.
+// listBytesMax limits the size of a list, so that the row has space for the fields after it.
 const listBytesMax = 1 << 20
 
-// names of the columns every row has.
+// Names of the columns that every row has.
 const (
 	columnMessage      = "_msg"
 	columnDataset      = "event.dataset"
@@ -41,29 +41,30 @@ const (
 	reservedNamePrefix = "event._"
 )
 
-// rowEncoder encodes events. It is reused.
+// rowEncoder encodes events as rows. It is reused for many batches.
 type rowEncoder struct {
 	node        string
 	account     uint32
-	seal        FieldEncryptor // nil: in clear
+	seal        FieldEncryptor // nil = no encryption
 	streams     *streamAssigner
 	words       logsql.Words
 	bytes       []byte
-	seen        []uint32 // by name of the dictionary: the row that had it last
+	seen        []uint32 // by event.Name: the number of the last row that had the field
 	row         uint32
-	customNames []string    // names of this row that the dictionary does not know
+	customNames []string    // this row's field names that are not in the event dictionary
 	spans       []fieldSpan // the fields of this row
-	present     []uint64    // a bit for each rank among them
-	spanOf      []uint16    // by rank
+	present     []uint64    // bit set of the ranks of this row's fields
+	spanOf      []uint16    // index into spans, by rank
 	scratch     []byte
 	times       timeFormatter
-	truncated   bool // something of this row was left out
+	truncated   bool // part of this row was omitted
 	oldest      int64
 	newest      int64
 	now         int64
 }
 
-// reset begins a body. Times outside (now-kept, now+1h] are replaced: such rows would expire at once, or lie where nobody searches.
+// reset begins a request body. Event times outside (now-retention+24h, now+1h] are replaced, because such rows would
+// expire at once or fall outside the times that users search.
 func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.bytes = r.bytes[:0]
 	r.setClock(now, retention)
@@ -73,7 +74,8 @@ func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	}
 }
 
-// acceptTimesNear widens the range of times for a second opinion on what time it is, so that logs keep their true dates while the clock is wrong.
+// acceptTimesNear widens the range of accepted times to cover an independent estimate of the current time, so that logs
+// keep their true dates while the system clock is wrong.
 func (r *rowEncoder) acceptTimesNear(expected time.Time, retention time.Duration) {
 	r.oldest = min(r.oldest, expected.Add(24*time.Hour-retention).UnixNano())
 	r.newest = max(r.newest, expected.Add(time.Hour).UnixNano())
@@ -86,7 +88,7 @@ func (r *rowEncoder) setClock(now time.Time, retention time.Duration) {
 
 // timeOf returns the time of an event's row, and whether that differs from the time which the event claims.
 func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
-	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil // detection needed the capture's time
+	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil // detection used the original time of the capture
 	// This is measured from the arrival, so that every copy of the event gets the same time, however late it is written.
 	early := e.Ingest != 0 && e.Time > e.Ingest+(r.newest-r.now)
 	switch {
@@ -145,7 +147,8 @@ func (r *rowEncoder) add(e *event.Event) {
 	copy(fields[partOffset:], part)
 }
 
-// addWords does for the row in hand what listWords does, without reading values that can have no such word.
+// addWords is like listWords for the current row, but skips values that cannot contain a mixed-case word. It adds
+// logsql.WordsField if needed.
 func (r *rowEncoder) addWords() {
 	r.words.Reset()
 	for _, s := range r.spans {
@@ -172,8 +175,9 @@ func listWords(words *logsql.Words, fields []byte) bool {
 	return !words.Empty()
 }
 
-// addFields appends what the event says, as far as the row that began at begin has room. Of equal names the first wins. A field is measured when it is
-// written: sealing and escaping make it many times longer.
+// addFields appends the event's fields, up to the size limit of the row that starts at offset begin. If a name repeats,
+// the first field wins. Each field is measured after it is written, because encryption and escaping can make it many
+// times longer.
 func (r *rowEncoder) addFields(e *event.Event, begin int) {
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
@@ -202,7 +206,7 @@ func (r *rowEncoder) addFields(e *event.Event, begin int) {
 	}
 }
 
-// beginFieldOnce writes the name of a field, unless the row has it already.
+// beginFieldOnce writes the name of a field and returns true, unless the row already has that field.
 func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	if n := f.Name(); n.Known() {
 		if r.seen[n] == r.row {
@@ -217,7 +221,7 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 		name = reservedNamePrefix + name
 	}
 	if long := name; len(long) > nameBytesMax {
-		if name = clip(long, nameBytesMax); slices.Contains(r.customNames, name) { // long names that begin alike stay apart
+		if name = clip(long, nameBytesMax); slices.Contains(r.customNames, name) { // keep long names with a common prefix distinct
 			name = fmt.Sprintf("%s~%08x", clip(long, nameBytesMax-9), crc32.ChecksumIEEE([]byte(long)))
 		}
 	}
@@ -231,7 +235,8 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	return true
 }
 
-// isReservedName tells the names that no field may have: those of an event's head, and the engine's own, which begin with an underscore.
+// isReservedName reports whether a name belongs to the event's header or to the engine, whose own names begin with an
+// underscore.
 func isReservedName(name string) bool {
 	switch name {
 	case "", "@timestamp", columnDataset, columnSequence, columnSeverity, columnIngested:
@@ -240,7 +245,7 @@ func isReservedName(name string) bool {
 	return name[0] == '_'
 }
 
-// clip shortens s, which is longer than most bytes, between two characters.
+// clip truncates s, which must be longer than maxBytes, at a character boundary.
 func clip(s string, maxBytes int) string {
 	for minBytes := maxBytes - utf8.UTFMax + 1; maxBytes > minBytes && !utf8.RuneStart(s[maxBytes]); {
 		maxBytes--
@@ -248,13 +253,13 @@ func clip(s string, maxBytes int) string {
 	return s[:maxBytes]
 }
 
-// beginField begins a field.
+// beginField writes a field's name.
 func (r *rowEncoder) beginField(c rankedName) {
 	r.spans = append(r.spans, fieldSpan{rank: c.rank, from: len(r.bytes), value: len(r.bytes) + len(c.encoded)})
 	r.bytes = append(r.bytes, c.encoded...)
 }
 
-// addWordlessValue writes the value of a number, an address or a time.
+// addWordlessValue writes a number, an address or a time, which addWords can skip.
 func (r *rowEncoder) addWordlessValue(add func([]byte) []byte) {
 	r.spans[len(r.spans)-1].noWords = true
 	r.addValue(add)
@@ -277,13 +282,13 @@ func (r *rowEncoder) addUint(c rankedName, v uint64) {
 	}
 }
 
-// addScalar writes a value that is no list.
+// addScalar writes a value that is not a list.
 func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 	raw := e.Raw(f)
 	if raw != nil && !utf8.Valid(raw) {
 		raw = escapeInvalidUTF8(nil, raw)
 	}
-	if raw == nil && r.seal != nil && !f.Name().Known() { // a sender's own number may be that of a telephone
+	if raw == nil && r.seal != nil && !f.Name().Known() { // a number in a custom field may be a phone number
 		raw = e.AppendValue(nil, f)
 	}
 	switch {
@@ -296,7 +301,7 @@ func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 	}
 }
 
-// addValue writes what add appends, with its length in front.
+// addValue writes the bytes that add appends, with a length prefix.
 func (r *rowEncoder) addValue(add func([]byte) []byte) {
 	at := len(r.bytes)
 	r.bytes = add(append(r.bytes, 0))
@@ -307,7 +312,7 @@ func (r *rowEncoder) addValue(add func([]byte) []byte) {
 	}
 	var head [binary.MaxVarintLen64]byte
 	n := binary.PutUvarint(head[:], uint64(size))
-	r.bytes = append(r.bytes, head[:n-1]...) // room for the rest of the length
+	r.bytes = append(r.bytes, head[:n-1]...) // space for the remaining bytes of the length
 	copy(r.bytes[at+n:], r.bytes[at+1:at+1+size])
 	copy(r.bytes[at:], head[:n])
 }
@@ -316,7 +321,7 @@ func text(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-// escapeInvalidUTF8 writes bytes that are no text as \xNN.
+// escapeInvalidUTF8 appends raw to b, and writes invalid UTF-8 bytes as \xNN.
 func escapeInvalidUTF8(b, raw []byte) []byte {
 	const hex = "0123456789abcdef"
 	for len(raw) > 0 {
@@ -331,7 +336,7 @@ func escapeInvalidUTF8(b, raw []byte) []byte {
 	return b
 }
 
-// appendList writes the items of a list as a JSON array, which is what the engine's json_array_contains_any reads.
+// appendList appends the items of a list as a JSON array, the format that the engine's json_array_contains_any expects.
 func (r *rowEncoder) appendList(b []byte, e *event.Event, items []event.Field) []byte {
 	begin := len(b)
 	b = append(b, '[')

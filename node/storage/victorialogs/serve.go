@@ -18,7 +18,7 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// Serve makes an embedded store a storage node until ctx ends. It runs the engines itself.
+// Serve runs an embedded store as a storage node until ctx ends. It starts the engines itself.
 func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Config) error {
 	mux := http.NewServeMux()
 	for _, c := range s.clients {
@@ -33,7 +33,7 @@ func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Confi
 	all := task.Group{Stop: cancel}
 	defer all.Wait()
 	defer cancel()
-	all.Go(func() { _ = s.Run(ctx) }) // fails only with a URL
+	all.Go(func() { _ = s.Run(ctx) }) // fails only if Config.URL is set
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := server.Serve(tls.NewListener(listener, key)); ctx.Err() == nil {
 		return err
@@ -45,13 +45,13 @@ func (s *Store) Serve(ctx context.Context, listener net.Listener, key *tls.Confi
 type servedEngine struct {
 	http.RoundTripper
 	process *process
-	mu      sync.Mutex // for making the ID
+	mu      sync.Mutex // guards the creation of the ID
 }
 
-// Life implements cluster.Engine.
+// Generation implements cluster.Engine.
 func (e *servedEngine) Life() uint64 { return e.process.generation() }
 
-// Status implements cluster.Engine. The ID lies among the engine's files, so that it is lost with them.
+// Status implements cluster.Engine. The ID is stored among the engine's files, so that it is lost with them.
 func (e *servedEngine) Status() (cluster.Status, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

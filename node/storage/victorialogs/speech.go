@@ -12,15 +12,15 @@ import (
 	"github.com/valyala/fastjson"
 )
 
-// maxLogLineBytes is how much of one line of the engine's log is passed on.
+// maxLogLineBytes is the length to which a line of the engine's log is truncated.
 const maxLogLineBytes = 512
 
-// engineLog passes on what the engine logs, and remembers the last complaint: it is what it died of.
+// engineLog forwards the engine's log to a logger, and remembers the last error as the likely cause of an exit.
 type engineLog struct {
 	log         *slog.Logger
 	partialLine []byte
 	lastError   string
-	dropped     *atomic.Uint64 // rows that it says it has dropped
+	dropped     *atomic.Uint64 // rows that the engine reports as dropped
 }
 
 // Write implements io.Writer for the engine's standard error.
@@ -29,7 +29,7 @@ func (l *engineLog) Write(b []byte) (int, error) {
 	for {
 		end := bytes.IndexByte(l.partialLine, '\n')
 		if end < 0 {
-			l.partialLine = l.partialLine[:min(len(l.partialLine), 64<<10)] // the rest of an endless line is thrown away
+			l.partialLine = l.partialLine[:min(len(l.partialLine), 64<<10)] // discard the rest of an overlong line
 			return len(b), nil
 		}
 		l.handleLine(string(l.partialLine[:end]))
@@ -53,7 +53,7 @@ func (l *engineLog) handleLine(line string) {
 	l.log.Log(context.Background(), min(level, slog.LevelWarn), "event store's engine", "says", text)
 }
 
-// exitError joins how a process ended with what it said last.
+// exitError combines the process's exit error with the last error that it logged.
 func (l *engineLog) exitError(err error) error {
 	if err == nil {
 		err = errors.New("it ended by itself")
@@ -64,10 +64,10 @@ func (l *engineLog) exitError(err error) error {
 	return fmt.Errorf("%w: %s", err, l.lastError)
 }
 
-// parseLog reads a line of the engine's log; what is no line of it comes from a crash.
+// parseLog parses a line of the engine's log. A line that is not JSON is treated as the output of a crash.
 func parseLog(line string) (slog.Level, string) {
 	v, err := fastjson.Parse(line)
-	if err != nil && strings.Contains(line, " INFO: ") { // a library of the engine, before its log is set up
+	if err != nil && strings.Contains(line, " INFO: ") { // written by one of the engine's libraries before logging is set up
 		return slog.LevelDebug, line
 	}
 	if err != nil {

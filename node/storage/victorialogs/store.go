@@ -14,22 +14,22 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// RetentionMin is how long logs and events are kept at least.
+// RetentionMin is the minimum retention period of logs and events.
 const RetentionMin = 184 * 24 * time.Hour
 
-// Kept says how long events of each class are kept; 0 is the default.
+// Kept holds the retention period of each class of events; 0 means the default.
 type Kept [numClasses]time.Duration
 
 const numClasses = int(event.ClassAlert) + 1
 
-// classConfig is what each storage holds and may use.
+// classConfig holds the settings of the storage of one event class.
 type classConfig struct {
 	name      string
 	retention time.Duration
-	memory    int64 // of caches
+	memory    int64 // bytes for caches
 }
 
-// defaultClasses lists them by event.Class.
+// defaultClasses returns the default settings, indexed by event.Class.
 func defaultClasses() [numClasses]classConfig {
 	return [numClasses]classConfig{
 		event.ClassTraffic: {"events", RetentionMin, 512 << 20},
@@ -38,38 +38,41 @@ func defaultClasses() [numClasses]classConfig {
 	}
 }
 
-// Config is what a Store needs.
+// Config configures a Store.
 type Config struct {
-	Node      string   // site/node: a column and the stream of every row
-	Dir       string   // of the storages; the embedded engine only
+	Node      string   // site/node; a column and a stream tag of every row
+	Dir       string   // directory of the storages; embedded engine only
 	Command   []string // starts this program as an engine; the socket and the engine's flags are appended
 	URL       string   // of a VictoriaLogs cluster; "" = embedded
 	Retention Kept
-	// Nodes lists the storage nodes that keep the events, as host:port; nil = there are none. The embedded engines then only merge their answers.
+	// Nodes lists the storage nodes that hold the events, as host:port; nil means that there are none. With storage
+	// nodes, the embedded engines only merge their responses.
 	Nodes   func() []string
-	KeyFile string // of the storage nodes
-	Purpose string // tells them a second process of the same node from the first
-	// MinFree is the free disk below which the engine takes nothing more; 0 = 1 GiB.
+	KeyFile string // TLS key for the storage nodes
+	Purpose string // lets storage nodes distinguish a second process of the same node
+	// MinFree is the free disk space in bytes below which the engine accepts no more rows; 0 = 1 GiB.
 	MinFree int64
-	// Quota is the disk the embedded storages may take together; 0 = all there is. When it is used up they take nothing more, and delete nothing.
+	// Quota is the disk space in bytes that the embedded storages may use together; 0 = unlimited. When it is used up,
+	// they accept no more rows and delete nothing.
 	Quota        int64
-	NewEncryptor func() FieldEncryptor // one for each goroutine that writes; nil = everything is stored in clear
+	NewEncryptor func() FieldEncryptor // called for each writing goroutine; nil = no encryption
 	Logger       *slog.Logger
 	// Clock decides which days have expired. Without one, as in commands that only open a store, no day is deleted.
 	Clock *clockguard.Guard
-	// Repair is called before each start of an embedded engine, with its storage and with why it has ended, if it has; optional.
+	// Repair, if set, is called before each start of an embedded engine, with the storage's directory and the reason
+	// for the engine's last exit, if any.
 	Repair func(ctx context.Context, dir, lastWords string)
 }
 
-// FieldEncryptor changes what may not lie in the store in clear. It serves one event at a time.
+// FieldEncryptor encrypts the values that must not be stored in plain text. It handles one event at a time.
 type FieldEncryptor interface {
-	// Start looks at an event whose texts come next.
+	// Start begins an event, whose values are then passed to Text.
 	Start(e *event.Event)
-	// Text appends what a field reads in the store.
+	// Text appends to dst the form in which a field's value is stored.
 	Text(dst []byte, n event.Name, value []byte) []byte
 }
 
-// Check refuses what the law forbids: it names the clause.
+// Check validates c. It rejects a retention period below the legal minimum, with an error that cites the clause.
 func (c *Config) Check() error {
 	for i, cls := range defaultClasses() {
 		if retention := c.Retention[i]; retention != 0 && retention < RetentionMin {
@@ -83,7 +86,7 @@ func (c *Config) Check() error {
 	return nil
 }
 
-// Store is where events are kept, a storage a class.
+// Store holds events, in one storage for each class.
 type Store struct {
 	cfg     Config
 	clients [numClasses]*client
@@ -123,7 +126,8 @@ func New(cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// Run keeps the storages' processes alive until ctx ends, then ends them in order. With a cluster it watches whether that keeps events long enough.
+// Run keeps the storages' processes running until ctx ends, and then stops them gracefully. With Config.URL, it instead
+// monitors the cluster's retention period.
 func (s *Store) Run(ctx context.Context) error {
 	if s.cfg.URL != "" {
 		return s.watchCluster(ctx)
@@ -141,7 +145,7 @@ func (s *Store) Run(ctx context.Context) error {
 	return nil
 }
 
-// Ready returns when every storage answers, or with ctx's error.
+// Ready waits until every storage is up, or returns ctx's error.
 func (s *Store) Ready(ctx context.Context) error {
 	for _, p := range s.procs {
 		if err := p.waitReady(ctx); err != nil {
@@ -151,8 +155,8 @@ func (s *Store) Ready(ctx context.Context) error {
 	return nil
 }
 
-// Generation numbers the process that keeps a class: when it is the same before an Insert and later, that process has not died in between. 0 means that
-// none runs. A cluster at a URL has one life.
+// Generation identifies the running instance of a class's engine. If it is the same before an Insert and later, the
+// engine has not died in between. 0 means that no engine is running. A cluster at a URL always has generation 1.
 func (s *Store) Generation(c event.Class) uint64 {
 	if s.pools != nil {
 		return s.pools[c].Life()
@@ -163,24 +167,24 @@ func (s *Store) Generation(c event.Class) uint64 {
 	return 1
 }
 
-// Retention is how long events of a class are kept.
+// Retention returns how long events of a class are kept.
 func (s *Store) Retention(c event.Class) time.Duration { return s.clients[c].class.retention }
 
-// State is what an operator wants to know of one storage.
+// State is the status of one storage, for operators.
 type State struct {
 	Class   string // events, logs, alerts
 	Up      bool
-	Starts  uint64        // of its process
-	Last    string        // why it ended last, "" = it never did
-	Kept    time.Duration // how long
-	Used    float64       // of the volume, 0 to 1
-	Free    int64         // bytes of the volume
+	Starts  uint64        // number of times that its process has started
+	Last    string        // reason for the last exit; "" = none yet
+	Kept    time.Duration // retention period
+	Used    float64       // used fraction of the volume, 0 to 1
+	Free    int64         // free bytes on the volume
 	Alarm   bool          // the volume is fuller than DiskAlarm
-	Refused uint64        // inserts the engine did not take
-	Dropped uint64        // rows, at least, that an embedded engine took and then dropped, by its own warnings
+	Refused uint64        // inserts that the engine did not accept
+	Dropped uint64        // lower bound on rows that an embedded engine accepted and then dropped, from its warnings
 }
 
-// States tells of every storage.
+// States returns the state of every storage.
 func (s *Store) States() []State {
 	list := make([]State, 0, numClasses)
 	for _, c := range s.clients {

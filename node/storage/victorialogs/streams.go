@@ -10,27 +10,31 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// The engine joins the rows of a stream into blocks, also when it merges, and drops rows once the names of a block and the fields of the next row are more
-// than 2 000 together. So a third tag divides the rows of a dataset and node into streams that each have few names.
+// The engine joins the rows of a stream into blocks, also during merges, and drops a row if its fields and the block's
+// field names together exceed 2,000. So a third stream tag divides the rows of a dataset and node into streams that
+// each have few names.
 const (
-	// columnPart is that tag. The engine wants every tag to be a field too. Searches of every release hide names that begin with _stream.
+	// columnPart is that tag. The engine requires every tag to be a field too. Searches of every release hide names
+	// that begin with _stream.
 	columnPart = logsql.PartField
-	// partKnown is its value for rows that have only names of the dictionary. All values have its length, logsql.PartBytes.
+	// partKnown is the tag's value for rows whose names are all in the event dictionary. All values have the same
+	// length, logsql.PartBytes.
 	partKnown = "-------------"
 
-	streamNamesMax   = 1000 // no row has more fields either
+	streamNamesMax   = 1000 // no row has more fields than this either
 	streamNamesUsual = 256  // a block costs rows times names, so only wide rows get more
-	senderGroups     = 16   // a sender with ever new names rarely ends the stream of another
+	senderGroups     = 16   // a sender that keeps using new names rarely ends another sender's stream
 	openStreamsMax   = 1024
 )
 
-// streamAssigner chooses the stream of rows whose names a sender chose. A stream's tag is random and is never used again once the stream is full or forgotten,
-// so nothing has to survive a restart, and no row joins a stream that an earlier release has filled.
+// streamAssigner chooses the stream for rows with sender-defined field names. A stream's tag is random and is never
+// reused once the stream is full or evicted. So no state has to survive a restart, and no row joins a stream that an
+// earlier release has filled.
 type streamAssigner struct {
 	seed  maphash.Seed
 	mu    sync.Mutex
 	open  map[streamKey]*stream
-	names []uint64 // of the row in hand
+	names []uint64 // hashed names of the current row
 }
 
 type streamKey struct{ dataset, senders uint64 }
@@ -79,7 +83,7 @@ func (s *streamAssigner) part(dataset, sender string, fields []byte) string {
 	return current.part
 }
 
-// cutText undoes text.
+// cutText splits off a length-prefixed value, as written by the function text.
 func cutText(b []byte) (value, rest []byte) {
 	size, n := binary.Uvarint(b)
 	return b[n:][:size], b[n:][size:]

@@ -2,10 +2,11 @@ package victorialogs
 
 import "time"
 
-// timeFormatter writes times in UTC as time.RFC3339Nano does. Neighbouring events mostly share their second, so its text is kept.
+// timeFormatter formats times in UTC like time.RFC3339Nano. It caches the text up to the second, which consecutive
+// events usually share.
 type timeFormatter struct {
 	second int64
-	text   []byte // of that second; empty before the first time
+	text   []byte // the formatted second; empty before the first use
 }
 
 func (t *timeFormatter) append(b []byte, nanos int64) []byte {
