@@ -14,11 +14,11 @@ const (
 	blockBytes = 2 << 20
 	// BufferAge is how long a row waits for its block to fill while nobody searches. It counts toward victorialogs.DurabilityDelay.
 	BufferAge = 5 * time.Second
-	// searchAge is the age from which a search must find a row. The engine's own buffer holds rows as long.
-	searchAge = time.Second
-	// bufferedMax limits the memory of the rows of all streams together.
-	bufferedMax = 24 << 20
-	chunkBytes  = 32 << 10
+	// maxSearchLag is the age from which a search must find a row. The engine's own buffer holds rows as long.
+	maxSearchLag = time.Second
+	// maxBufferedBytes limits the memory of the rows of all streams together.
+	maxBufferedBytes = 24 << 20
+	chunkBytes       = 32 << 10
 )
 
 // blockBuffer gives rows to the engine in full blocks of one stream. The engine by itself cuts a part from whatever came last, so that every stream has a
@@ -73,12 +73,12 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 		if s.size == 0 {
 			s.since = now
 		}
-		b.keep(s, body[:len(body)-len(rest)])
+		b.bufferRow(s, body[:len(body)-len(rest)])
 		if s.size += size; s.size >= blockBytes {
 			b.write(s)
 			s.busy = true
 		}
-		if b.buffered > bufferedMax || ordered && s.size == 0 {
+		if b.buffered > maxBufferedBytes || ordered && s.size == 0 {
 			b.flushLocked(func(*streamRows) bool { return true })
 		}
 		if b.timer == nil {
@@ -89,8 +89,8 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 	return nil
 }
 
-// read decodes the first row of src, which measureRow has accepted. It adds the default message in front, where the engine sorts it; the engine would add it at the end.
-func (b *blockBuffer) read(row *logstorage.InsertRow, src []byte) (rest []byte) {
+// decodeRow decodes the first row of src, which measureRow has accepted. It adds the default message in front, where the engine sorts it; the engine would add it at the end.
+func (b *blockBuffer) decodeRow(row *logstorage.InsertRow, src []byte) (rest []byte) {
 	rest, err := row.UnmarshalInplace(src)
 	if err != nil {
 		panic(err) // the two disagree; the journal brings the rows again
@@ -101,8 +101,8 @@ func (b *blockBuffer) read(row *logstorage.InsertRow, src []byte) (rest []byte) 
 	return rest
 }
 
-// keep copies an encoded row. A row never spans two chunks.
-func (b *blockBuffer) keep(s *streamRows, row []byte) {
+// bufferRow copies an encoded row. A row never spans two chunks.
+func (b *blockBuffer) bufferRow(s *streamRows, row []byte) {
 	if n := len(s.chunks); n > 0 && len(row) <= cap(s.chunks[n-1])-len(s.chunks[n-1]) {
 		s.chunks[n-1] = append(s.chunks[n-1], row...)
 		return
@@ -125,7 +125,7 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 	for _, s := range streams {
 		for _, chunk := range s.chunks {
 			for rest := chunk; len(rest) > 0; {
-				rest = b.read(&b.row, rest)
+				rest = b.decodeRow(&b.row, rest)
 				rows.MustAddInsertRow(&b.row)
 			}
 			if b.buffered -= cap(chunk); cap(chunk) == chunkBytes {
@@ -171,11 +171,11 @@ func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
 	}
 }
 
-// beforeSearch makes the rows searchable that are searchAge old. However many search, a stream gets no more than one short block in that time.
+// beforeSearch makes the rows searchable that are maxSearchLag old. However many search, a stream gets no more than one short block in that time.
 func (b *blockBuffer) beforeSearch() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.flushOldLocked(time.Now(), searchAge)
+	b.flushOldLocked(time.Now(), maxSearchLag)
 }
 
 // expire writes the rows that have waited long enough.

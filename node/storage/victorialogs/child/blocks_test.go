@@ -174,9 +174,9 @@ func TestAnOrderedFullBlockOvertakesNoRow(t *testing.T) {
 func TestManyStreamsStayWithinTheMemoryLimit(t *testing.T) {
 	var log partLog
 	b := newBlockBuffer(log.store, "-", time.Hour)
-	const streams = 2 * bufferedMax / chunkBytes
+	const streams = 2 * maxBufferedBytes / chunkBytes
 	for i := range streams {
-		if err := b.add(appendRow(nil, strconv.Itoa(i), i, 1), false); err != nil || b.buffered > bufferedMax {
+		if err := b.add(appendRow(nil, strconv.Itoa(i), i, 1), false); err != nil || b.buffered > maxBufferedBytes {
 			t.Fatalf("stream %d: %v, %d bytes held", i, err, b.buffered)
 		}
 	}

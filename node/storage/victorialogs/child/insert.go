@@ -63,12 +63,12 @@ func insertHandler(blocks *blockBuffer) http.HandlerFunc {
 // storePart makes a part of the rows at once. Left in the engine's buffer, they would be mixed with the next and cut differently.
 func storePart(rows *logstorage.LogRows) {
 	(&vlstorage.Storage{}).MustAddRows(rows)
-	vlstorage.RequestHandler(noAnswer{}, &http.Request{Method: http.MethodPost, URL: &url.URL{Path: "/internal/force_flush"}, Form: url.Values{}})
+	vlstorage.RequestHandler(discardResponse{}, &http.Request{Method: http.MethodPost, URL: &url.URL{Path: "/internal/force_flush"}, Form: url.Values{}})
 }
 
-// noAnswer lets the engine's handler be called as a function: it exports no other way to flush.
-type noAnswer struct{}
+// discardResponse lets the engine's handler be called as a function: it exports no other way to flush.
+type discardResponse struct{}
 
-func (noAnswer) Header() http.Header         { return http.Header{} }
-func (noAnswer) Write(b []byte) (int, error) { return len(b), nil }
-func (noAnswer) WriteHeader(int)             {}
+func (discardResponse) Header() http.Header         { return http.Header{} }
+func (discardResponse) Write(b []byte) (int, error) { return len(b), nil }
+func (discardResponse) WriteHeader(int)             {}

@@ -26,9 +26,11 @@ type merger struct {
 }
 
 // isMerger tells that the engine was started with the key of storage nodes.
-func isMerger() bool { return len(*list("storageNode.tlsKeyFile")) > 0 }
+func isMerger() bool { return len(*arrayFlag("storageNode.tlsKeyFile")) > 0 }
 
-func list(name string) *flagutil.ArrayString { return flag.Lookup(name).Value.(*flagutil.ArrayString) }
+func arrayFlag(name string) *flagutil.ArrayString {
+	return flag.Lookup(name).Value.(*flagutil.ArrayString)
+}
 
 // ServeHTTP implements http.Handler.
 func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -37,20 +39,20 @@ func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "no storage node is named", http.StatusServiceUnavailable)
 		return
 	}
-	current := m.enter(nodes)
+	current := m.useNodes(nodes)
 	defer m.running.Done()
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(current, cancel)()
 	defer context.AfterFunc(current, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })() // a slow reader must not hold up the change
-	whole(m.next).ServeHTTP(w, r.WithContext(ctx))
+	abortOnLateError(m.next).ServeHTTP(w, r.WithContext(ctx))
 	if current.Err() != nil { // the library ends a cancelled search like a finished one
 		panic(http.ErrAbortHandler)
 	}
 }
 
-// enter points the library at other storage nodes if need be. It has one list for the whole process, so the searches under way are ended first.
-func (m *merger) enter(nodes string) context.Context {
+// useNodes points the library at other storage nodes if need be. It has one list for the whole process, so the searches under way are ended first.
+func (m *merger) useNodes(nodes string) context.Context {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if nodes != m.nodes {
@@ -59,7 +61,7 @@ func (m *merger) enter(nodes string) context.Context {
 			m.running.Wait()
 			vlstorage.Stop()
 		}
-		addresses, tokens := list("storageNode"), list("storageNode.bearerToken")
+		addresses, tokens := arrayFlag("storageNode"), arrayFlag("storageNode.bearerToken")
 		*addresses, *tokens = nil, nil
 		for node := range strings.SplitSeq(nodes, ",") {
 			address, token, _ := strings.Cut(node, "=")
@@ -73,30 +75,30 @@ func (m *merger) enter(nodes string) context.Context {
 	return m.ctx
 }
 
-// whole breaks the connection when a handler fails after it has begun to answer. The library would append the error to the rows.
-func whole(next http.Handler) http.Handler {
+// abortOnLateError breaks the connection when a handler fails after it has begun to answer. The library would append the error to the rows.
+func abortOnLateError(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		watched := &lateFailure{ResponseWriter: w}
+		watched := &lateErrorWriter{ResponseWriter: w}
 		if next.ServeHTTP(watched, r); watched.failed {
 			panic(http.ErrAbortHandler)
 		}
 	})
 }
 
-type lateFailure struct {
+type lateErrorWriter struct {
 	http.ResponseWriter
 	begun, failed bool
 }
 
 // WriteHeader implements http.ResponseWriter.
-func (w *lateFailure) WriteHeader(code int) {
+func (w *lateErrorWriter) WriteHeader(code int) {
 	if w.failed = w.failed || w.begun; !w.failed {
 		w.ResponseWriter.WriteHeader(code)
 	}
 }
 
 // Write implements http.ResponseWriter.
-func (w *lateFailure) Write(b []byte) (int, error) {
+func (w *lateErrorWriter) Write(b []byte) (int, error) {
 	if w.begun = true; w.failed {
 		return 0, http.ErrAbortHandler
 	}

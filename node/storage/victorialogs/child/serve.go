@@ -22,8 +22,8 @@ import (
 	"github.com/VictoriaMetrics/VictoriaMetrics/lib/logger"
 )
 
-// stopMax is how long requests may take to end once standard input is closed; then the storage closes under them.
-const stopMax = 5 * time.Second
+// shutdownTimeout is how long requests may take to end once standard input is closed; then the storage closes under them.
+const shutdownTimeout = 5 * time.Second
 
 // Serve runs the engine until stdin ends. args are a socket and the engine's own flags, as package engine passes them.
 func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
@@ -38,7 +38,7 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	if err != nil {
 		return err
 	}
-	server := &http.Server{Handler: handler(), ReadHeaderTimeout: 10 * time.Second}
+	server := &http.Server{Handler: newEngineHandler(), ReadHeaderTimeout: 10 * time.Second}
 	if isMerger() {
 		server.Handler = &merger{next: server.Handler}
 	} else {
@@ -65,7 +65,7 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		return fmt.Errorf("serve %s: %w", args[0], err)
 	case <-orphaned:
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), stopMax)
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
 	if server.Shutdown(ctx) != nil {
 		_ = server.Close()
@@ -92,8 +92,8 @@ func listen(socket string) (net.Listener, error) {
 	return l, nil
 }
 
-// handler is the table of what is served.
-func handler() http.Handler {
+// newEngineHandler is the table of what is served.
+func newEngineHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/internal/insert", internalinsert.RequestHandler)
 	for path, serve := range map[string]func(context.Context, http.ResponseWriter, *http.Request){
@@ -106,7 +106,7 @@ func handler() http.Handler {
 			serve(r.Context(), w, r)
 		})
 	}
-	mux.Handle("/internal/select/", whole(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { internalselect.RequestHandler(r.Context(), w, r) })))
+	mux.Handle("/internal/select/", abortOnLateError(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { internalselect.RequestHandler(r.Context(), w, r) })))
 	mux.HandleFunc("/internal/", func(w http.ResponseWriter, r *http.Request) {
 		if !vlstorage.RequestHandler(w, r) {
 			http.NotFound(w, r)
