@@ -12,17 +12,19 @@ import (
 const (
 	// blockBytes is the size, as logstorage.EstimatedJSONRowLen counts, from which the engine regards a block as full.
 	blockBytes = 2 << 20
-	// BufferAge is how long a row waits for its block to fill while nobody searches. It counts toward victorialogs.DurabilityDelay.
+	// BufferAge is how long a row waits for its block to fill if no search runs. It counts toward
+	// victorialogs.DurabilityDelay.
 	BufferAge = 5 * time.Second
-	// maxSearchLag is the age from which a search must find a row. The engine's own buffer holds rows as long.
+	// maxSearchLag is the age from which a search must find a row. The engine's own buffer holds rows for as long.
 	maxSearchLag = time.Second
-	// maxBufferedBytes limits the memory of the rows of all streams together.
+	// maxBufferedBytes limits the memory for the rows of all streams together.
 	maxBufferedBytes = 24 << 20
 	chunkBytes       = 32 << 10
 )
 
-// blockBuffer gives rows to the engine in full blocks of one stream. The engine by itself cuts a part from whatever came last, so that every stream has a
-// short block in it, and each merge decodes, tokenizes and compresses those again. Full blocks are only copied.
+// blockBuffer passes rows to the engine in full blocks of one stream. By itself, the engine makes a part from the
+// latest rows, so that every stream has a short block in it, which each merge decodes, tokenizes and compresses again.
+// Merges only copy full blocks.
 type blockBuffer struct {
 	store      func(*logstorage.LogRows) // makes a searchable part of the rows
 	defaultMsg string
@@ -35,15 +37,15 @@ type blockBuffer struct {
 	timer    *time.Timer // runs while there are streams
 	closed   bool
 	row      logstorage.InsertRow
-	rows     *logstorage.LogRows // kept while the timer runs: it grows to several MB
+	rows     *logstorage.LogRows // reused while the timer runs, because it grows to several MB
 }
 
 // streamRows are the waiting rows of a stream, encoded as they were sent.
 type streamRows struct {
 	chunks [][]byte
-	size   int       // as the engine counts
-	since  time.Time // when the first of them came
-	busy   bool      // the rows before them filled a block
+	size   int       // by the engine's estimate
+	since  time.Time // arrival of the first row
+	busy   bool      // the stream's previous rows filled a block
 }
 
 func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time.Duration) *blockBuffer {
@@ -52,7 +54,8 @@ func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time
 	return b
 }
 
-// add takes the rows of a request. Those before a malformed one stay taken. With ordered, a full block takes the rows of all other streams with it.
+// add buffers the rows of a request. If a row is malformed, the rows before it stay buffered. If ordered is set, a full
+// block also flushes all other streams.
 func (b *blockBuffer) add(body []byte, ordered bool) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -89,11 +92,12 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 	return nil
 }
 
-// decodeRow decodes the first row of src, which measureRow has accepted. It adds the default message in front, where the engine sorts it; the engine would add it at the end.
+// decodeRow decodes the first row of src, which measureRow has accepted. It inserts the default message as the first
+// field, which is its sorted position; the engine would append it.
 func (b *blockBuffer) decodeRow(row *logstorage.InsertRow, src []byte) (rest []byte) {
 	rest, err := row.UnmarshalInplace(src)
 	if err != nil {
-		panic(err) // the two disagree; the journal brings the rows again
+		panic(err) // measureRow and the decoder disagree; the journal resends the rows after the restart
 	}
 	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool { return f.Name == messageName || f.Name == "" }) {
 		row.Fields = slices.Insert(row.Fields, 0, logstorage.Field{Value: b.defaultMsg})
@@ -101,7 +105,7 @@ func (b *blockBuffer) decodeRow(row *logstorage.InsertRow, src []byte) (rest []b
 	return rest
 }
 
-// bufferRow copies an encoded row. A row never spans two chunks.
+// bufferRow copies an encoded row into s. A row never spans two chunks.
 func (b *blockBuffer) bufferRow(s *streamRows, row []byte) {
 	if n := len(s.chunks); n > 0 && len(row) <= cap(s.chunks[n-1])-len(s.chunks[n-1]) {
 		s.chunks[n-1] = append(s.chunks[n-1], row...)
@@ -141,7 +145,7 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 	}
 }
 
-// flushLocked writes the chosen streams and forgets them. Short blocks share parts of about the size of a full one.
+// flushLocked writes and removes the chosen streams. Short blocks share parts of about the size of a full block.
 func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 	var part []*streamRows
 	size := 0
@@ -160,7 +164,8 @@ func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 	}
 }
 
-// flushOldLocked writes the streams with a row of that age, and with them the other quiet streams, so that these make few parts.
+// flushOldLocked writes the streams that have a row of at least the given age, together with all streams that are not
+// busy, so that those produce few parts.
 func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
 	due := func(s *streamRows) bool { return now.Sub(s.since) >= age }
 	for _, s := range b.streams {
@@ -171,7 +176,8 @@ func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
 	}
 }
 
-// beforeSearch makes the rows searchable that are maxSearchLag old. However many search, a stream gets no more than one short block in that time.
+// beforeSearch makes rows older than maxSearchLag searchable. However many searches run, a stream gets at most one
+// short block in that time.
 func (b *blockBuffer) beforeSearch() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -207,7 +213,7 @@ func (b *blockBuffer) flush() {
 	b.flushLocked(func(*streamRows) bool { return true })
 }
 
-// close flushes. The buffer takes nothing afterwards, so the storage may close.
+// close flushes the buffer and rejects later rows, so that the storage can be closed.
 func (b *blockBuffer) close() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

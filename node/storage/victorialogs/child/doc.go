@@ -1,11 +1,11 @@
-// Package child is the event store's engine as a process: VictoriaLogs behind one unix socket.
+// Package child runs the event store's engine, VictoriaLogs, as a child process behind one unix socket.
 //
-// It serves those of the engine's requests that package engine makes, by the engine's own handlers, so that a cluster of VictoriaLogs answers the
-// same client. One request is its own: an insert that gathers rows into full blocks.
+// It serves the requests that package victorialogs makes with the engine's own handlers, so that the same client also
+// works with a VictoriaLogs cluster. It adds one request of its own: an insert that gathers rows into full blocks.
 //
-// It says "ready" on standard output, ends in order when standard input closes (which also happens when its parent dies), and
-// leaves the signals of the terminal and of systemd to its parent.
+// The process prints "ready" on standard output, and shuts down gracefully when standard input closes, which also
+// happens when its parent dies. It leaves signals from the terminal and from systemd to its parent.
 //
-// The library registers its settings in flag.CommandLine and panics on a disk that fails. Both stay in here: nobody else parses those flags, and
-// nobody else dies of it.
+// The library registers its settings in flag.CommandLine and panics when a disk fails. The separate process isolates
+// the node from both.
 package child

@@ -18,7 +18,7 @@ const requestMax = 64 << 20
 
 var errClosed = errors.New("the engine is stopping")
 
-// withBlocks puts the buffer in front of the engine's requests. Flushes, merges and snapshots cover every row that it has taken.
+// withBlocks puts the buffer in front of the engine's handler. Flushes, merges and snapshots include all buffered rows.
 func withBlocks(blocks *blockBuffer, engine http.Handler) http.Handler {
 	insert := insertHandler(blocks)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -35,7 +35,7 @@ func withBlocks(blocks *blockBuffer, engine http.Handler) http.Handler {
 	})
 }
 
-// insertHandler takes what the engine's /internal/insert takes, and answers with the same statuses.
+// insertHandler accepts the same requests as the engine's /internal/insert, and responds with the same statuses.
 func insertHandler(blocks *blockBuffer) http.HandlerFunc {
 	bodies := sync.Pool{New: func() any { return &bytes.Buffer{} }}
 	return func(w http.ResponseWriter, r *http.Request) {
@@ -60,13 +60,15 @@ func insertHandler(blocks *blockBuffer) http.HandlerFunc {
 	}
 }
 
-// storePart makes a part of the rows at once. Left in the engine's buffer, they would be mixed with the next and cut differently.
+// storePart writes the rows as a part immediately. In the engine's buffer, they would be mixed with later rows and
+// split differently.
 func storePart(rows *logstorage.LogRows) {
 	(&vlstorage.Storage{}).MustAddRows(rows)
 	vlstorage.RequestHandler(discardResponse{}, &http.Request{Method: http.MethodPost, URL: &url.URL{Path: "/internal/force_flush"}, Form: url.Values{}})
 }
 
-// discardResponse lets the engine's handler be called as a function: it exports no other way to flush.
+// discardResponse lets the engine's HTTP handler be called as a function, because the engine exports no other way to
+// flush.
 type discardResponse struct{}
 
 func (discardResponse) Header() http.Header         { return http.Header{} }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// How the engine encodes a row, and how it estimates the row's size as JSON.
+// These constants mirror the engine's row encoding and its estimate of a row's size as JSON.
 const (
 	tenantBytes, timeBytes = 8, 8
 	fieldsMax              = 2000
@@ -55,7 +55,7 @@ func measureRow(src []byte, defaultMsg int) (tags []byte, size int, rest []byte,
 	return tags, size, rest, true
 }
 
-// cutText reads a text with its length in front.
+// cutText splits off a length-prefixed value.
 func cutText(src []byte) (text, rest []byte, ok bool) {
 	size, n := binary.Uvarint(src)
 	if n <= 0 || size > uint64(len(src)-n) {

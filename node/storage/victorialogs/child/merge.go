@@ -14,7 +14,8 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// merger is an engine without a storage. It asks the storage nodes that each request names, and merges their answers.
+// merger is an engine without a storage. It queries the storage nodes that each request names, and merges their
+// responses.
 type merger struct {
 	next http.Handler
 
@@ -25,7 +26,7 @@ type merger struct {
 	running sync.WaitGroup
 }
 
-// isMerger tells that the engine was started with the key of storage nodes.
+// isMerger reports whether the engine was started with a TLS key for storage nodes.
 func isMerger() bool { return len(*arrayFlag("storageNode.tlsKeyFile")) > 0 }
 
 func arrayFlag(name string) *flagutil.ArrayString {
@@ -44,14 +45,15 @@ func (m *merger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(current, cancel)()
-	defer context.AfterFunc(current, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })() // a slow reader must not hold up the change
+	defer context.AfterFunc(current, func() { _ = http.NewResponseController(w).SetWriteDeadline(time.Now()) })() // a slow reader must not delay a change of nodes
 	abortOnLateError(m.next).ServeHTTP(w, r.WithContext(ctx))
 	if current.Err() != nil { // the library ends a cancelled search like a finished one
 		panic(http.ErrAbortHandler)
 	}
 }
 
-// useNodes points the library at other storage nodes if need be. It has one list for the whole process, so the searches under way are ended first.
+// useNodes registers a request, and switches the library to the given storage nodes if they have changed. The library
+// has one list for the whole process, so running searches are canceled first.
 func (m *merger) useNodes(nodes string) context.Context {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -75,7 +77,8 @@ func (m *merger) useNodes(nodes string) context.Context {
 	return m.ctx
 }
 
-// abortOnLateError breaks the connection when a handler fails after it has begun to answer. The library would append the error to the rows.
+// abortOnLateError aborts the connection when a handler fails after it has begun its response. The library would
+// otherwise append the error to the rows.
 func abortOnLateError(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		watched := &lateErrorWriter{ResponseWriter: w}

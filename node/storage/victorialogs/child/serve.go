@@ -22,10 +22,12 @@ import (
 	"github.com/VictoriaMetrics/VictoriaMetrics/lib/logger"
 )
 
-// shutdownTimeout is how long requests may take to end once standard input is closed; then the storage closes under them.
+// shutdownTimeout is how long requests may run after standard input is closed. The storage is then closed even if they
+// have not finished.
 const shutdownTimeout = 5 * time.Second
 
-// Serve runs the engine until stdin ends. args are a socket and the engine's own flags, as package engine passes them.
+// Serve runs the engine until stdin ends. args are the socket's path and the engine's own flags, as package
+// victorialogs passes them.
 func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	if len(args) == 0 {
 		return errors.New("this command is started by the node for its event store, not by people")
@@ -57,7 +59,7 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	}
 	orphaned := make(chan struct{})
 	go func() {
-		_, _ = io.Copy(io.Discard, stdin) // an error is an end, too
+		_, _ = io.Copy(io.Discard, stdin) // a read error counts as the end of input
 		close(orphaned)
 	}()
 	select {
@@ -73,7 +75,8 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	return nil
 }
 
-// listen opens the socket in the place of one that a dead engine left. It is reached by a relative name: a path of more than 107 bytes is none.
+// listen opens the socket, replacing any that a dead engine left. It uses a relative name, because a socket path is
+// limited to 107 bytes.
 func listen(socket string) (net.Listener, error) {
 	if err := os.Chdir(filepath.Dir(socket)); err != nil {
 		return nil, fmt.Errorf("enter the store's directory: %w", err)
@@ -92,7 +95,7 @@ func listen(socket string) (net.Listener, error) {
 	return l, nil
 }
 
-// newEngineHandler is the table of what is served.
+// newEngineHandler returns the handler for all of the engine's routes.
 func newEngineHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/internal/insert", internalinsert.RequestHandler)
@@ -116,7 +119,7 @@ func newEngineHandler() http.Handler {
 	return mux
 }
 
-// writeMetrics adds the CPU time of this moment to the engine's metrics, which are up to a second old.
+// writeMetrics writes the current CPU time and the engine's metrics, which are up to a second old.
 func writeMetrics(w http.ResponseWriter, _ *http.Request) {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) == nil {
