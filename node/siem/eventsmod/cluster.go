@@ -45,13 +45,13 @@ func (m *Module) storageNodes() []StorageNode {
 		return list
 	}
 	for _, n := range m.Store.Nodes() {
-		one := StorageNode{Address: n.Address, Up: n.Fault == nil, Size: n.Size, Free: n.Free, Copy: 1}
+		one := StorageNode{Address: n.Address, Up: n.Err == nil, Size: n.Size, Free: n.Free, Copy: 1}
 		if n.Second {
 			one.Copy = 2
 		}
 		one.Complete = m.isCopyComplete(one.Copy - 1)
 		if !one.Up {
-			one.Error = n.Fault.Error()
+			one.Error = n.Err.Error()
 		}
 		list = append(list, one)
 	}
@@ -98,7 +98,7 @@ func (m *Module) listClockProblems() (problems []string) {
 		return nil
 	}
 	for _, n := range m.Store.Nodes() {
-		if n.Fault == nil && !n.UntrustedTime.IsZero() {
+		if n.Err == nil && !n.UntrustedTime.IsZero() {
 			shown := beijing.Format(n.UntrustedTime, time.DateTime)
 			problems = append(problems, fmt.Sprintf("storage node %s has paused deletion by age, because its clock says %s: correct that clock", n.Address, shown))
 		}

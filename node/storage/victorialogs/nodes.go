@@ -75,8 +75,8 @@ func (s *Store) Nodes() (list []cluster.Node) {
 		for _, n := range pool.Nodes() {
 			if i, seen := indexOf[n.Address]; !seen {
 				indexOf[n.Address], list = len(list), append(list, n)
-			} else if list[i].Fault == nil {
-				list[i].Fault = n.Fault
+			} else if list[i].Err == nil {
+				list[i].Err = n.Err
 			}
 		}
 	}
@@ -106,8 +106,8 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 		}
 	}
 	for _, n := range s.Nodes() {
-		if n.Fault != nil {
-			err = errors.Join(err, fmt.Errorf("storage node %s is down: %w", n.Address, n.Fault))
+		if n.Err != nil {
+			err = errors.Join(err, fmt.Errorf("storage node %s is down: %w", n.Address, n.Err))
 		}
 	}
 	return err

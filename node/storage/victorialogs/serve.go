@@ -49,7 +49,7 @@ type servedEngine struct {
 }
 
 // Generation implements cluster.Engine.
-func (e *servedEngine) Life() uint64 { return e.process.generation() }
+func (e *servedEngine) Generation() uint64 { return e.process.generation() }
 
 // Status implements cluster.Engine. The ID is stored among the engine's files, so that it is lost with them.
 func (e *servedEngine) Status() (cluster.Status, error) {

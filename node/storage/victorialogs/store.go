@@ -159,7 +159,7 @@ func (s *Store) Ready(ctx context.Context) error {
 // engine has not died in between. 0 means that no engine is running. A cluster at a URL always has generation 1.
 func (s *Store) Generation(c event.Class) uint64 {
 	if s.pools != nil {
-		return s.pools[c].Life()
+		return s.pools[c].Generation()
 	}
 	if p := s.clients[c].proc; p != nil {
 		return p.generation()

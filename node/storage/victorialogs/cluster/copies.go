@@ -34,8 +34,8 @@ func NewCopies(pools ...*Pool) *Copies {
 	return c
 }
 
-// ownGap says why a copy may lack events of this node.
-func (c *Copies) ownGap(copyIndex int) error {
+// localGapReason says why a copy may lack events of this node.
+func (c *Copies) localGapReason(copyIndex int) error {
 	switch {
 	case c.pools[copyIndex].Suspicion() != "":
 		return errSuspect
@@ -48,7 +48,7 @@ func (c *Copies) ownGap(copyIndex int) error {
 // lackingMask has a bit for each copy that may lack events of this node. The storage nodes pass it on to the site's other nodes, which search the same copies.
 func (c *Copies) lackingMask() (mask uint8) {
 	for i := range c.pools {
-		if c.ownGap(i) != nil {
+		if c.localGapReason(i) != nil {
 			mask |= 1 << i
 		}
 	}
@@ -59,7 +59,7 @@ func (c *Copies) lackingMask() (mask uint8) {
 func (c *Copies) ReportedBy(copyIndex int) string {
 	self, _, _ := strings.Cut(c.pools[0].cfg.Sender, " ")
 	for _, p := range c.pools {
-		for sender, mask := range p.reports() {
+		for sender, mask := range p.lackingReports() {
 			node, _, _ := strings.Cut(sender, " ")
 			if mask&(1<<copyIndex) != 0 && node != self && c.IsMember(node) {
 				return node
@@ -71,7 +71,7 @@ func (c *Copies) ReportedBy(copyIndex int) string {
 
 // Lacking says why a copy may lack events even if all its storage nodes are up. It returns nil if it lacks none.
 func (c *Copies) Lacking(copyIndex int) error {
-	if err := c.ownGap(copyIndex); err != nil {
+	if err := c.localGapReason(copyIndex); err != nil {
 		return err
 	}
 	if node := c.ReportedBy(copyIndex); node != "" {
@@ -80,19 +80,19 @@ func (c *Copies) Lacking(copyIndex int) error {
 	return nil
 }
 
-// gap says why an answer from a copy would be partial.
-func (c *Copies) gap(copyIndex int) error {
+// gapReason says why an answer from a copy would be partial.
+func (c *Copies) gapReason(copyIndex int) error {
 	if err := c.pools[copyIndex].Unreachable(); err != nil {
 		return err
 	}
 	return c.Lacking(copyIndex)
 }
 
-// gapOfAll says why no copy is complete.
-func (c *Copies) gapOfAll() error {
+// combinedGapReason says why no copy is complete.
+func (c *Copies) combinedGapReason() error {
 	gaps := make([]error, len(c.pools))
 	for i := range gaps {
-		gaps[i] = c.gap(i)
+		gaps[i] = c.gapReason(i)
 		if gaps[i] == nil {
 			gaps[i] = errSilent
 		}
@@ -115,25 +115,25 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	strict := context.WithValue(r.Context(), gapKey{}, nil)
 	var failure error
 	for i, p := range c.pools {
-		if err := await(strict, p.checked); err != nil {
+		if err := await(strict, p.firstCheckDone); err != nil {
 			return nil, err
 		}
-		if c.gap(i) != nil {
+		if c.gapReason(i) != nil {
 			continue
 		}
-		answer, err := c.askCopy(strict, i, r, body)
+		answer, err := c.sendToCopy(strict, i, r, body)
 		if err != nil {
 			failure = err
 			continue
 		}
 		// The pool may have found a loss while it answered.
-		lastChance := i == len(c.pools)-1 && c.gap(i) == nil
+		lastChance := i == len(c.pools)-1 && c.gapReason(i) == nil
 		if c.Lacking(i) == nil && (answer.StatusCode < http.StatusInternalServerError || lastChance) {
 			return answer, nil
 		}
 		_ = answer.Body.Close() // only read
 	}
-	if failure != nil && len(c.pools) == 1 && c.gap(0) == nil {
+	if failure != nil && len(c.pools) == 1 && c.gapReason(0) == nil {
 		return nil, failure
 	}
 	return c.searchPartially(r, body)
@@ -147,8 +147,8 @@ func withBody(ctx context.Context, r *http.Request, body []byte) *http.Request {
 
 // searchPartially asks the copy that probably has most, if the caller allows a partial answer.
 func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, error) {
-	gap := c.gapOfAll()
-	note, allowed := r.Context().Value(gapKey{}).(*atomic.Value)
+	gap := c.combinedGapReason()
+	gapNote, allowed := r.Context().Value(gapKey{}).(*atomic.Value)
 	if !allowed || r.URL.Path == pathFlush {
 		return nil, gap
 	}
@@ -159,8 +159,8 @@ func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, 
 		}
 	}
 	answer, err := best.RoundTrip(withBody(r.Context(), r, body))
-	if note.Load() == "" || len(c.pools) > 1 {
-		note.Store(gap.Error())
+	if gapNote.Load() == "" || len(c.pools) > 1 {
+		gapNote.Store(gap.Error())
 	}
 	return answer, err
 }
@@ -168,7 +168,7 @@ func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, 
 // usableShare estimates how much of its events a pool would find: the share of its storage nodes that are up, and half of that while it is suspect.
 func (p *Pool) usableShare() float64 {
 	up, _ := p.sessions()
-	share := float64(len(up)) / float64(max(len(p.list()), 1))
+	share := float64(len(up)) / float64(max(len(p.listMembers()), 1))
 	if p.Suspicion() != "" {
 		share /= 2
 	}
@@ -182,7 +182,7 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 		return c.pools[0].RoundTrip(withBody(r.Context(), r, body))
 	}
 	for i, p := range c.pools {
-		if c.gap(i) != nil {
+		if c.gapReason(i) != nil {
 			continue
 		}
 		other := c.pools[1-i]
@@ -195,7 +195,7 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 		}
 		return answer, err
 	}
-	return nil, c.gapOfAll()
+	return nil, c.combinedGapReason()
 }
 
 // Unreachable says why some of the pool's events cannot be searched now. It returns nil if all can.
@@ -204,8 +204,8 @@ func (p *Pool) Unreachable() error {
 	return gap
 }
 
-// reports joins what the storage nodes that are up have heard from each sender.
-func (p *Pool) reports() map[string]uint8 {
+// lackingReports joins what the storage nodes that are up have heard from each sender.
+func (p *Pool) lackingReports() map[string]uint8 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	all := map[string]uint8{}

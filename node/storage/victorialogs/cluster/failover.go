@@ -13,17 +13,17 @@ import (
 const (
 	// silenceLimit is how long a storage node may take to tell its status before searches prefer the other copy. A machine without power refuses no
 	// connection, and a search would use up its time before checkTimeout has passed.
-	silenceLimit = time.Second
-	silencePoll  = 100 * time.Millisecond
+	silenceLimit        = time.Second
+	silencePollInterval = 100 * time.Millisecond
 )
 
 var errSilent = errors.New("the storage nodes did not answer")
 
-// setAsked notes since when a storage node owes its status. The zero time means that it owes none.
-func (p *Pool) setAsked(m *member, at time.Time) {
+// setStatusRequestedAt notes since when a storage node owes its status. The zero time means that it owes none.
+func (p *Pool) setStatusRequestedAt(m *member, at time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	m.asked = at
+	m.statusRequestedAt = at
 }
 
 // isSilent reports whether a storage node of the pool is down, or late with its status.
@@ -31,7 +31,7 @@ func (p *Pool) isSilent() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, m := range p.members {
-		if m.token == "" || !m.asked.IsZero() && time.Since(m.asked) > silenceLimit {
+		if m.token == "" || !m.statusRequestedAt.IsZero() && time.Since(m.statusRequestedAt) > silenceLimit {
 			return true
 		}
 	}
@@ -40,11 +40,11 @@ func (p *Pool) isSilent() bool {
 
 // shouldFailOver reports whether the first copy is silent while the second could answer.
 func (c *Copies) shouldFailOver() bool {
-	return c.pools[0].isSilent() && !c.pools[1].isSilent() && c.gap(1) == nil
+	return c.pools[0].isSilent() && !c.pools[1].isSilent() && c.gapReason(1) == nil
 }
 
-// askCopy sends a request to one copy. It stops waiting for the first of two copies when that falls silent.
-func (c *Copies) askCopy(ctx context.Context, copyIndex int, r *http.Request, body []byte) (*http.Response, error) {
+// sendToCopy sends a request to one copy. It stops waiting for the first of two copies when that falls silent.
+func (c *Copies) sendToCopy(ctx context.Context, copyIndex int, r *http.Request, body []byte) (*http.Response, error) {
 	pool := c.pools[copyIndex]
 	if copyIndex == len(c.pools)-1 {
 		return pool.RoundTrip(withBody(ctx, r, body))
@@ -56,7 +56,7 @@ func (c *Copies) askCopy(ctx context.Context, copyIndex int, r *http.Request, bo
 	waiting, stopWaiting := context.WithCancel(ctx)
 	watcher := task.Group{Stop: stopWaiting}
 	watcher.Go(func() {
-		for task.Sleep(waiting, silencePoll) {
+		for task.Sleep(waiting, silencePollInterval) {
 			if c.shouldFailOver() {
 				abandon(errSilent)
 			}

@@ -164,9 +164,9 @@ func (p *Pool) rememberNewest(segmentPath string) error {
 	if err != nil || len(bodies) == 0 {
 		return err
 	}
-	plain, err := p.unpack.DecodeAll(bodies[len(bodies)-1], nil)
+	plain, err := p.decoder.DecodeAll(bodies[len(bodies)-1], nil)
 	if err != nil {
-		return errRow
+		return errDamagedBatch
 	}
 	rows, err := splitRows(plain)
 	if err != nil || len(rows) == 0 {
@@ -192,7 +192,7 @@ func (p *Pool) detectRollback(ctx context.Context, m *member, at session, box *o
 		ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 		defer cancel()
 		key := rowKey{newest.At, newest.Node, newest.Sequence}
-		held, err := p.held(ctx, at, []row{{rowKey: key}})
+		held, err := p.countStoredRows(ctx, at, []row{{rowKey: key}})
 		if err != nil || held[key] > 0 {
 			return err
 		}
@@ -280,7 +280,7 @@ func (p *Pool) pickForRefillLocked() (*member, error) {
 			continue
 		}
 		if m.token == "" {
-			return nil, fmt.Errorf("storage node %s is down: %w", m.address, m.fault)
+			return nil, fmt.Errorf("storage node %s is down: %w", m.address, m.downReason)
 		}
 		return m, nil
 	}

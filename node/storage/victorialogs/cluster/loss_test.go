@@ -59,7 +59,7 @@ func TestRemovedStorageNodeIsRefusedOnceItsEventsWereSentAgain(t *testing.T) {
 	e, address := s.add(1)
 	listAgain := func() error {
 		s.relist(func(list []string) []string { return append(list, address) })
-		return s.Nodes()[1].Fault
+		return s.Nodes()[1].Err
 	}
 	s.remove(address)
 	if s.Suspicion() == "" {
@@ -75,7 +75,7 @@ func TestRemovedStorageNodeIsRefusedOnceItsEventsWereSentAgain(t *testing.T) {
 	}
 	e.with(func() { e.status.ID = rand.Text() })
 	s.look()
-	check(t, s.Nodes()[1].Fault)
+	check(t, s.Nodes()[1].Err)
 }
 
 // searchCopies returns the storage nodes that a search was sent to.
@@ -114,7 +114,7 @@ func TestSearchGoesToACompleteCopy(t *testing.T) {
 	check(t, first.Clear(first.Suspicion()))
 
 	other := session{address: firstAddress}
-	_, err := first.askStatus(t.Context(), other, pathOpen+"?sender=440000/n2&lacking=1")
+	_, err := first.fetchStatus(t.Context(), other, pathOpen+"?sender=440000/n2&lacking=1")
 	check(t, err)
 	first.look()
 	checkAsked("the first lacks events of another node", secondAddress)

@@ -17,35 +17,35 @@ import (
 )
 
 const (
-	segmentEnd = ".rows"
-	segmentAge = 2 * time.Second
-	// syncAge is how long a batch may wait for its flush. The event journal has it for far longer.
-	syncAge    = time.Second
-	recordHead = 8 // length and CRC-32
+	segmentSuffix = ".rows"
+	maxSegmentAge = 2 * time.Second
+	// maxSyncDelay is how long a batch may wait for its flush. The event journal has it for far longer.
+	maxSyncDelay      = time.Second
+	recordHeaderBytes = 8 // length and CRC-32
 )
 
 // outbox holds the batches that one storage node may not have written yet: those of the last Config.Hold, or of the time before it failed.
 type outbox struct {
 	dir string
 
-	mu       sync.Mutex
-	segments []*segment
-	file     *os.File // of the last segment, while it is appended to
-	began    time.Time
-	size     int64
-	dirty    time.Time // since when the file has not been flushed
-	created  bool      // nor the directory
+	mu           sync.Mutex
+	segments     []*segment
+	file         *os.File // of the last segment, while it is appended to
+	fileOpenedAt time.Time
+	size         int64
+	dirtySince   time.Time // since when the file has not been flushed
+	dirNeedsSync bool      // nor the directory
 }
 
 type segment struct {
-	path  string
-	taken time.Time // when the storage node had all of it; zero while that is not known
+	path    string
+	ackedAt time.Time // when the storage node had all of it; zero while that is not known
 }
 
 func segmentsIn(dir string) (paths []string, err error) {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
-		if strings.HasSuffix(e.Name(), segmentEnd) {
+		if strings.HasSuffix(e.Name(), segmentSuffix) {
 			paths = append(paths, filepath.Join(dir, e.Name()))
 		}
 	}
@@ -56,7 +56,7 @@ func segmentsIn(dir string) (paths []string, err error) {
 func (o *outbox) reopen() ([]string, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if err := o.endLocked(); err != nil {
+	if err := o.closeFileLocked(); err != nil {
 		return nil, err
 	}
 	paths, err := segmentsIn(o.dir)
@@ -71,26 +71,26 @@ func (o *outbox) reopen() ([]string, error) {
 func (o *outbox) add(body []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.file == nil || time.Since(o.began) >= segmentAge {
-		if err := o.endLocked(); err != nil {
+	if o.file == nil || time.Since(o.fileOpenedAt) >= maxSegmentAge {
+		if err := o.closeFileLocked(); err != nil {
 			return err
 		}
-		path := filepath.Join(o.dir, rand.Text()+segmentEnd)
+		path := filepath.Join(o.dir, rand.Text()+segmentSuffix)
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
 			return err
 		}
-		o.file, o.began, o.size, o.created, o.segments = file, time.Now(), 0, true, append(o.segments, &segment{path: path})
+		o.file, o.fileOpenedAt, o.size, o.dirNeedsSync, o.segments = file, time.Now(), 0, true, append(o.segments, &segment{path: path})
 	}
-	record := binary.BigEndian.AppendUint32(make([]byte, 0, recordHead+len(body)), uint32(len(body)))
+	record := binary.BigEndian.AppendUint32(make([]byte, 0, recordHeaderBytes+len(body)), uint32(len(body)))
 	record = append(binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(body)), body...)
 	if _, err := o.file.WriteAt(record, o.size); err != nil {
 		return err // what was written fails its checksum
 	}
 	o.size += int64(len(record))
-	o.segments[len(o.segments)-1].taken = time.Time{}
-	if o.dirty.IsZero() {
-		o.dirty = time.Now()
+	o.segments[len(o.segments)-1].ackedAt = time.Time{}
+	if o.dirtySince.IsZero() {
+		o.dirtySince = time.Now()
 	}
 	return nil
 }
@@ -98,17 +98,17 @@ func (o *outbox) add(body []byte) error {
 func (o *outbox) undo(body []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.size -= int64(recordHead + len(body))
+	o.size -= int64(recordHeaderBytes + len(body))
 	return errors.Join(o.file.Truncate(o.size), o.file.Sync())
 }
 
-// taken notes that the storage node has everything.
-func (o *outbox) taken() {
+// markAcked notes that the storage node has everything.
+func (o *outbox) markAcked() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, s := range o.segments {
-		if s.taken.IsZero() {
-			s.taken = time.Now()
+		if s.ackedAt.IsZero() {
+			s.ackedAt = time.Now()
 		}
 	}
 }
@@ -117,9 +117,9 @@ func (o *outbox) taken() {
 func (o *outbox) release(before time.Time, remember func(path string) error) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	written := func(s *segment) bool { return !s.taken.IsZero() && s.taken.Before(before) }
+	written := func(s *segment) bool { return !s.ackedAt.IsZero() && s.ackedAt.Before(before) }
 	if n := len(o.segments); n > 0 && written(o.segments[n-1]) {
-		err = o.endLocked()
+		err = o.closeFileLocked()
 	}
 	for _, s := range slices.Backward(o.segments) {
 		if written(s) {
@@ -131,35 +131,35 @@ func (o *outbox) release(before time.Time, remember func(path string) error) (er
 	return err
 }
 
-// sync flushes what has waited for syncAge.
+// sync flushes what has waited for maxSyncDelay.
 func (o *outbox) sync() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if time.Since(o.dirty) < syncAge {
+	if time.Since(o.dirtySince) < maxSyncDelay {
 		return nil
 	}
 	return o.syncLocked()
 }
 
 func (o *outbox) syncLocked() error {
-	if o.dirty.IsZero() {
+	if o.dirtySince.IsZero() {
 		return nil
 	}
 	err := o.file.Sync()
-	if o.created {
+	if o.dirNeedsSync {
 		err = errors.Join(err, durable.SyncDir(o.dir))
 	}
-	o.dirty, o.created = time.Time{}, false
+	o.dirtySince, o.dirNeedsSync = time.Time{}, false
 	return err
 }
 
 func (o *outbox) close() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.endLocked()
+	return o.closeFileLocked()
 }
 
-func (o *outbox) endLocked() error {
+func (o *outbox) closeFileLocked() error {
 	if o.file == nil {
 		return nil
 	}
@@ -174,9 +174,9 @@ func readSegment(path string) (bodies [][]byte, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the batches for a storage node: %w", err)
 	}
-	for len(rest) >= recordHead {
+	for len(rest) >= recordHeaderBytes {
 		size, sum := uint64(binary.BigEndian.Uint32(rest)), binary.BigEndian.Uint32(rest[4:])
-		if rest = rest[recordHead:]; size == 0 || size > uint64(len(rest)) || crc32.ChecksumIEEE(rest[:size]) != sum {
+		if rest = rest[recordHeaderBytes:]; size == 0 || size > uint64(len(rest)) || crc32.ChecksumIEEE(rest[:size]) != sum {
 			break
 		}
 		bodies, rest = append(bodies, rest[:size]), rest[size:]

@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	checkEvery    = time.Second
+	checkInterval = time.Second
 	checkTimeout  = 5 * time.Second
 	insertTimeout = 15 * time.Second
 	resendTimeout = 2 * time.Minute
@@ -51,15 +51,15 @@ type Config struct {
 
 // Pool is the storage nodes of one class.
 type Pool struct {
-	cfg     Config
-	http    *http.Transport
-	pack    *zstd.Encoder
-	unpack  *zstd.Decoder
-	life    atomic.Uint64
-	checks  chan chan struct{} // asks for a check, and is told of its end
-	checked chan struct{}      // closed after the first
-	once    sync.Once
-	lacking func() uint8 // see Copies.lackingMask
+	cfg            Config
+	http           *http.Transport
+	encoder        *zstd.Encoder
+	decoder        *zstd.Decoder
+	generation     atomic.Uint64
+	checkRequests  chan chan struct{} // asks for a check, and is told of its end
+	firstCheckDone chan struct{}      // closed after the first
+	once           sync.Once
+	lacking        func() uint8 // see Copies.lackingMask
 
 	mu      sync.Mutex
 	members []*member
@@ -72,15 +72,15 @@ type Pool struct {
 // member is a listed storage node.
 type member struct {
 	address string
-	writing sync.Mutex // held while rows are sent to it
+	writeMu sync.Mutex // held while rows are sent to it
 
 	// Under the pool's mutex:
-	box    *outbox // nil until it has answered for the first time
-	token  string  // of the session; "" while it is down
-	fault  error   // why it is
-	status Status
-	load   float64   // bytes sent for each byte that is free there
-	asked  time.Time // see setAsked
+	box               *outbox // nil until it has answered for the first time
+	token             string  // of the session; "" while it is down
+	downReason        error   // why it is
+	status            Status
+	load              float64   // bytes sent for each byte that is free there
+	statusRequestedAt time.Time // see setStatusRequestedAt
 }
 
 // session is a storage node as it was when it had all of its outbox.
@@ -88,43 +88,43 @@ type session struct{ address, token string }
 
 // New prepares a pool; no storage node is asked before Run.
 func New(cfg Config) (*Pool, error) {
-	p := &Pool{cfg: cfg, checks: make(chan chan struct{}), checked: make(chan struct{})}
+	p := &Pool{cfg: cfg, checkRequests: make(chan chan struct{}), firstCheckDone: make(chan struct{})}
 	p.http = &http.Transport{TLSClientConfig: cfg.TLS, TLSHandshakeTimeout: checkTimeout, MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second, DisableCompression: true}
-	p.life.Store(1)
+	p.generation.Store(1)
 	p.lacking = func() uint8 { return 0 }
 	if err := p.loadHistory(); err != nil {
 		return nil, err
 	}
 	var err error
-	if p.pack, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20)); err != nil {
+	if p.encoder, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20)); err != nil {
 		return nil, err
 	}
-	p.unpack, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(bodyMax))
+	p.decoder, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(bodyMax))
 	return p, err
 }
 
 // Run watches the storage nodes until ctx ends.
 func (p *Pool) Run(ctx context.Context) {
 	defer p.http.CloseIdleConnections()
-	tick := time.NewTicker(checkEvery)
+	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
-	for told, last := make(chan struct{}), ""; ; {
+	for done, lastProblem := make(chan struct{}), ""; ; {
 		problem := ""
 		if err := p.check(ctx); err != nil && ctx.Err() == nil {
-			if problem = err.Error(); problem != last {
+			if problem = err.Error(); problem != lastProblem {
 				p.cfg.Logger.Error("the batches for storage nodes cannot be kept", "error", err)
 			}
 		}
-		p.once.Do(func() { close(p.checked) })
-		close(told)
-		told, last = make(chan struct{}), problem
+		p.once.Do(func() { close(p.firstCheckDone) })
+		close(done)
+		done, lastProblem = make(chan struct{}), problem
 		select {
 		case <-ctx.Done():
-			for _, m := range p.list() {
+			for _, m := range p.listMembers() {
 				p.retire(m)
 			}
 			return
-		case told = <-p.checks:
+		case done = <-p.checkRequests:
 		case <-tick.C:
 		}
 	}
@@ -132,13 +132,13 @@ func (p *Pool) Run(ctx context.Context) {
 
 // Check returns when every storage node has been asked anew.
 func (p *Pool) Check(ctx context.Context) error {
-	told := make(chan struct{})
+	done := make(chan struct{})
 	select {
-	case p.checks <- told:
+	case p.checkRequests <- done:
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
-	return await(ctx, told)
+	return await(ctx, done)
 }
 
 func await(ctx context.Context, done <-chan struct{}) error {
@@ -150,25 +150,25 @@ func await(ctx context.Context, done <-chan struct{}) error {
 	}
 }
 
-// Life stays the same as long as no batch that was taken can be lost. To make that true it flushes the outboxes.
-func (p *Pool) Life() uint64 {
-	for _, m := range p.list() {
+// Generation stays the same as long as no batch that was taken can be lost. To make that true it flushes the outboxes.
+func (p *Pool) Generation() uint64 {
+	for _, m := range p.listMembers() {
 		if box, _ := p.state(m); box != nil {
-			_ = p.onDisk(box.sync()) // the number tells
+			_ = p.noteOutboxError(box.sync()) // the number tells
 		}
 	}
-	return p.life.Load()
+	return p.generation.Load()
 }
 
-// onDisk begins another life if an outbox has failed: the event journal then asks what the storage nodes have.
-func (p *Pool) onDisk(err error) error {
+// noteOutboxError begins another life if an outbox has failed: the event journal then asks what the storage nodes have.
+func (p *Pool) noteOutboxError(err error) error {
 	if err != nil {
-		p.life.Add(1)
+		p.generation.Add(1)
 	}
 	return err
 }
 
-func (p *Pool) list() []*member {
+func (p *Pool) listMembers() []*member {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.Clone(p.members)
@@ -180,13 +180,13 @@ func (p *Pool) state(m *member) (*outbox, session) {
 	return m.box, session{m.address, m.token}
 }
 
-func (p *Pool) fail(m *member, err error) {
+func (p *Pool) markDown(m *member, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if (m.token != "" || errors.Is(m.fault, errNotAsked)) && !errors.Is(err, context.Canceled) && !errors.Is(err, errResending) {
+	if (m.token != "" || errors.Is(m.downReason, errNotAsked)) && !errors.Is(err, context.Canceled) && !errors.Is(err, errResending) {
 		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete", "address", m.address, "error", err)
 	}
-	m.token, m.fault = "", err
+	m.token, m.downReason = "", err
 }
 
 var (
@@ -196,16 +196,16 @@ var (
 
 // retire lets nothing more go to a storage node.
 func (p *Pool) retire(m *member) {
-	m.writing.Lock()
-	defer m.writing.Unlock()
-	p.fail(m, context.Canceled)
+	m.writeMu.Lock()
+	defer m.writeMu.Unlock()
+	p.markDown(m, context.Canceled)
 	if box, _ := p.state(m); box != nil {
-		_ = p.onDisk(box.close()) // the number tells
+		_ = p.noteOutboxError(box.close()) // the number tells
 	}
 }
 
 func (p *Pool) check(ctx context.Context) error {
-	if err := p.follow(p.cfg.Nodes()); err != nil {
+	if err := p.syncMembers(p.cfg.Nodes()); err != nil {
 		return err
 	}
 	if err := p.readSuspicion(); err != nil {
@@ -214,23 +214,23 @@ func (p *Pool) check(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := task.Group{Stop: cancel}
-	for _, m := range p.list() {
+	for _, m := range p.listMembers() {
 		all.Go(func() { p.checkMember(ctx, m) })
 	}
 	all.Wait()
-	p.Life()
-	return p.adopt(ctx)
+	p.Generation()
+	return p.adoptOrphans(ctx)
 }
 
-// follow makes the members those that are listed, each with the outbox that its address had.
-func (p *Pool) follow(addresses []string) error {
-	old := p.list()
+// syncMembers makes the members those that are listed, each with the outbox that its address had.
+func (p *Pool) syncMembers(addresses []string) error {
+	old := p.listMembers()
 	if slices.EqualFunc(old, addresses, func(m *member, a string) bool { return m.address == a }) {
 		return nil
 	}
 	members := make([]*member, len(addresses))
 	for i, address := range addresses {
-		members[i] = &member{address: address, fault: errNotAsked}
+		members[i] = &member{address: address, downReason: errNotAsked}
 	}
 	for _, m := range old {
 		if i := slices.Index(addresses, m.address); i >= 0 {
@@ -275,11 +275,11 @@ func (p *Pool) follow(addresses []string) error {
 }
 
 func (p *Pool) checkMember(ctx context.Context, m *member) {
-	if box, at := p.state(m); at.token != "" {
-		asked := time.Now()
-		p.setAsked(m, asked)
-		status, err := p.askStatus(ctx, at, pathStatus+"?"+p.describeSender().Encode())
-		p.setAsked(m, time.Time{})
+	if box, sess := p.state(m); sess.token != "" {
+		requestedAt := time.Now()
+		p.setStatusRequestedAt(m, requestedAt)
+		status, err := p.fetchStatus(ctx, sess, pathStatus+"?"+p.senderParams().Encode())
+		p.setStatusRequestedAt(m, time.Time{})
 		if err == nil && status.ID != filepath.Base(box.dir) {
 			err = errors.New("its directory was replaced")
 		}
@@ -287,27 +287,27 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			p.mu.Lock()
 			m.status = status
 			p.mu.Unlock()
-			err = p.onDisk(box.release(asked.Add(-p.cfg.Hold), p.rememberNewest))
+			err = p.noteOutboxError(box.release(requestedAt.Add(-p.cfg.Hold), p.rememberNewest))
 		}
 		if err == nil {
 			return
 		}
-		if p.fail(m, err); errors.Is(err, context.DeadlineExceeded) { // searches wait for this check
+		if p.markDown(m, err); errors.Is(err, context.DeadlineExceeded) { // searches wait for this check
 			return
 		}
 	}
 	if err := p.connect(ctx, m); err != nil {
-		p.fail(m, err)
+		p.markDown(m, err)
 	}
 }
 
 // connect opens a session, and makes the storage node usable once it has all of its outbox.
 func (p *Pool) connect(ctx context.Context, m *member) error {
-	m.writing.Lock()
-	defer m.writing.Unlock()
-	query := p.describeSender()
+	m.writeMu.Lock()
+	defer m.writeMu.Unlock()
+	query := p.senderParams()
 	query.Set("sender", p.cfg.Sender)
-	status, err := p.askStatus(ctx, session{address: m.address}, pathOpen+"?"+query.Encode())
+	status, err := p.fetchStatus(ctx, session{address: m.address}, pathOpen+"?"+query.Encode())
 	if err != nil {
 		return err
 	}
@@ -318,18 +318,18 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 	if err != nil {
 		return err
 	}
-	at := session{m.address, status.Session}
-	if err := p.detectRollback(ctx, m, at, box); err != nil {
+	sess := session{m.address, status.Session}
+	if err := p.detectRollback(ctx, m, sess, box); err != nil {
 		return err
 	}
-	sent, err := p.resend(ctx, at, box)
+	sent, err := p.resend(ctx, sess, box)
 	if err != nil {
 		return err
 	}
 	p.cfg.Logger.Info("a storage node answers", "address", m.address, "events_sent_again", sent)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	m.token, m.fault, m.status = status.Session, nil, status
+	m.token, m.downReason, m.status = status.Session, nil, status
 	for _, other := range p.members { // or the new one would get everything until it had caught up
 		other.load = 0
 	}
@@ -377,8 +377,8 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	return m.box, nil
 }
 
-// adopt moves the outboxes of removed storage nodes to one that is up. It waits until all have answered once: one of them may only have a new address.
-func (p *Pool) adopt(ctx context.Context) error {
+// adoptOrphans moves the outboxes of removed storage nodes to one that is up. It waits until all have answered once: one of them may only have a new address.
+func (p *Pool) adoptOrphans(ctx context.Context) error {
 	p.mu.Lock()
 	orphans, to := slices.Clone(p.orphans), p.pickLocked()
 	unknown := slices.ContainsFunc(p.members, func(m *member) bool { return m.box == nil })
@@ -386,14 +386,14 @@ func (p *Pool) adopt(ctx context.Context) error {
 	if len(orphans) == 0 || to == nil || unknown {
 		return nil
 	}
-	to.writing.Lock()
-	p.fail(to, errResending)
+	to.writeMu.Lock()
+	p.markDown(to, errResending)
 	box, _ := p.state(to)
 	var err error
 	for _, dir := range orphans {
 		err = errors.Join(err, moveSegments(dir, box.dir))
 	}
-	to.writing.Unlock()
+	to.writeMu.Unlock()
 	if err == nil {
 		p.mu.Lock()
 		p.orphans = nil
@@ -418,7 +418,7 @@ func moveSegments(from, to string) error {
 
 // Drained tells that no outbox holds anything.
 func (p *Pool) Drained() bool {
-	for _, m := range p.list() {
+	for _, m := range p.listMembers() {
 		if box, _ := p.state(m); box != nil {
 			if paths, err := segmentsIn(box.dir); err != nil || len(paths) > 0 {
 				return false
@@ -432,7 +432,7 @@ func (p *Pool) Drained() bool {
 type Node struct {
 	Address    string
 	Second     bool  // it belongs to the second copy
-	Fault      error // nil while it is up
+	Err        error // nil while it is up
 	Size, Free uint64
 	// UntrustedTime is as in Status.
 	UntrustedTime time.Time
@@ -444,7 +444,7 @@ func (p *Pool) Nodes() (list []Node) {
 	defer p.mu.Unlock()
 	for _, m := range p.members {
 		list = append(list, Node{
-			Address: m.address, Second: p.cfg.Second, Fault: m.fault,
+			Address: m.address, Second: p.cfg.Second, Err: m.downReason,
 			Size: m.status.Size, Free: m.status.Free, UntrustedTime: m.status.UntrustedTime,
 		})
 	}

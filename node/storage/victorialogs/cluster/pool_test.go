@@ -47,7 +47,7 @@ func (e *fakeEngine) with(f func()) {
 	f()
 }
 
-func (e *fakeEngine) Life() (life uint64) {
+func (e *fakeEngine) Generation() (life uint64) {
 	e.with(func() { life = e.life })
 	return life
 }
@@ -276,11 +276,11 @@ func TestBatchWhoseAnswerIsLostIsStoredOnce(t *testing.T) {
 func TestInsertOfAnEarlierSessionIsRefused(t *testing.T) {
 	s := newSite(t, time.Hour)
 	e, _ := s.add(1)
-	m := s.list()[0]
+	m := s.listMembers()[0]
 	_, old := s.state(m)
-	s.fail(m, context.DeadlineExceeded)
+	s.markDown(m, context.DeadlineExceeded)
 	s.look()
-	if err := s.insertAt(t.Context(), old, s.pack.EncodeAll(testRow(nil, 1), nil)); !hasStatus(err, http.StatusConflict) || e.count() != 0 {
+	if err := s.insertAt(t.Context(), old, s.encoder.EncodeAll(testRow(nil, 1), nil)); !hasStatus(err, http.StatusConflict) || e.count() != 0 {
 		t.Errorf("%d rows, %v", e.count(), err)
 	}
 }
@@ -331,9 +331,9 @@ func TestOutboxIsEmptiedOnlyByALivingEngine(t *testing.T) {
 		t.Error("a written batch is kept")
 	}
 	e.kill(2)
-	box, _ := s.state(s.list()[0])
-	check(t, box.add(s.pack.EncodeAll(testRow(nil, 2), nil)))
-	box.taken()
+	box, _ := s.state(s.listMembers()[0])
+	check(t, box.add(s.encoder.EncodeAll(testRow(nil, 2), nil)))
+	box.markAcked()
 	if s.look(); s.Drained() {
 		t.Error("a batch of a dead engine is gone")
 	}
@@ -345,7 +345,7 @@ func TestUnfitStorageNodesAreDown(t *testing.T) {
 		t.Helper()
 		s.look()
 		i := slices.IndexFunc(s.Nodes(), func(n Node) bool { return n.Address == address })
-		if err := s.Nodes()[i].Fault; err == nil || !strings.Contains(err.Error(), want) {
+		if err := s.Nodes()[i].Err; err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}
@@ -363,7 +363,7 @@ func TestStorageNodeServesOnlyHoldersOfItsKey(t *testing.T) {
 		key.Certificates = certificates
 		other, err := New(Config{Class: "logs", TLS: key})
 		check(t, err)
-		if _, err := other.askStatus(t.Context(), session{address: address}, pathOpen); err == nil {
+		if _, err := other.fetchStatus(t.Context(), session{address: address}, pathOpen); err == nil {
 			t.Errorf("%s was served", name)
 		}
 	}
@@ -378,7 +378,7 @@ func FuzzSplitRows(f *testing.F) {
 		for _, r := range rows {
 			joined = append(joined, r.bytes...)
 		}
-		if !errors.Is(err, errRow) && !bytes.Equal(joined, b) {
+		if !errors.Is(err, errDamagedBatch) && !bytes.Equal(joined, b) {
 			t.Errorf("rows of %x are %x", b, joined)
 		}
 	})

@@ -36,7 +36,7 @@ func hasStatus(err error, code int) bool {
 	return ok && e.code == code
 }
 
-func refused(err error) bool { return hasStatus(err, http.StatusBadRequest) }
+func isRejected(err error) bool { return hasStatus(err, http.StatusBadRequest) }
 
 // request asks one storage node. A body is compressed rows.
 func (p *Pool) request(ctx context.Context, to session, path string, body []byte) (io.ReadCloser, error) {
@@ -75,8 +75,8 @@ func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
 	return p.call(ctx, to, pathInsert+"?version="+p.cfg.Version, body)
 }
 
-// describeSender returns what this node tells a storage node with each request for its status.
-func (p *Pool) describeSender() url.Values {
+// senderParams returns what this node tells a storage node with each request for its status.
+func (p *Pool) senderParams() url.Values {
 	query := url.Values{"lacking": {strconv.Itoa(int(p.lacking()))}}
 	if p.cfg.Clock != nil && p.cfg.Clock.Trusted() {
 		query.Set("time", strconv.FormatInt(time.Now().Unix(), 10))
@@ -84,7 +84,7 @@ func (p *Pool) describeSender() url.Values {
 	return query
 }
 
-func (p *Pool) askStatus(ctx context.Context, to session, path string) (status Status, err error) {
+func (p *Pool) fetchStatus(ctx context.Context, to session, path string) (status Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	answer, err := p.request(ctx, to, path, nil)
@@ -102,12 +102,12 @@ func (p *Pool) askStatus(ctx context.Context, to session, path string) (status S
 // RoundTrip answers the requests that a single engine would.
 func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(r.Body)
-	if err := errors.Join(err, r.Body.Close(), await(r.Context(), p.checked)); err != nil {
+	if err := errors.Join(err, r.Body.Close(), await(r.Context(), p.firstCheckDone)); err != nil {
 		return nil, err
 	}
 	switch r.URL.Path {
 	case pathInsert:
-		err = p.insert(r.Context(), p.pack.EncodeAll(body, nil))
+		err = p.insert(r.Context(), p.encoder.EncodeAll(body, nil))
 	case pathFlush:
 		err = p.flush(r.Context())
 	default:
@@ -170,22 +170,22 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 
 // insertInto reports false when another storage node may be tried.
 func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done bool, err error) {
-	m.writing.Lock()
-	defer m.writing.Unlock()
+	m.writeMu.Lock()
+	defer m.writeMu.Unlock()
 	box, to := p.state(m)
 	if to.token == "" {
 		return false, nil
 	}
-	if err := p.onDisk(box.add(body)); err != nil {
+	if err := p.noteOutboxError(box.add(body)); err != nil {
 		return true, err
 	}
 	err = p.insertAt(ctx, to, body)
 	full := hasStatus(err, http.StatusTooManyRequests)
-	if err != nil && (!full && !refused(err) || box.undo(body) != nil) {
-		p.fail(m, err) // it may have the batch, so no other gets it
+	if err != nil && (!full && !isRejected(err) || box.undo(body) != nil) {
+		p.markDown(m, err) // it may have the batch, so no other gets it
 		return true, nil
 	}
-	box.taken()
+	box.markAcked()
 	if full {
 		p.mu.Lock()
 		m.status.Full = true
@@ -239,14 +239,14 @@ func AllowPartial(ctx context.Context) (context.Context, func() string) {
 // search has the merging engine ask the storage nodes that are up. It fails if any of them does, so an answer is from all of them.
 func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 	ctx := r.Context()
-	note, partial := ctx.Value(gapKey{}).(*atomic.Value)
+	gapNote, partial := ctx.Value(gapKey{}).(*atomic.Value)
 	for retried := false; ; retried = true {
 		up, gap := p.sessions()
 		if len(up) == 0 || gap != nil && !partial {
 			return nil, gap
 		}
 		if gap != nil {
-			note.Store(gap.Error())
+			gapNote.Store(gap.Error())
 		}
 		list := make([]string, len(up))
 		for i, s := range up {

@@ -29,7 +29,7 @@ type rowKey struct {
 	node, sequence string
 }
 
-var errRow = errors.New("a batch for a storage node is damaged")
+var errDamagedBatch = errors.New("a batch for a storage node is damaged")
 
 // rowReader cuts numbers and texts off its bytes.
 type rowReader struct {
@@ -44,14 +44,14 @@ func (r *rowReader) take(n uint64) (b []byte) {
 	return b
 }
 
-func (r *rowReader) number() uint64 {
+func (r *rowReader) uvarint() uint64 {
 	v, n := binary.Uvarint(r.rest)
 	r.bad = r.bad || n <= 0
 	r.take(uint64(max(n, 0)))
 	return v
 }
 
-func (r *rowReader) text() []byte { return r.take(r.number()) }
+func (r *rowReader) text() []byte { return r.take(r.uvarint()) }
 
 // splitRows reads rows of the form: tenant(8) text(stream) time(8) count (text(name) text(value))…
 func splitRows(b []byte) (rows []row, err error) {
@@ -60,7 +60,7 @@ func splitRows(b []byte) (rows []row, err error) {
 		r.take(8)
 		r.text()
 		at := r.take(8)
-		for fields := r.number(); fields > 0 && !r.bad; fields-- {
+		for fields := r.uvarint(); fields > 0 && !r.bad; fields-- {
 			switch name, value := r.text(), r.text(); string(name) {
 			case columnSequence:
 				one.sequence = string(value)
@@ -69,7 +69,7 @@ func splitRows(b []byte) (rows []row, err error) {
 			}
 		}
 		if r.bad {
-			return nil, errRow
+			return nil, errDamagedBatch
 		}
 		one.at, one.bytes = int64(binary.BigEndian.Uint64(at)), one.bytes[:len(one.bytes)-len(r.rest)]
 		rows = append(rows, one)
@@ -94,15 +94,15 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 		var rows []row
 		size := 0
 		for i, body := range bodies {
-			plain, err := p.unpack.DecodeAll(body, nil)
+			plain, err := p.decoder.DecodeAll(body, nil)
 			if err != nil {
-				return sent, fmt.Errorf("%s: %w", path, errRow)
+				return sent, fmt.Errorf("%s: %w", path, errDamagedBatch)
 			}
 			more, err := splitRows(plain)
 			if err != nil {
 				return sent, fmt.Errorf("%s: %w", path, err)
 			}
-			if rows, size = append(rows, more...), size+len(plain); size < resendBytes && i < len(bodies)-1 {
+			if rows, size = append(rows, more...), size+len(plain); size < resendChunkBytes && i < len(bodies)-1 {
 				continue
 			}
 			n, err := p.resendRows(ctx, to, rows)
@@ -118,24 +118,24 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 			return sent, err
 		}
 	}
-	box.taken()
+	box.markAcked()
 	return sent, nil
 }
 
-// resendBytes is how much is asked about at once.
-const resendBytes = 8 << 20
+// resendChunkBytes is how much is asked about at once.
+const resendChunkBytes = 8 << 20
 
 func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, resendTimeout)
 	defer cancel()
-	held, err := p.held(ctx, to, rows)
+	held, err := p.countStoredRows(ctx, to, rows)
 	if err != nil {
 		return 0, err
 	}
 	// The rows may come from the outbox of a storage node that has left, and any of the others may have them.
 	others, _ := p.sessions()
 	for _, other := range others {
-		more, err := p.held(ctx, other, rows)
+		more, err := p.countStoredRows(ctx, other, rows)
 		if err != nil {
 			return 0, err
 		}
@@ -154,27 +154,27 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 	if sent == 0 {
 		return 0, nil
 	}
-	err = p.insertAt(ctx, to, p.pack.EncodeAll(body, nil))
-	if refused(err) { // sending them for ever would keep the storage node out of every search
+	err = p.insertAt(ctx, to, p.encoder.EncodeAll(body, nil))
+	if isRejected(err) { // sending them for ever would keep the storage node out of every search
 		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", to.address, "events", sent, "error", err)
 		return 0, nil
 	}
 	return sent, err
 }
 
-// held counts the rows that a storage node has among and around those given. It uses no stream filter: a killed engine may have rows whose stream it has
+// countStoredRows counts the rows that a storage node has among and around those given. It uses no stream filter: a killed engine may have rows whose stream it has
 // not written.
-func (p *Pool) held(ctx context.Context, at session, rows []row) (map[rowKey]int, error) {
+func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (map[rowKey]int, error) {
 	begin, end, first, last := int64(math.MaxInt64), int64(0), uint64(math.MaxUint64), uint64(0)
 	for _, r := range rows {
 		n, _ := strconv.ParseUint(r.sequence, 10, 64) // a copied row may have none
 		begin, end, first, last = min(begin, r.at), max(end, r.at), min(first, n), max(last, n)
 	}
-	moment := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
-	form := url.Values{"start": {moment(begin)}, "end": {moment(end + 1)}, "query": {
+	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
+	form := url.Values{"start": {formatTime(begin)}, "end": {formatTime(end + 1)}, "query": {
 		fmt.Sprintf(`(%[1]s:range[%[2]d,%[3]d] or %[1]s:"") | fields _time, %[4]s, %[1]s`, columnSequence, first, last, event.Node),
 	}}
-	answer, err := p.request(ctx, at, pathQuery+"?"+form.Encode(), nil)
+	answer, err := p.request(ctx, sess, pathQuery+"?"+form.Encode(), nil)
 	if err != nil {
 		return nil, err
 	}

@@ -50,8 +50,8 @@ type Status struct {
 // Engine is one class of a storage node.
 type Engine interface {
 	http.RoundTripper
-	// Life numbers the engine's process; 0 means that none runs.
-	Life() uint64
+	// Generation numbers the engine's process; 0 means that none runs.
+	Generation() uint64
 	Status() (Status, error)
 }
 
@@ -69,9 +69,9 @@ type Server struct {
 
 // sender is a node that writes here. Its session ends when it opens another, or when the engine ends.
 type sender struct {
-	turn  chan struct{} // held during an insert, so that none takes effect after its session
-	token string
-	life  uint64
+	insertLock chan struct{} // held during an insert, so that none takes effect after its session
+	token      string
+	generation uint64
 
 	lacking uint8 // see Status.Lacking
 }
@@ -88,7 +88,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	token := strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")
-	from, life := s.session(token)
+	from, generation := s.session(token)
 	switch {
 	case from == nil:
 		http.Error(w, errRestarted.Error(), http.StatusConflict)
@@ -97,7 +97,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == pathInsert:
 		s.insert(w, r, from, token)
 	case r.URL.Path == pathFlush, r.URL.Path == pathQuery, r.URL.Path == pathSelect:
-		s.forward(r.Context(), w, r, r.Body, life)
+		s.forward(r.Context(), w, r, r.Body, generation)
 	default:
 		http.NotFound(w, r)
 	}
@@ -111,8 +111,8 @@ var (
 func (s *Server) session(token string) (*sender, uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if from := s.sessions[token]; from != nil && from.life == s.engine.Life() {
-		return from, from.life
+	if from := s.sessions[token]; from != nil && from.generation == s.engine.Generation() {
+		return from, from.generation
 	}
 	return nil, 0
 }
@@ -122,7 +122,7 @@ func (s *Server) open(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	from := s.senders[name]
 	if from == nil && len(s.senders) < sendersMax {
-		from = &sender{turn: make(chan struct{}, 1)}
+		from = &sender{insertLock: make(chan struct{}, 1)}
 		s.senders[name] = from
 	}
 	s.mu.Unlock()
@@ -130,32 +130,32 @@ func (s *Server) open(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "too many nodes write to this storage node", http.StatusServiceUnavailable)
 		return
 	}
-	if !from.enter(r.Context()) {
+	if !from.lock(r.Context()) {
 		return
 	}
-	defer from.leave()
-	life, token := s.engine.Life(), rand.Text()
-	if life == 0 {
+	defer from.unlock()
+	generation, token := s.engine.Generation(), rand.Text()
+	if generation == 0 {
 		http.Error(w, errStarting.Error(), http.StatusServiceUnavailable)
 		return
 	}
 	s.mu.Lock()
 	delete(s.sessions, from.token)
-	from.token, from.life, s.sessions[token] = token, life, from
+	from.token, from.generation, s.sessions[token] = token, generation, from
 	s.mu.Unlock()
 	s.status(w, r, from, token)
 }
 
-func (s *sender) enter(ctx context.Context) bool {
+func (s *sender) lock(ctx context.Context) bool {
 	select {
-	case s.turn <- struct{}{}:
+	case s.insertLock <- struct{}{}:
 		return true
 	case <-ctx.Done():
 		return false
 	}
 }
 
-func (s *sender) leave() { <-s.turn }
+func (s *sender) unlock() { <-s.insertLock }
 
 // exchangeReports notes which copies a sender says are lacking, and returns what all senders have said.
 func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8 {
@@ -202,18 +202,18 @@ func (s *Server) status(w http.ResponseWriter, r *http.Request, from *sender, se
 
 func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, token string) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
-	if err != nil || !from.enter(r.Context()) {
+	if err != nil || !from.lock(r.Context()) {
 		panic(http.ErrAbortHandler)
 	}
-	defer from.leave()
-	if still, life := s.session(token); still != nil {
-		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), life) // the turn lasts until the engine has answered
+	defer from.unlock()
+	if still, generation := s.session(token); still != nil {
+		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), generation) // the turn lasts until the engine has answered
 		return
 	}
 	http.Error(w, errRestarted.Error(), http.StatusConflict)
 }
 
-func (s *Server) forward(ctx context.Context, w http.ResponseWriter, r *http.Request, body io.Reader, life uint64) {
+func (s *Server) forward(ctx context.Context, w http.ResponseWriter, r *http.Request, body io.Reader, generation uint64) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://engine"+r.URL.RequestURI(), body)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
@@ -226,7 +226,7 @@ func (s *Server) forward(ctx context.Context, w http.ResponseWriter, r *http.Req
 		return
 	}
 	defer answer.Body.Close()
-	if s.engine.Life() != life {
+	if s.engine.Generation() != generation {
 		http.Error(w, errRestarted.Error(), http.StatusConflict)
 		return
 	}
