@@ -25,7 +25,7 @@ type Copies struct {
 	IsMember func(node string) bool
 }
 
-// NewCopies joins one or two pools that do not run yet.
+// NewCopies combines one or two pools, which must not be running yet.
 func NewCopies(pools ...*Pool) *Copies {
 	c := &Copies{pools: pools, Behind: func(int) bool { return false }, IsMember: func(string) bool { return true }}
 	for _, p := range pools {
@@ -34,7 +34,7 @@ func NewCopies(pools ...*Pool) *Copies {
 	return c
 }
 
-// localGapReason says why a copy may lack events of this node.
+// localGapReason returns the reason why a copy may lack events from this node, or nil.
 func (c *Copies) localGapReason(copyIndex int) error {
 	switch {
 	case c.pools[copyIndex].Suspicion() != "":
@@ -45,7 +45,8 @@ func (c *Copies) localGapReason(copyIndex int) error {
 	return nil
 }
 
-// lackingMask has a bit for each copy that may lack events of this node. The storage nodes pass it on to the site's other nodes, which search the same copies.
+// lackingMask returns a bit for each copy that may lack events from this node. The storage nodes relay the mask to the
+// site's other nodes, which search the same copies.
 func (c *Copies) lackingMask() (mask uint8) {
 	for i := range c.pools {
 		if c.localGapReason(i) != nil {
@@ -55,7 +56,8 @@ func (c *Copies) lackingMask() (mask uint8) {
 	return mask
 }
 
-// ReportedBy names another node of the site whose events a copy may lack, or returns "".
+// ReportedBy returns another node of the site that has reported that a copy may lack its events, or "" if there is
+// none.
 func (c *Copies) ReportedBy(copyIndex int) string {
 	self, _, _ := strings.Cut(c.pools[0].cfg.Sender, " ")
 	for _, p := range c.pools {
@@ -69,7 +71,8 @@ func (c *Copies) ReportedBy(copyIndex int) string {
 	return ""
 }
 
-// Lacking says why a copy may lack events even if all its storage nodes are up. It returns nil if it lacks none.
+// Lacking returns the reason why a copy may lack events even if all its storage nodes are up. It returns nil if the
+// copy is complete.
 func (c *Copies) Lacking(copyIndex int) error {
 	if err := c.localGapReason(copyIndex); err != nil {
 		return err
@@ -80,7 +83,7 @@ func (c *Copies) Lacking(copyIndex int) error {
 	return nil
 }
 
-// gapReason says why an answer from a copy would be partial.
+// gapReason returns the reason why a search of a copy would be partial, or nil.
 func (c *Copies) gapReason(copyIndex int) error {
 	if err := c.pools[copyIndex].Unreachable(); err != nil {
 		return err
@@ -88,7 +91,7 @@ func (c *Copies) gapReason(copyIndex int) error {
 	return c.Lacking(copyIndex)
 }
 
-// combinedGapReason says why no copy is complete.
+// combinedGapReason returns an error that explains why no copy is complete.
 func (c *Copies) combinedGapReason() error {
 	gaps := make([]error, len(c.pools))
 	for i := range gaps {
@@ -103,7 +106,7 @@ func (c *Copies) combinedGapReason() error {
 	return fmt.Errorf("neither copy is complete (first: %w; second: %w)", gaps[0], gaps[1])
 }
 
-// RoundTrip answers the requests that a single engine would.
+// RoundTrip implements http.RoundTripper, and serves the same requests as a single engine.
 func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(r.Body)
 	if err := errors.Join(err, r.Body.Close()); err != nil {
@@ -126,12 +129,12 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 			failure = err
 			continue
 		}
-		// The pool may have found a loss while it answered.
+		// The pool may have detected data loss during the request.
 		lastChance := i == len(c.pools)-1 && c.gapReason(i) == nil
 		if c.Lacking(i) == nil && (answer.StatusCode < http.StatusInternalServerError || lastChance) {
 			return answer, nil
 		}
-		_ = answer.Body.Close() // only read
+		_ = answer.Body.Close() // nothing was written, so the error does not matter
 	}
 	if failure != nil && len(c.pools) == 1 && c.gapReason(0) == nil {
 		return nil, failure
@@ -145,7 +148,7 @@ func withBody(ctx context.Context, r *http.Request, body []byte) *http.Request {
 	return clone
 }
 
-// searchPartially asks the copy that probably has most, if the caller allows a partial answer.
+// searchPartially searches the copy that probably has the most events, if the caller allows a partial result.
 func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, error) {
 	gap := c.combinedGapReason()
 	gapNote, allowed := r.Context().Value(gapKey{}).(*atomic.Value)
@@ -165,7 +168,8 @@ func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, 
 	return answer, err
 }
 
-// usableShare estimates how much of its events a pool would find: the share of its storage nodes that are up, and half of that while it is suspect.
+// usableShare estimates the fraction of its events that a pool would find. It is the fraction of its storage nodes that
+// are up, halved while the pool is suspect.
 func (p *Pool) usableShare() float64 {
 	up, _ := p.sessions()
 	share := float64(len(up)) / float64(max(len(p.listMembers()), 1))
@@ -175,7 +179,8 @@ func (p *Pool) usableShare() float64 {
 	return share
 }
 
-// insert takes events that do not come through the journal, such as restored logs. They go to the copy that was asked what it lacks, and the other is then
+// insert stores events that do not come through the journal, such as restored logs. They go to the first complete copy,
+// which is also the one that the caller searched for existing events. The other copy is marked suspect, so that it is
 // refilled from that one.
 func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 	if len(c.pools) == 1 {
@@ -190,7 +195,7 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 			return nil, err
 		}
 		answer, err := p.RoundTrip(withBody(r.Context(), r, body))
-		if err := other.Suspect(); err != nil { // a check that began meanwhile has not seen these events
+		if err := other.Suspect(); err != nil { // a check that started in the meantime has not seen these events
 			p.cfg.Logger.Error("the other copy could not be marked for a check", "error", err)
 		}
 		return answer, err
@@ -198,13 +203,13 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 	return nil, c.combinedGapReason()
 }
 
-// Unreachable says why some of the pool's events cannot be searched now. It returns nil if all can.
+// Unreachable returns the reason why some of the pool's events cannot be searched at the moment, or nil if all can.
 func (p *Pool) Unreachable() error {
 	_, gap := p.sessions()
 	return gap
 }
 
-// lackingReports joins what the storage nodes that are up have heard from each sender.
+// lackingReports merges Status.Lacking from all storage nodes that are up.
 func (p *Pool) lackingReports() map[string]uint8 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -220,7 +225,8 @@ func (p *Pool) lackingReports() map[string]uint8 {
 	return all
 }
 
-// ExpiredBefore returns the first day (20060102, UTC) that no storage node has deleted on purpose, or "" if none says.
+// ExpiredBefore returns the first day (20060102, UTC) that no storage node has deliberately deleted, or "" if none
+// reports such a day.
 func (p *Pool) ExpiredBefore() (day string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -11,15 +11,16 @@ import (
 )
 
 const (
-	// silenceLimit is how long a storage node may take to tell its status before searches prefer the other copy. A machine without power refuses no
-	// connection, and a search would use up its time before checkTimeout has passed.
+	// silenceLimit is how long a storage node may take to return its status before searches prefer the other copy. A
+	// machine without power does not refuse connections, so a search could time out before checkTimeout expires.
 	silenceLimit        = time.Second
 	silencePollInterval = 100 * time.Millisecond
 )
 
 var errSilent = errors.New("the storage nodes did not answer")
 
-// setStatusRequestedAt notes since when a storage node owes its status. The zero time means that it owes none.
+// setStatusRequestedAt records when the pending status request to a storage node was sent. The zero time means that
+// none is pending.
 func (p *Pool) setStatusRequestedAt(m *member, at time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -43,7 +44,8 @@ func (c *Copies) shouldFailOver() bool {
 	return c.pools[0].isSilent() && !c.pools[1].isSilent() && c.gapReason(1) == nil
 }
 
-// sendToCopy sends a request to one copy. It stops waiting for the first of two copies when that falls silent.
+// sendToCopy sends a request to one copy. For the first of two copies, it stops waiting when that copy becomes
+// unresponsive.
 func (c *Copies) sendToCopy(ctx context.Context, copyIndex int, r *http.Request, body []byte) (*http.Response, error) {
 	pool := c.pools[copyIndex]
 	if copyIndex == len(c.pools)-1 {

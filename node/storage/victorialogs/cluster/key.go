@@ -38,7 +38,8 @@ func NewKey() ([]byte, error) {
 	return append(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private})...), nil
 }
 
-// LoadKey returns the settings of both ends, which trust only a holder of the same key.
+// LoadKey reads a key file and returns the TLS configuration for both client and server. It trusts only peers that hold
+// the same key.
 func LoadKey(file string) (*tls.Config, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"fengsui/federation/durable"
 )
 
-// Files in Config.Dir, and in each outbox.
+// These files are in Config.Dir or in an outbox directory.
 const (
 	suspectFile = "suspect"      // exists while the pool may lack events; holds a random token
 	historyFile = "history.json" // see history
@@ -24,9 +24,10 @@ const (
 // maxFormerNodes bounds each list of a history.
 const maxFormerNodes = 256
 
-// history keeps events from being stored twice when a storage node comes back with data that was sent again meanwhile.
+// history prevents duplicate events when a storage node returns with data that has been resent in the meantime.
 type history struct {
-	// RefillTo is the storage node that last lost data. Events that are sent again go there, so a later restore of its directory replaces them.
+	// RefillTo is the storage node that last lost data. Resent events go there, so that a later restore of its
+	// directory replaces them instead of duplicating them.
 	RefillTo string `json:"refill_to,omitempty"`
 	// Removed lists storage nodes that were taken out of the list.
 	Removed []string `json:"removed,omitempty"`
@@ -34,9 +35,10 @@ type history struct {
 	Superseded []string `json:"superseded,omitempty"`
 }
 
-// loadHistory reads what earlier runs have noted. A second copy that has never been used starts as suspect, because the first may have events.
+// loadHistory reads the history and the suspect marker saved by earlier runs. A second copy that has never been used
+// starts as suspect, because the first may have events.
 func (p *Pool) loadHistory() error {
-	entries, _ := os.ReadDir(p.cfg.Dir) // a missing directory is an unused one
+	entries, _ := os.ReadDir(p.cfg.Dir) // a missing directory counts as unused
 	if p.cfg.Second && len(entries) == 0 {
 		return p.Suspect()
 	}
@@ -67,7 +69,7 @@ func (p *Pool) changeHistoryLocked(change func(*history)) error {
 	return nil
 }
 
-// MarkSuspect is Pool.Suspect for another process than the one that runs the pool in dir.
+// MarkSuspect does the same as Pool.Suspect, from a process other than the one that runs the pool in dir.
 func MarkSuspect(dir string) error {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
@@ -75,7 +77,8 @@ func MarkSuspect(dir string) error {
 	return durable.WriteFile(filepath.Join(dir, suspectFile), []byte(rand.Text()), 0o600)
 }
 
-// Suspect notes that the storage nodes may lack events. Their answers count as partial until Clear, also after a restart.
+// Suspect records that the storage nodes may lack events. Search results count as partial until Clear is called, even
+// across a restart.
 func (p *Pool) Suspect() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -115,7 +118,8 @@ func (p *Pool) Suspicion() string {
 	return p.suspicion
 }
 
-// Clear ends the suspicion that had this token. A later one stays.
+// Clear removes the suspect marker if token is still the current result of Suspicion. A later call of Suspect stays in
+// effect.
 func (p *Pool) Clear(token string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -132,7 +136,7 @@ func (p *Pool) Clear(token string) error {
 	return nil
 }
 
-// noteLossLocked makes the pool suspect because of one storage node.
+// noteLossLocked marks the pool as suspect because a storage node has lost data.
 func (p *Pool) noteLossLocked(m *member, id string) error {
 	p.cfg.Logger.Warn("a storage node has lost data: its events are sent again", "address", m.address)
 	if err := p.suspectLocked(); err != nil {
@@ -141,7 +145,7 @@ func (p *Pool) noteLossLocked(m *member, id string) error {
 	return p.changeHistoryLocked(func(h *history) { h.RefillTo = id })
 }
 
-// noteRemoval makes the pool suspect because the storage node of an outbox has left the list.
+// noteRemoval marks the pool as suspect because the storage node of an outbox has left the list.
 func (p *Pool) noteRemoval(outboxDir string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -158,7 +162,7 @@ type newestRow struct {
 	Sequence string `json:"sequence"`
 }
 
-// rememberNewest notes the last row of a segment that is about to leave its outbox.
+// rememberNewest saves the key of the last row of a segment that is about to be removed from its outbox.
 func (p *Pool) rememberNewest(segmentPath string) error {
 	bodies, err := readSegment(segmentPath)
 	if err != nil || len(bodies) == 0 {
@@ -205,7 +209,8 @@ func (p *Pool) detectRollback(ctx context.Context, m *member, at session, box *o
 	return durable.Remove(file)
 }
 
-// replaceOutboxLocked accepts a storage node that has another directory than before. It gets the batches that were on their way to the old one.
+// replaceOutboxLocked handles a storage node whose data directory has changed. The batches in the old outbox move to
+// the new one.
 func (p *Pool) replaceOutboxLocked(m *member, dir string) error {
 	if err := p.noteLossLocked(m, filepath.Base(dir)); err != nil {
 		return err
@@ -213,14 +218,14 @@ func (p *Pool) replaceOutboxLocked(m *member, dir string) error {
 	if err := m.box.close(); err != nil {
 		return err
 	}
-	// Without its address the old outbox is adopted after a crash.
+	// Remove the address first, so that after a crash the old outbox is treated as an orphan.
 	if err := durable.Remove(filepath.Join(m.box.dir, addressFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return moveSegments(m.box.dir, dir)
 }
 
-// admitLocked refuses a newly listed storage node whose events the pool's other storage nodes have too.
+// admitLocked refuses a newly listed storage node whose events are also on the pool's other storage nodes.
 func (p *Pool) admitLocked(id string) error {
 	inOtherCopy := func(id string) bool {
 		_, err := os.Stat(filepath.Join(p.cfg.OtherDir, id))
@@ -260,7 +265,7 @@ func (p *Pool) checkNotInFirstCopy(id string) error {
 
 type refillKey struct{}
 
-// Refilling returns a context whose inserts replace events that were lost.
+// Refilling returns a context that marks inserts as replacements for lost events.
 func Refilling(ctx context.Context) context.Context {
 	return context.WithValue(ctx, refillKey{}, true)
 }

@@ -19,27 +19,28 @@ import (
 const (
 	segmentSuffix = ".rows"
 	maxSegmentAge = 2 * time.Second
-	// maxSyncDelay is how long a batch may wait for its flush. The event journal has it for far longer.
+	// maxSyncDelay is how long a batch may wait for fsync. The event journal keeps the batch for much longer.
 	maxSyncDelay      = time.Second
 	recordHeaderBytes = 8 // length and CRC-32
 )
 
-// outbox holds the batches that one storage node may not have written yet: those of the last Config.Hold, or of the time before it failed.
+// outbox holds the batches that one storage node may not have written to disk yet: those of the last Config.Hold, or of
+// that period before it failed.
 type outbox struct {
 	dir string
 
 	mu           sync.Mutex
 	segments     []*segment
-	file         *os.File // of the last segment, while it is appended to
+	file         *os.File // the last segment, while it is open for appending
 	fileOpenedAt time.Time
 	size         int64
-	dirtySince   time.Time // since when the file has not been flushed
-	dirNeedsSync bool      // nor the directory
+	dirtySince   time.Time // time of the oldest unsynced write; zero if there is none
+	dirNeedsSync bool      // a file was created since the directory was last synced
 }
 
 type segment struct {
 	path    string
-	ackedAt time.Time // when the storage node had all of it; zero while that is not known
+	ackedAt time.Time // when the storage node acknowledged all of it; zero until then
 }
 
 func segmentsIn(dir string) (paths []string, err error) {
@@ -52,7 +53,7 @@ func segmentsIn(dir string) (paths []string, err error) {
 	return paths, err
 }
 
-// reopen lists all segments, none of which counts as taken.
+// reopen lists all segments and marks them as unacknowledged.
 func (o *outbox) reopen() ([]string, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -67,7 +68,8 @@ func (o *outbox) reopen() ([]string, error) {
 	return paths, err
 }
 
-// add appends a batch. The caller then calls taken or, if the storage node has refused it, undo; or else reopen before the next add.
+// add appends a batch. Before the next add, the caller must call markAcked, undo (if the storage node refused the
+// batch) or reopen.
 func (o *outbox) add(body []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -85,7 +87,7 @@ func (o *outbox) add(body []byte) error {
 	record := binary.BigEndian.AppendUint32(make([]byte, 0, recordHeaderBytes+len(body)), uint32(len(body)))
 	record = append(binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(body)), body...)
 	if _, err := o.file.WriteAt(record, o.size); err != nil {
-		return err // what was written fails its checksum
+		return err // a partial record fails its checksum
 	}
 	o.size += int64(len(record))
 	o.segments[len(o.segments)-1].ackedAt = time.Time{}
@@ -102,7 +104,7 @@ func (o *outbox) undo(body []byte) error {
 	return errors.Join(o.file.Truncate(o.size), o.file.Sync())
 }
 
-// markAcked notes that the storage node has everything.
+// markAcked records that the storage node has acknowledged all batches.
 func (o *outbox) markAcked() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -113,7 +115,8 @@ func (o *outbox) markAcked() {
 	}
 }
 
-// release removes what the storage node had before a moment. It first shows remember the newest of those segments.
+// release removes the segments that were acknowledged before the given time. It first calls remember with the newest of
+// them.
 func (o *outbox) release(before time.Time, remember func(path string) error) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -131,7 +134,7 @@ func (o *outbox) release(before time.Time, remember func(path string) error) (er
 	return err
 }
 
-// sync flushes what has waited for maxSyncDelay.
+// sync flushes the file to disk if a write has waited for maxSyncDelay.
 func (o *outbox) sync() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -168,7 +171,8 @@ func (o *outbox) closeFileLocked() error {
 	return err
 }
 
-// readSegment returns the batches of a file. A torn end was never flushed, so the event journal still has those events.
+// readSegment returns the batches in a file. It ignores a torn record at the end: that was never synced, so the event
+// journal still has its events.
 func readSegment(path string) (bodies [][]byte, err error) {
 	rest, err := os.ReadFile(path)
 	if err != nil {

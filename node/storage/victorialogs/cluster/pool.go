@@ -27,37 +27,37 @@ const (
 	checkTimeout  = 5 * time.Second
 	insertTimeout = 15 * time.Second
 	resendTimeout = 2 * time.Minute
-	// addressFile lies in the outbox of a storage node that is listed.
+	// addressFile exists in the outbox of each listed storage node, and holds its address.
 	addressFile = "address"
 )
 
-// Config is what a Pool needs.
+// Config configures a Pool.
 type Config struct {
 	Class   string          // events, logs or alerts
-	Sender  string          // names this process at the storage nodes
-	Nodes   func() []string // host:port of each; asked every second
-	Dir     string          // has an outbox for each, named by Status.ID
+	Sender  string          // identifies this process to the storage nodes
+	Nodes   func() []string // host:port of each storage node; called every second
+	Dir     string          // holds one outbox per storage node, named by Status.ID
 	TLS     *tls.Config
 	Days    int               // a storage node must keep events this long
-	Hold    time.Duration     // after which an engine has written what it took
-	Version string            // of the engine's protocol for inserts
-	Merger  http.RoundTripper // the local engine that merges answers
+	Hold    time.Duration     // time after which an engine has written acknowledged rows to disk
+	Version string            // version of the engine's insert protocol
+	Merger  http.RoundTripper // the local engine that merges search results
 	Logger  *slog.Logger
-	Clock   *clockguard.Guard // while it is trusted, the storage nodes are told the time; nil tells them none
+	Clock   *clockguard.Guard // while it is trusted, the time is sent to the storage nodes; nil = never sent
 
 	Second   bool   // this pool is the second of two copies
 	OtherDir string // Dir of the other copy, even if that is not in use now
 }
 
-// Pool is the storage nodes of one class.
+// Pool manages the storage nodes that hold one copy of one class of events.
 type Pool struct {
 	cfg            Config
 	http           *http.Transport
 	encoder        *zstd.Encoder
 	decoder        *zstd.Decoder
 	generation     atomic.Uint64
-	checkRequests  chan chan struct{} // asks for a check, and is told of its end
-	firstCheckDone chan struct{}      // closed after the first
+	checkRequests  chan chan struct{} // requests a check; the channel sent is closed when the check ends
+	firstCheckDone chan struct{}      // closed after the first check
 	once           sync.Once
 	lacking        func() uint8 // see Copies.lackingMask
 
@@ -74,19 +74,20 @@ type member struct {
 	address string
 	writeMu sync.Mutex // held while rows are sent to it
 
-	// Under the pool's mutex:
-	box               *outbox // nil until it has answered for the first time
-	token             string  // of the session; "" while it is down
-	downReason        error   // why it is
+	// The fields below are guarded by Pool.mu.
+	box               *outbox // nil until the storage node has responded once
+	token             string  // session token; "" while the storage node is down
+	downReason        error   // nil while it is up
 	status            Status
-	load              float64   // bytes sent for each byte that is free there
+	load              float64   // bytes sent, divided by its free bytes
 	statusRequestedAt time.Time // see setStatusRequestedAt
 }
 
-// session is a storage node as it was when it had all of its outbox.
+// session identifies a session with a storage node. It is used for new batches and searches only once the storage node
+// has all of its outbox.
 type session struct{ address, token string }
 
-// New prepares a pool; no storage node is asked before Run.
+// New returns a Pool. It contacts no storage node until Run is called.
 func New(cfg Config) (*Pool, error) {
 	p := &Pool{cfg: cfg, checkRequests: make(chan chan struct{}), firstCheckDone: make(chan struct{})}
 	p.http = &http.Transport{TLSClientConfig: cfg.TLS, TLSHandshakeTimeout: checkTimeout, MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second, DisableCompression: true}
@@ -130,7 +131,7 @@ func (p *Pool) Run(ctx context.Context) {
 	}
 }
 
-// Check returns when every storage node has been asked anew.
+// Check triggers a status check of all storage nodes, and waits for it to finish.
 func (p *Pool) Check(ctx context.Context) error {
 	done := make(chan struct{})
 	select {
@@ -150,17 +151,19 @@ func await(ctx context.Context, done <-chan struct{}) error {
 	}
 }
 
-// Generation stays the same as long as no batch that was taken can be lost. To make that true it flushes the outboxes.
+// Generation returns a number that changes whenever an accepted batch may have been lost. To guarantee that, it syncs
+// the outboxes that are due.
 func (p *Pool) Generation() uint64 {
 	for _, m := range p.listMembers() {
 		if box, _ := p.state(m); box != nil {
-			_ = p.noteOutboxError(box.sync()) // the number tells
+			_ = p.noteOutboxError(box.sync()) // an error increments the generation
 		}
 	}
 	return p.generation.Load()
 }
 
-// noteOutboxError begins another life if an outbox has failed: the event journal then asks what the storage nodes have.
+// noteOutboxError increments the generation if err is not nil, and returns err. The event journal then asks which
+// events the storage nodes have.
 func (p *Pool) noteOutboxError(err error) error {
 	if err != nil {
 		p.generation.Add(1)
@@ -194,13 +197,13 @@ var (
 	errResending = errors.New("it gets the last events of a removed storage node")
 )
 
-// retire lets nothing more go to a storage node.
+// retire stops sending to a storage node and closes its outbox.
 func (p *Pool) retire(m *member) {
 	m.writeMu.Lock()
 	defer m.writeMu.Unlock()
 	p.markDown(m, context.Canceled)
 	if box, _ := p.state(m); box != nil {
-		_ = p.noteOutboxError(box.close()) // the number tells
+		_ = p.noteOutboxError(box.close()) // an error increments the generation
 	}
 }
 
@@ -222,7 +225,7 @@ func (p *Pool) check(ctx context.Context) error {
 	return p.adoptOrphans(ctx)
 }
 
-// syncMembers makes the members those that are listed, each with the outbox that its address had.
+// syncMembers updates the members to match addresses. Each gets the outbox that was last used for its address.
 func (p *Pool) syncMembers(addresses []string) error {
 	old := p.listMembers()
 	if slices.EqualFunc(old, addresses, func(m *member, a string) bool { return m.address == a }) {
@@ -292,7 +295,7 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 		if err == nil {
 			return
 		}
-		if p.markDown(m, err); errors.Is(err, context.DeadlineExceeded) { // searches wait for this check
+		if p.markDown(m, err); errors.Is(err, context.DeadlineExceeded) { // do not reconnect, because searches wait for this check
 			return
 		}
 	}
@@ -330,7 +333,7 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	m.token, m.downReason, m.status = status.Session, nil, status
-	for _, other := range p.members { // or the new one would get everything until it had caught up
+	for _, other := range p.members { // otherwise the new one would get every batch until its load caught up
 		other.load = 0
 	}
 	return nil
@@ -377,7 +380,8 @@ func (p *Pool) identify(m *member, id string) (*outbox, error) {
 	return m.box, nil
 }
 
-// adoptOrphans moves the outboxes of removed storage nodes to one that is up. It waits until all have answered once: one of them may only have a new address.
+// adoptOrphans moves the outboxes of removed storage nodes to one that is up. It does nothing until all members have
+// responded once, because one of them may be a removed storage node under a new address.
 func (p *Pool) adoptOrphans(ctx context.Context) error {
 	p.mu.Lock()
 	orphans, to := slices.Clone(p.orphans), p.pickLocked()
@@ -416,7 +420,7 @@ func moveSegments(from, to string) error {
 	return os.RemoveAll(from)
 }
 
-// Drained tells that no outbox holds anything.
+// Drained reports whether all outboxes are empty.
 func (p *Pool) Drained() bool {
 	for _, m := range p.listMembers() {
 		if box, _ := p.state(m); box != nil {

@@ -15,7 +15,8 @@ import (
 	"time"
 )
 
-// NodesHeader tells the merging engine whom to ask: HOST:PORT/CLASS=SESSION, separated by commas.
+// NodesHeader is the HTTP header that lists the storage nodes for the merging engine to query, as comma-separated
+// HOST:PORT/CLASS=SESSION.
 const NodesHeader = "Storage-Nodes"
 
 // maxStatusBytes bounds a Status, which may name every sender.
@@ -23,7 +24,7 @@ const maxStatusBytes = 1 << 20
 
 var errNoNode = errors.New("no storage node is up")
 
-// statusError is an answer other than 2xx.
+// statusError is an HTTP response other than 2xx.
 type statusError struct {
 	code int
 	text string
@@ -38,7 +39,7 @@ func hasStatus(err error, code int) bool {
 
 func isRejected(err error) bool { return hasStatus(err, http.StatusBadRequest) }
 
-// request asks one storage node. A body is compressed rows.
+// request sends a request to one storage node. body, if not nil, holds zstd-compressed rows.
 func (p *Pool) request(ctx context.Context, to session, path string, body []byte) (io.ReadCloser, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+to.address+"/"+p.cfg.Class+path, bytes.NewReader(body))
 	if err != nil {
@@ -56,11 +57,11 @@ func (p *Pool) request(ctx context.Context, to session, path string, body []byte
 		return answer.Body, nil
 	}
 	defer answer.Body.Close()
-	text, _ := io.ReadAll(io.LimitReader(answer.Body, 4096)) // the status says enough
+	text, _ := io.ReadAll(io.LimitReader(answer.Body, 4096)) // the status code is enough if the read fails
 	return nil, &statusError{answer.StatusCode, strings.TrimSpace(string(text))}
 }
 
-// call is request for an empty answer.
+// call is like request, but discards the response body.
 func (p *Pool) call(ctx context.Context, to session, path string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, insertTimeout)
 	defer cancel()
@@ -75,7 +76,7 @@ func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
 	return p.call(ctx, to, pathInsert+"?version="+p.cfg.Version, body)
 }
 
-// senderParams returns what this node tells a storage node with each request for its status.
+// senderParams returns the query parameters that this node sends with each status request.
 func (p *Pool) senderParams() url.Values {
 	query := url.Values{"lacking": {strconv.Itoa(int(p.lacking()))}}
 	if p.cfg.Clock != nil && p.cfg.Clock.Trusted() {
@@ -99,7 +100,7 @@ func (p *Pool) fetchStatus(ctx context.Context, to session, path string) (status
 	return status, err
 }
 
-// RoundTrip answers the requests that a single engine would.
+// RoundTrip implements http.RoundTripper, and serves the same requests as a single engine.
 func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(r.Body)
 	if err := errors.Join(err, r.Body.Close(), await(r.Context(), p.firstCheckDone)); err != nil {
@@ -132,7 +133,8 @@ func (p *Pool) pickLocked() (best *member) {
 	return best
 }
 
-// assign chooses the storage node for a batch of this size, and adds the batch to its load. It returns nil if none takes events.
+// assign chooses the storage node for a batch of this size, and adds the batch to its load. It returns nil if no
+// storage node accepts events.
 func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -168,7 +170,7 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 	return context.Cause(ctx)
 }
 
-// insertInto reports false when another storage node may be tried.
+// insertInto sends a batch to one storage node. done is false if another storage node may be tried.
 func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done bool, err error) {
 	m.writeMu.Lock()
 	defer m.writeMu.Unlock()
@@ -182,7 +184,7 @@ func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done boo
 	err = p.insertAt(ctx, to, body)
 	full := hasStatus(err, http.StatusTooManyRequests)
 	if err != nil && (!full && !isRejected(err) || box.undo(body) != nil) {
-		p.markDown(m, err) // it may have the batch, so no other gets it
+		p.markDown(m, err) // it may have the batch, so the batch must not go to another
 		return true, nil
 	}
 	box.markAcked()
@@ -194,7 +196,8 @@ func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done boo
 	return !full, err
 }
 
-// sessions lists the storage nodes that can be searched, and says what an answer from them lacks.
+// sessions returns the storage nodes that can be searched. gap explains why their results would be incomplete, or is
+// nil.
 func (p *Pool) sessions() (up []session, gap error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -229,14 +232,16 @@ func (p *Pool) flush(ctx context.Context) error {
 
 type gapKey struct{}
 
-// AllowPartial returns a context whose searches leave out storage nodes that are down, and a function that says afterwards what was left out; "" is nothing.
+// AllowPartial returns a context whose searches skip the storage nodes that are down. After a search, the returned
+// function describes the missing data, or returns "" if the result was complete.
 func AllowPartial(ctx context.Context) (context.Context, func() string) {
 	gap := &atomic.Value{}
 	gap.Store("")
 	return context.WithValue(ctx, gapKey{}, gap), func() string { return gap.Load().(string) }
 }
 
-// search has the merging engine ask the storage nodes that are up. It fails if any of them does, so an answer is from all of them.
+// search queries the storage nodes that are up, through the merging engine. It fails if any of them fails, so a result
+// always covers all of them.
 func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 	ctx := r.Context()
 	gapNote, partial := ctx.Value(gapKey{}).(*atomic.Value)
@@ -260,9 +265,9 @@ func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 			return answer, err
 		}
 		if err == nil {
-			_ = answer.Body.Close() // only read
+			_ = answer.Body.Close() // nothing was written, so the error does not matter
 		}
-		if err := p.Check(ctx); err != nil { // one may have failed since the last check
+		if err := p.Check(ctx); err != nil { // a storage node may have failed since the last check
 			return nil, err
 		}
 	}

@@ -23,7 +23,7 @@ type row struct {
 	bytes []byte
 }
 
-// rowKey tells the events of a site apart.
+// rowKey identifies an event within a site.
 type rowKey struct {
 	at             int64
 	node, sequence string
@@ -31,7 +31,7 @@ type rowKey struct {
 
 var errDamagedBatch = errors.New("a batch for a storage node is damaged")
 
-// rowReader cuts numbers and texts off its bytes.
+// rowReader decodes varints and length-prefixed strings from a byte slice.
 type rowReader struct {
 	rest []byte
 	bad  bool
@@ -77,7 +77,7 @@ func splitRows(b []byte) (rows []row, err error) {
 	return rows, nil
 }
 
-// resend gives a storage node those rows of its outbox that it lacks.
+// resend sends a storage node the rows of its outbox that it lacks.
 func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, err error) {
 	paths, err := box.reopen()
 	if err != nil {
@@ -112,7 +112,7 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 			rows, size = nil, 0
 		}
 	}
-	// Searches count as complete from now on, so they must see these rows.
+	// Searches count as complete from here on, so the resent rows must be visible.
 	if sent > 0 {
 		if err := p.call(ctx, to, pathFlush, nil); err != nil {
 			return sent, err
@@ -122,7 +122,7 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 	return sent, nil
 }
 
-// resendChunkBytes is how much is asked about at once.
+// resendChunkBytes is the amount of row data that is checked and resent at a time.
 const resendChunkBytes = 8 << 20
 
 func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int, err error) {
@@ -155,19 +155,19 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 		return 0, nil
 	}
 	err = p.insertAt(ctx, to, p.encoder.EncodeAll(body, nil))
-	if isRejected(err) { // sending them for ever would keep the storage node out of every search
+	if isRejected(err) { // retrying forever would keep the storage node out of every search
 		p.cfg.Logger.Error("a storage node refuses events that were sent again", "address", to.address, "events", sent, "error", err)
 		return 0, nil
 	}
 	return sent, err
 }
 
-// countStoredRows counts the rows that a storage node has among and around those given. It uses no stream filter: a killed engine may have rows whose stream it has
-// not written.
+// countStoredRows counts, by key, the rows that a storage node has within the time and sequence range of the given
+// rows. It uses no stream filter, because a killed engine may have written rows but not their stream.
 func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (map[rowKey]int, error) {
 	begin, end, first, last := int64(math.MaxInt64), int64(0), uint64(math.MaxUint64), uint64(0)
 	for _, r := range rows {
-		n, _ := strconv.ParseUint(r.sequence, 10, 64) // a copied row may have none
+		n, _ := strconv.ParseUint(r.sequence, 10, 64) // a copied row may have no sequence number
 		begin, end, first, last = min(begin, r.at), max(end, r.at), min(first, n), max(last, n)
 	}
 	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }

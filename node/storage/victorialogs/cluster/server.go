@@ -16,14 +16,14 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Paths below /CLASS. All but pathOpen take a session as their bearer token.
+// These paths are relative to /CLASS. All except pathOpen require a session token as the bearer token.
 const (
 	pathOpen   = "/open"
 	pathStatus = "/status"
 	pathInsert = "/internal/insert"
 	pathFlush  = "/internal/force_flush"
 	pathQuery  = "/select/logsql/query"
-	pathSelect = "/internal/select/query" // what the merging engine asks
+	pathSelect = "/internal/select/query" // called by the merging engine
 )
 
 const (
@@ -31,26 +31,28 @@ const (
 	bodyMax    = 64 << 20
 )
 
-// Status is what a storage node says of one class.
+// Status is a storage node's report on one class of events.
 type Status struct {
-	ID      string `json:"id"` // of its data directory
+	ID      string `json:"id"` // identifies the data directory
 	Days    int    `json:"days"`
-	Size    uint64 `json:"size"` // of the volume
+	Size    uint64 `json:"size"` // size of the volume
 	Free    uint64 `json:"free"`
 	Full    bool   `json:"full"`
 	Session string `json:"session,omitempty"`
-	// ExpiredBefore is the first day (20060102, UTC) that it has not deleted on purpose. Earlier days are not missed.
+	// ExpiredBefore is the first day (20060102, UTC) that the storage node has not deliberately deleted. Events of
+	// earlier days do not count as missing.
 	ExpiredBefore string `json:"expired_before,omitempty"`
-	// Lacking has, by sender, a bit for each copy of which that sender last said that it may lack events.
+	// Lacking holds the last report of each sender: a bit for each copy that may lack the sender's events.
 	Lacking map[string]uint8 `json:"lacking,omitempty"`
-	// UntrustedTime is what its clock says while deletion by age is paused, and zero otherwise.
+	// UntrustedTime is the storage node's system time while its clock is not trusted and deletion by age is paused.
+	// Otherwise it is zero.
 	UntrustedTime time.Time `json:"untrusted_time,omitzero"`
 }
 
-// Engine is one class of a storage node.
+// Engine is the storage engine for one class of events on a storage node.
 type Engine interface {
 	http.RoundTripper
-	// Generation numbers the engine's process; 0 means that none runs.
+	// Generation returns a number that changes with each restart of the engine's process, or 0 if it is not running.
 	Generation() uint64
 	Status() (Status, error)
 }
@@ -67,9 +69,9 @@ type Server struct {
 	sessions map[string]*sender // by token
 }
 
-// sender is a node that writes here. Its session ends when it opens another, or when the engine ends.
+// sender is a node that writes to this storage node. Its session ends when it opens another, or when the engine stops.
 type sender struct {
-	insertLock chan struct{} // held during an insert, so that none takes effect after its session
+	insertLock chan struct{} // held during an insert, so that no insert takes effect after its session has ended
 	token      string
 	generation uint64
 
@@ -157,7 +159,7 @@ func (s *sender) lock(ctx context.Context) bool {
 
 func (s *sender) unlock() { <-s.insertLock }
 
-// exchangeReports notes which copies a sender says are lacking, and returns what all senders have said.
+// exchangeReports records which copies a sender reports as incomplete, and returns the reports of all senders.
 func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8 {
 	mask, _ := strconv.ParseUint(r.URL.Query().Get("lacking"), 10, 8) // earlier releases send none
 	s.mu.Lock()
@@ -197,7 +199,7 @@ func (s *Server) status(w http.ResponseWriter, r *http.Request, from *sender, se
 	status.Session = session
 	status.Lacking = s.exchangeReports(r, from)
 	status.UntrustedTime = s.compareClocks(r)
-	_ = json.NewEncoder(w).Encode(status) // the sender notices
+	_ = json.NewEncoder(w).Encode(status) // the sender detects a failed write
 }
 
 func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, token string) {
@@ -207,7 +209,7 @@ func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, to
 	}
 	defer from.unlock()
 	if still, generation := s.session(token); still != nil {
-		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), generation) // the turn lasts until the engine has answered
+		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), generation) // hold the lock until the engine has responded
 		return
 	}
 	http.Error(w, errRestarted.Error(), http.StatusConflict)
@@ -232,6 +234,6 @@ func (s *Server) forward(ctx context.Context, w http.ResponseWriter, r *http.Req
 	}
 	w.WriteHeader(answer.StatusCode)
 	if _, err := io.Copy(w, answer.Body); err != nil {
-		panic(http.ErrAbortHandler) // a cut answer must not end like a whole one
+		panic(http.ErrAbortHandler) // a truncated response must not look complete
 	}
 }
