@@ -15,7 +15,7 @@ export type CallOptions = {
  */
 export function useLoad<T>(ask: (o: CallOptions) => Promise<T>, when: { every?: number; watch?: () => unknown } = {}) {
   const data = shallowRef<T>()
-  const error = shallowRef<unknown>()
+  const rawError = shallowRef<unknown>()
   const busy = ref(false)
   let asking: AbortController | undefined
   let timer = 0
@@ -32,7 +32,7 @@ export function useLoad<T>(ask: (o: CallOptions) => Promise<T>, when: { every?: 
     const [answer] = await Promise.allSettled([ask({ signal, headers: byItself ? quiet : {} })])
     if (signal.aborted) return
     if (answer.status === 'fulfilled') data.value = answer.value
-    error.value = answer.status === 'rejected' ? answer.reason : undefined
+    rawError.value = answer.status === 'rejected' ? answer.reason : undefined
     busy.value = false
     later()
   }
@@ -43,28 +43,28 @@ export function useLoad<T>(ask: (o: CallOptions) => Promise<T>, when: { every?: 
 
   watch(() => JSON.stringify(when.watch?.()), reload, { immediate: true })
   onScopeDispose(cancel)
-  return { data, error, wrong: computed(() => (error.value ? why(error.value) : '')), busy, reload, refresh: () => load(true), cancel }
+  return { data, rawError, error: computed(() => (rawError.value ? why(rawError.value) : '')), busy, reload, refresh: () => load(true), cancel }
 }
 
 /** Something that a person does: once at a time, and with its error kept for the place where it arose. */
 export function useAction() {
   const busy = ref(false)
-  const wrong = ref('')
+  const error = ref('')
   async function run(does: () => Promise<unknown>): Promise<boolean> {
     if (busy.value) return false
     busy.value = true
-    wrong.value = ''
+    error.value = ''
     try {
       await does()
       return true
     } catch (e) {
-      wrong.value = why(e)
+      error.value = why(e)
       return false
     } finally {
       busy.value = false
     }
   }
-  return { run, busy, wrong }
+  return { run, busy, error }
 }
 
 /** Hands the person a file. */

@@ -6,14 +6,14 @@ import { client, take } from '../api/client'
 import { listen, live } from '../live'
 import { useAction } from '../load'
 import { passkeysWork, showPasskey } from '../pages/people/passkey'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { leave, look, may, session } from '../session'
 import { count } from '../words/say'
 import Mark from './Mark.vue'
 
 /** A session that was quiet for too long waits for one factor. Nothing behind it is lost, and nothing behind it can be read: it lies above dialogs too. */
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const dialog = ref<HTMLDialogElement>()
 const proof = ref('')
 const alerts = ref(0)
@@ -46,7 +46,7 @@ async function open(how: () => Promise<unknown>) {
         {{ t(session.me?.source === 'above' ? 'lock.pass' : 'lock.proof') }}
         <input v-model="proof" type="password" autocomplete="off" required />
       </label>
-      <Trouble :text="wrong" />
+      <ErrorMessage :text="error" />
       <p class="buttons">
         <button class="button main" :disabled="busy">{{ t('lock.open') }}</button>
         <button v-if="passkeysWork && session.me?.factors.some((f) => f.kind === 'passkey')" type="button" class="button" @click="open(byPasskey)">

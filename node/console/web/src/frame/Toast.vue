@@ -4,12 +4,12 @@ import { onBeforeUnmount, ref, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useKeys } from '../keys'
 import { useAction } from '../load'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { lastToast, toast } from '../toast'
 
 /** What was done last, with the way back. It stays ten seconds, and for as long as the pointer is on it. */
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const held = ref(false)
 
 function dismiss() {
@@ -21,7 +21,7 @@ watchEffect((cleanUp) => {
   const timer = setTimeout(dismiss, 10_000)
   cleanUp(() => clearTimeout(timer))
 })
-watchEffect(() => lastToast.value && (wrong.value = ''))
+watchEffect(() => lastToast.value && (error.value = ''))
 onBeforeUnmount(dismiss) // the next person must not undo what this one did
 
 async function undo() {
@@ -45,7 +45,7 @@ useKeys([{ keys: ['z'], says: 'keys.undo', does: undo, when: () => !!lastToast.v
           <kbd aria-hidden="true">Z</kbd>
         </button>
       </p>
-      <Trouble :text="wrong" />
+      <ErrorMessage :text="error" />
     </div>
   </div>
 </template>

@@ -27,7 +27,7 @@ import { useKeys } from '../keys'
 import { useLoad } from '../load'
 import Empty from '../parts/Empty.vue'
 import Progress from '../parts/Progress.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { count } from '../words/say'
 
@@ -44,7 +44,7 @@ const selected = reactive(new Set<string>())
 const [held, pointed, scrolled, unfolded] = [ref(false), ref(false), ref(false), ref(false)]
 const still = computed(() => held.value || pointed.value || scrolled.value || !!cursor.value || selected.size > 0)
 const list = useRows(still, () => table.value?.inSight() ?? [])
-const { rows, buckets, total, folding, listing, shownFor, busy, wrong, waiting, indexOf, groupOf, more, showNewest, refresh } = list
+const { rows, buckets, total, folding, listing, shownFor, busy, error, waiting, indexOf, groupOf, more, showNewest, refresh } = list
 const columns = useColumns(rows)
 const at = computed(() => indexOf(cursor.value))
 
@@ -167,7 +167,7 @@ useKeys([
       <Attacks @open="show" @take="deciding.begin('take', $event)" @incident="openCase('incident', $event)" />
       <OpenBucket v-if="filter.bucket" :first="rows[0]" />
       <div class="notices">
-        <Trouble :text="wrong || (open ? '' : loaded.wrong.value)" />
+        <ErrorMessage :text="error || (open ? '' : loaded.error.value)" />
         <Refused v-if="!open" :deciding />
         <Progress v-if="busy" :title="t('alerts.gathering')" />
         <Empty
@@ -215,7 +215,7 @@ useKeys([
       :group="open"
       :detail
       :place="at < 0 ? '' : `${count(at + 1)} / ${count(Math.max(rows.length, total))}`"
-      :wrong="loaded.wrong.value"
+      :error="loaded.error.value"
       :deciding
       @step="go(at + $event)"
       @case="openCase($event, [open])"
@@ -227,7 +227,7 @@ useKeys([
       :verb="deciding.confirming.details.verb"
       :hosts="deciding.confirming.hosts"
       :doubt="deciding.confirming.doubt"
-      :wrong="deciding.wrong"
+      :error="deciding.error"
       @yes="deciding.confirm"
       @no="deciding.dismiss"
     />
@@ -235,7 +235,7 @@ useKeys([
       v-if="deciding.question"
       v-bind="deciding.question"
       :progress="deciding.progress"
-      :wrong="deciding.wrong"
+      :error="deciding.error"
       @answer="deciding.answer"
       @cancel="deciding.dismiss"
     />

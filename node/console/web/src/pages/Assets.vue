@@ -15,7 +15,7 @@ import Fires from '../parts/Fires.vue'
 import Silent from '../parts/Silent.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { nameOf, siteOf, tree, unheard } from '../tree'
 import { count } from '../words/say'
@@ -50,7 +50,7 @@ const filtered = computed(() => only.value !== 'all' || !!filter.q || groupings.
 const offset = useOffset(() => [filter, only.value])
 const size = 100
 const query = () => ({ ...filter, only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/inventory', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/inventory', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
 
 const editing = ref<Partial<Schemas['DirectoryAsset']>>()
 const rows = computed(() => data.value?.rows ?? [])
@@ -112,7 +112,7 @@ const columns = computed(() => [
       </select>
     </div>
     <p class="bar note">{{ t('assets.counted') }}</p>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !data.total" :title="t(filtered ? 'assets.none' : 'assets.empty')" :help="t('assets.none_help')" />
     <DataTable v-else v-slot="{ row: r }" class="list" :columns :rows :row-key="(r) => r.site + r.ip" :selected="(_, i) => i === place" @pick="choose">
       <td>

@@ -11,7 +11,7 @@ import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { deed } from '../words/audit'
 import { beijing, count } from '../words/say'
 import AuditExport from './people/AuditExport.vue'
@@ -42,7 +42,7 @@ const range = computed(() => ({
 const query = computed(() => ({ ...range.value, limit, topic: topic.value === 'all' ? undefined : topic.value, before: Number(before.value) || undefined }))
 // The English is always there, so a change of language needs no new call.
 const chinese = { 'Accept-Language': 'zh' }
-const { data: lines, wrong } = useLoad(
+const { data: lines, error } = useLoad(
   (o) => take(client.GET('/api/v1/audit', { ...o, headers: { ...o.headers, ...chinese }, params: { query: query.value } })),
   {
     watch: () => query.value,
@@ -123,7 +123,7 @@ const columns = computed(() => [
           <input ref="finder" v-model.lazy="find" :placeholder="t('audit.find')" :aria-label="t('audit.find')" @change="before = ''" />
         </span>
       </div>
-      <Trouble :text="wrong" />
+      <ErrorMessage :text="error" />
       <DataTable v-if="rows.length" v-slot="{ row: l }" :columns :rows row-key="position" :selected="(l) => position === l.position" focusable @pick="choose">
         <td class="second">
           {{

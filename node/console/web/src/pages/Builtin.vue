@@ -14,19 +14,19 @@ import Fires from '../parts/Fires.vue'
 import Opening from '../parts/Opening.vue'
 import Split from '../parts/Split.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { toast } from '../toast'
 import { nameOf, tree } from '../tree'
 import { word } from '../words/node'
-import { said } from './office/office'
+import { localized } from './office/office'
 import Guidance from './policies/Guidance.vue'
 
 type Detection = Schemas['BuiltinDetection']
 
 /** The detections that come with the program, and their switches. */
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })))
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })))
 const all = computed(() => data.value?.detections ?? [])
 const running = (list: Detection[]) => list.filter((d) => d.on).length
 
@@ -54,7 +54,7 @@ const action = useAction()
 function ask(on: boolean, select: string[], n: number) {
   asking.value = { on, select, n }
   subtree.value = false
-  action.wrong.value = ''
+  action.error.value = ''
 }
 const change = ({ on, select }: { on: boolean; select: string[] }) =>
   action.run(async () => {
@@ -93,12 +93,12 @@ const columns = computed(() => [
         </button>
       </template>
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !shown.length" :title="t('builtin.no_match')" :help="t('builtin.no_match_help')" />
     <DataTable v-else v-model="id" v-slot="{ row: d }" class="list" :columns :rows="shown" row-key="id">
       <td><Fires :severity="d.level" word /></td>
       <td>
-        <button>{{ said(d.title) }}</button>
+        <button>{{ localized(d.title) }}</button>
       </td>
       <td class="second">{{ t(`builtin.part.${d.part}`) }} · {{ word('builtin.category', d.category) }}</td>
       <td :class="d.on ? 'second' : 'warn'">{{ d.on ? t('builtin.state.on') : offBy(d) }}</td>
@@ -110,7 +110,7 @@ const columns = computed(() => [
       :verb="t(asking.on ? 'builtin.verb.on' : 'builtin.verb.off')"
       :danger="!asking.on"
       :ready="!action.busy.value"
-      :wrong="action.wrong.value"
+      :error="action.error.value"
       @yes="change(asking)"
       @no="asking = undefined"
     >
@@ -125,7 +125,7 @@ const columns = computed(() => [
           <Fires :severity="chosen.level" word />
           <Close @click="id = ''" />
         </p>
-        <h2 class="title">{{ said(chosen.title) }}</h2>
+        <h2 class="title">{{ localized(chosen.title) }}</h2>
         <p class="note mono">{{ chosen.id }}</p>
       </Topic>
       <Topic><Guidance :detection="chosen" /></Topic>

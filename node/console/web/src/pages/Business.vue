@@ -12,7 +12,7 @@ import Opening from '../parts/Opening.vue'
 import Silent from '../parts/Silent.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { nameOf } from '../tree'
 import { clock, count } from '../words/say'
 import { useQuestion } from './business/question'
@@ -26,7 +26,7 @@ const { covers } = useScope()
 const span = useOneOf('days', ['7', '1', '30'])
 const days = computed(() => Number(span.value))
 const spans = computed(() => (['1', '7', '30'] as const).map((value) => ({ value, label: t(`business.days.${value}`) })))
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/business/systems', { ...o, params: { query: { days: days.value } } })), {
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/business/systems', { ...o, params: { query: { days: days.value } } })), {
   every: 30_000,
   watch: () => days.value,
 })
@@ -51,7 +51,7 @@ const columns = computed(() => [
 <template>
   <Split :side="t(question ? 'business.trace.title' : 'business.system')" :width="460">
     <Tabs><Choice v-model="span" :label="t('business.span')" :options="spans" /></Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !rows.length" :title="t('business.none')" :help="t('business.none_help')" />
     <template v-else-if="chosen">
       <Opening :says="t('business.summary', { n: count(rows.length), troubled: count(rows.filter((r) => r.alerts).length) })"><Silent /></Opening>

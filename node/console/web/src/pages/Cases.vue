@@ -12,7 +12,7 @@ import Choice from '../parts/Choice.vue'
 import Deadline from '../parts/Deadline.vue'
 import Flag from '../parts/Flag.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { placeOf } from '../tree'
 import { minute } from '../words/time'
 
@@ -44,7 +44,7 @@ useKeys([
       <Choice v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
       <button v-if="isStaff() || kind === 'incident'" class="button main" @click="opening = true">{{ t(`cases.open.${kind}`) }}…</button>
     </Tabs>
-    <Trouble :text="list.wrong" />
+    <ErrorMessage :text="list.error" />
     <div>
       <IncidentFilter v-if="kind === 'incident' && isStaff()" :model-value="list.criteria" />
       <table v-if="list.rows.length">

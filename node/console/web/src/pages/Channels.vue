@@ -10,7 +10,7 @@ import Empty from '../parts/Empty.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import ChannelForm from './office/ChannelForm.vue'
 import Edit from './office/Edit.vue'
 import NotifyRules from './office/NotifyRules.vue'
@@ -20,7 +20,7 @@ import { failureOf, useContacts } from './office/office'
 type Channel = Schemas['NotifyChannel']
 const { t } = useI18n()
 const router = useRouter()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/notify/channels', o)), { every: 5000 })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/notify/channels', o)), { every: 5000 })
 const { personOptions } = useContacts()
 const editing = ref<Partial<Channel>>()
 const testing = ref('')
@@ -42,7 +42,7 @@ const columns = computed(() => [
     <Tabs>
       <RouterLink to="/duty/notices">{{ t('notices.title') }}</RouterLink>
     </Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Topic :title="t('channels.title')" :note="t('channels.day')">
       <template #end>
         <AddButton @click="editing = { kind: 'sms' }">{{ t('channels.add') }}</AddButton>

@@ -15,12 +15,12 @@ import Silent from '../parts/Silent.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { bytes, count } from '../words/say'
 import CloudSide from './assets/CloudSide.vue'
 import { hourOf, optionsOf } from './office/office'
-import { told } from '../words/node'
+import { translateServerText } from '../words/node'
 
 /** The last 24 hours in clouds: four views, by platform, tenant or VPC. A unit's people get their own tenants only. */
 type Figures = Schemas['CloudFigures']
@@ -30,7 +30,7 @@ const by = useOneOf('by', pivots)
 const filter = reactive({ scope: useScope().scope, within: useParam('within'), view: useOneOf('view', ['', 'boundary', 'in-vpc', 'inter-vpc', 'management']) })
 const query = () => ({ ...filter, view: filter.view || undefined })
 const path = may('alerts') ? '/api/v1/clouds' : '/api/v1/clouds/mine'
-const { data, wrong } = useLoad((o) => take(client.GET(path, { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const { data, error } = useLoad((o) => take(client.GET(path, { ...o, params: { query: query() } })), { every: 10_000, watch: query })
 
 const total = (f: Figures) => f.alerts.reduce((a, b) => a + b)
 const worst = (f: Figures) => f.alerts.findIndex(Boolean) + 1
@@ -55,7 +55,7 @@ const columns = computed(() => [
     <header v-else class="bar">
       <h1 class="page-title">{{ t('clouds.mine') }}</h1>
     </header>
-    <Trouble :text="wrong || told(data?.trouble)" />
+    <ErrorMessage :text="error || translateServerText(data?.trouble)" />
     <Empty v-if="data && !data.tenants.length && !filter.within" :title="t('tenants.none')" :help="t('tenants.help')" />
     <template v-else-if="data">
       <div class="tiles views" role="group" :aria-label="t('clouds.views')">

@@ -11,7 +11,7 @@ import Progress from '../parts/Progress.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import Verdict from '../parts/Verdict.vue'
 import { i18n } from '../words'
 import { beijing } from '../words/say'
@@ -19,7 +19,7 @@ import { worded } from '../words/wording'
 
 /** The clauses of three standards, each with the live value that proves it, or with what is missing. */
 const { t } = useI18n()
-const { data, wrong, busy } = useLoad((o) => take(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
+const { data, error, busy } = useLoad((o) => take(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
 const filters = ['all', 'missing', 'unknown'] as const
 const show = useOneOf('show', filters)
 const clause = useParam('clause')
@@ -49,7 +49,7 @@ type Request = Required<Schemas['ComplianceRequest']>
 const standard = ref<Request['standard']>('')
 const format = ref<Request['format']>('html')
 const options = <T extends string>(...values: T[]) => values.map((value) => ({ value, label: t(`compliance.short.${value || 'all'}`) }))
-const { run, wrong: unsaved } = useAction()
+const { run, error: unsaved } = useAction()
 async function save() {
   const file = await take(
     client.POST('/api/v1/compliance/export', { body: { standard: standard.value, format: format.value, language: i18n.global.locale.value } }),
@@ -67,7 +67,7 @@ async function save() {
         :options="filters.map((value) => ({ value, label: `${t(`compliance.show.${value}`)} ${those(value).length}` }))"
       />
     </Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Topic v-if="busy"><Progress :title="t('compliance.checking')" /></Topic>
     <Topic v-if="data">
       <div>
@@ -156,7 +156,7 @@ async function save() {
             {{ t('compliance.export', { n: all.filter((c) => !standard || c.standard.id === standard).length }) }}
           </button>
         </p>
-        <Trouble :text="unsaved" />
+        <ErrorMessage :text="unsaved" />
       </Topic>
       <Topic v-if="hardware.length" class="hardware" :title="t('compliance.hardware')" :note="hardware[0]!.standard.number">
         <p class="choices">

@@ -11,7 +11,7 @@ import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { nameOf, placeOf, silentBelow } from '../tree'
 import { some } from '../words/say'
 
@@ -22,7 +22,7 @@ const spans = ['30', '90', '365'] as const
 const days = useOneOf('days', spans)
 const options = computed(() => spans.map((n) => ({ value: n, label: t('word.ago_d', { n }) })))
 const query = () => ({ scope: scope.value || undefined, from: new Date(serverTime() - Number(days.value) * 86_400_000).toJSON() })
-const { data: rows, wrong } = useLoad((o) => take(client.GET('/api/v1/cases/conduct', { ...o, params: { query: query() } })), {
+const { data: rows, error } = useLoad((o) => take(client.GET('/api/v1/cases/conduct', { ...o, params: { query: query() } })), {
   every: 15_000,
   watch: () => [scope.value, days.value],
 })
@@ -42,7 +42,7 @@ const columns = computed(() => [
 <template>
   <div class="case-page">
     <Tabs><Choice v-model="days" :options :label="t('word.time')" /></Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <div v-if="rows" class="opening">
       <h2 class="title">{{ rows.length ? t('conduct.sentence', { sound: total(sound) }, total(faults)) : t('conduct.none') }}</h2>
       <p class="second">{{ joined(t('conduct.help'), silent.length && t('conduct.silent', { sites: some(silent) })) }}</p>

@@ -11,11 +11,11 @@ import Empty from '../parts/Empty.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { nameOf, tree } from '../tree'
 import Edit, { type Field } from './office/Edit.vue'
-import { dayOf, listOf, optionsOf, said, useContacts } from './office/office'
+import { dayOf, listOf, optionsOf, localized, useContacts } from './office/office'
 import Pager from './office/Pager.vue'
 import Transfer from './office/Transfer.vue'
 
@@ -27,11 +27,11 @@ const kinds = ['persons', 'units'] as const
 const kind = useOneOf('show', kinds)
 const below = useParam('site')
 const q = useParam('q')
-const { data, wrong, reload, person, unitName, unitOptions, personOptions } = useContacts(() => below.value)
+const { data, error, reload, person, unitName, unitOptions, personOptions } = useContacts(() => below.value)
 const editable = computed(() => may('users') && !below.value)
 const editing = ref<Partial<Unit & Person>>()
 
-const roles = computed(() => data.value?.roles.map((r) => ({ ...r, value: r.role, label: said({ zh: r.zh, en: r.role }) })) ?? [])
+const roles = computed(() => data.value?.roles.map((r) => ({ ...r, value: r.role, label: localized({ zh: r.zh, en: r.role }) })) ?? [])
 const vacant = computed(() => roles.value.filter((r) => r.lack === 'nobody').length)
 const rolesOf = (entry: Unit | Person) => listOf(entry.roles?.map((role) => roles.value.find((r) => r.role === role)?.label ?? role))
 const filedAs = (u: Unit, as: string) => listOf(data.value?.persons.filter((p) => p.unit === u.id && p.filed === as).map((p) => p.name))
@@ -94,7 +94,7 @@ const head = computed(() => [...columns[kind.value].map((c) => t(`entry.${c}`)),
         <option v-for="code in data.sites" :key="code" :value="code === tree.root?.site ? '' : code">{{ nameOf(code) }}</option>
       </select>
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !rows.length" :title="t('contacts.none')" :help="t('contacts.none_help')" />
     <DataTable
       v-else

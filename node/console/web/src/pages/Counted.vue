@@ -5,7 +5,7 @@ import { useOneOf, useParam, useScope } from '../address'
 import { client, take } from '../api/client'
 import { useLoad } from '../load'
 import Heading from '../parts/Heading.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { count } from '../words/say'
 import { dated } from '../words/time'
 
@@ -16,7 +16,7 @@ const measure = useOneOf('measure', ['incidents', 'major', 'faulty', ...levels, 
 const [from, to, unit] = [useParam('from'), useParam('to'), useParam('unit')]
 const { scope, site } = useScope()
 const query = () => ({ measure: measure.value, from: from.value, to: to.value, unit: unit.value, scope: scope.value })
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/statistics/cases', { ...o, params: { query: query() } })), { watch: query })
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/statistics/cases', { ...o, params: { query: query() } })), { watch: query })
 </script>
 
 <template>
@@ -28,7 +28,7 @@ const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/statistics/cases
       {{ t('periodic.opened', { from: dated(from), to: dated(to) }) }}
     </Heading>
     <div class="sheet">
-      <Trouble :text="wrong" />
+      <ErrorMessage :text="error" />
       <Items :items="data?.items" :all="data?.count" linked />
     </div>
   </div>

@@ -5,7 +5,7 @@ import { client, take } from '../api/client'
 import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { spans } from './alerts/filter'
 import Catalog from './data/Catalog.vue'
 import Classes from './data/Classes.vue'
@@ -22,10 +22,10 @@ const span = useOneOf<string>('span', ['7d', '24h', '30d'])
 const query = () => ({ scope: scope.value || undefined, days: spans[span.value as keyof typeof spans] / 24 })
 const {
   data: posture,
-  wrong,
+  error,
   reload,
 } = useLoad((o) => take(client.GET('/api/v1/data/posture', { ...o, params: { query: query() } })), { every: 3000, watch: query })
-const { data: classes, wrong: unread } = useLoad((o) => take(client.GET('/api/v1/data/classes', o)), { every: 30_000 })
+const { data: classes, error: unread } = useLoad((o) => take(client.GET('/api/v1/data/classes', o)), { every: 30_000 })
 </script>
 
 <template>
@@ -35,7 +35,7 @@ const { data: classes, wrong: unread } = useLoad((o) => take(client.GET('/api/v1
       <Choice v-model="view" :label="t('office.show')" :options="optionsOf('data.view', views)" />
       <Choice v-if="view === 'posture'" v-model="span" class="push" :label="t('word.time')" :options="optionsOf('data.span', ['24h', '7d', '30d'])" />
     </div>
-    <Trouble :text="wrong || unread" />
+    <ErrorMessage :text="error || unread" />
     <div v-if="posture && classes" class="view">
       <Posture v-if="view === 'posture'" :posture="posture" :classes="classes" :span="span" />
       <Catalog v-else-if="view === 'assets'" :classes="classes" />

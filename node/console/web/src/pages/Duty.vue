@@ -10,7 +10,7 @@ import Empty from '../parts/Empty.vue'
 import PickFile from '../parts/PickFile.vue'
 import Split from '../parts/Split.vue'
 import TemplateMenu from '../parts/TemplateMenu.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may, session } from '../session'
 import { dated, span } from '../words/time'
 import Calls from './office/Calls.vue'
@@ -26,7 +26,7 @@ import Week from './office/Week.vue'
 const { t } = useI18n()
 const week = useParam('week')
 const query = () => ({ week: week.value ? `${week.value}T12:00:00+08:00` : undefined })
-const { data: board, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/duty', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const { data: board, error, reload } = useLoad((o) => take(client.GET('/api/v1/duty', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
 const { person, unitName, personOptions } = useContacts()
 const seats = computed(() => board.value?.now?.seats.map((s) => ({ ...s, who: person(s.person) })))
 const left = (w: Watch) => span(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
@@ -68,7 +68,7 @@ const swap = (body: Schemas['DutySwap']) => take(client.POST('/api/v1/duty/swaps
         <TemplateMenu path="/api/v1/duty/roster/template" />
       </template>
     </header>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <template v-if="board">
       <Empty v-if="!seats" :title="t('duty.none')" :help="t('duty.none_help')">
         <RouterLink class="figure" to="/assets/contacts">{{ t('contacts.title') }}</RouterLink>

@@ -9,7 +9,7 @@ import AsTable from '../parts/AsTable.vue'
 import Choice from '../parts/Choice.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import Baseline from './hosts/Baseline.vue'
 import FleetsBelow from './hosts/FleetsBelow.vue'
@@ -27,7 +27,7 @@ const names = ['hosts', 'updates', 'baseline'] as const
 const view = useOneOf('view', names)
 const host = useParam('host')
 const inviting = ref(false)
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/fleet', o)), { every: 2000 })
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/fleet', o)), { every: 2000 })
 const here = computed(() => data.value?.here)
 </script>
 
@@ -36,7 +36,7 @@ const here = computed(() => data.value?.here)
     <Tabs>
       <AddButton v-if="may('issue')" @click="inviting = true">{{ t('hosts.invite') }}</AddButton>
     </Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <div v-if="here && here.sound + here.fair + here.poor" class="fleet">
       <p :title="t('hosts.formula')">
         <b class="score" :class="scoreTone(here.score)">{{ here.score }}</b>

@@ -4,17 +4,17 @@ import { client, take, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import Empty from '../parts/Empty.vue'
 import Split from '../parts/Split.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { toast } from '../toast'
 import { word } from '../words/node'
 import { minute } from '../words/time'
-import { said } from './office/office'
+import { localized } from './office/office'
 
 /** What this person has been told. Nothing counts as read because a screen was left on. */
 type Item = Schemas['NotifyItem']
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/me/inbox', o)), { every: 3000 })
-const { run, wrong: failed } = useAction()
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/me/inbox', o)), { every: 3000 })
+const { run, error: failed } = useAction()
 const markRead = (items: Item[]) => take(client.POST('/api/v1/me/inbox/read', { body: { ids: items.map((i) => i.id) } }))
 
 async function readAll() {
@@ -37,7 +37,7 @@ async function confirm({ id }: Item) {
       <b v-if="data?.awaited" class="bad">{{ t('inbox.awaited', { n: data.awaited }) }}</b>
       <button class="button small push" :disabled="!data?.unread" @click="run(readAll)">{{ t('inbox.read_all') }}</button>
     </header>
-    <Trouble :text="wrong || failed" />
+    <ErrorMessage :text="error || failed" />
     <Empty v-if="data && !data.items.length" :title="t('inbox.none')" :help="t('inbox.none_help')" />
     <ul class="inbox">
       <li v-for="i in data?.items" :key="i.id" class="spread" :class="{ unread: !i.read }">
@@ -46,8 +46,8 @@ async function confirm({ id }: Item) {
           <span>{{ word('notices.kind', i.kind) }}</span>
         </span>
         <div>
-          <span :class="{ figure: !i.read }">{{ said(i.title) }}</span>
-          <p class="note body">{{ said(i.body) }}</p>
+          <span :class="{ figure: !i.read }">{{ localized(i.title) }}</span>
+          <p class="note body">{{ localized(i.body) }}</p>
         </div>
         <span v-if="i.answer" class="note">{{ t('notices.answer', { by: i.answer.by, at: minute(i.answer.at) }) }}</span>
         <button v-if="i.awaited" class="button small main" @click="run(() => confirm(i))">{{ t('inbox.confirm') }}</button>

@@ -14,7 +14,7 @@ import Meter from '../parts/Meter.vue'
 import Silent from '../parts/Silent.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { nameOf } from '../tree'
 import { count, some } from '../words/say'
@@ -35,10 +35,10 @@ const key = useParam('key')
 const skip = useOffset(() => filter)
 const size = 100
 const query = () => ({ ...filter, view: filter.view === 'issued' ? 'all' : filter.view, skip: skip.value, limit: size })
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/intel', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/intel', { ...o, params: { query: query() } })), { every: 5000, watch: query })
 const { data: sources } = useLoad((o) => take(client.GET('/api/v1/intel/sources', o)), { every: 30_000, watch: () => data.value?.in_force })
 const issuedQuery = () => ({ q: filter.q, skip: skip.value, limit: size })
-const { data: issued, wrong: unissued } = useLoad((o) => take(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })), {
+const { data: issued, error: unissued } = useLoad((o) => take(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })), {
   every: 30_000,
   watch: issuedQuery,
 })
@@ -108,7 +108,7 @@ const columns = computed(() => [
       </select>
       <input v-model.lazy.trim="filter.tag" type="search" :aria-label="t('intel.field.tags')" :placeholder="t('intel.field.tags')" />
     </div>
-    <Trouble :text="wrong || unissued" />
+    <ErrorMessage :text="error || unissued" />
     <template v-if="showsIssued">
       <p class="bar note">{{ t('intel.issued.help') }}</p>
       <Issued v-if="issued?.rows.length" :rows="issued.rows" />

@@ -12,7 +12,7 @@ import Empty from '../parts/Empty.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { nameOf } from '../tree'
 import { count, some } from '../words/say'
@@ -30,14 +30,14 @@ interface Draft {
   file: boolean
 }
 const { t, locale } = useI18n()
-const { run, busy, wrong: refused } = useAction()
+const { run, busy, error: refused } = useAction()
 const views = ['all', 'new', 'adopted', 'rejected', 'held'] as const
 const filter = reactive({ view: useOneOf('state', views), q: useParam('q') })
 const key = useParam('key')
 const skip = useOffset(() => filter)
 const size = 100
 const query = () => ({ q: filter.q, state: filter.view === 'all' ? undefined : filter.view, skip: skip.value, limit: size })
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })), {
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })), {
   every: 2000,
   watch: query,
 })
@@ -73,7 +73,7 @@ const columns = computed(() => [
       <Choice v-model="filter.view" :label="t('office.show')" :options />
       <input v-model.lazy.trim="filter.q" class="push" type="search" :aria-label="t('intel.find')" :placeholder="t('intel.find')" />
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <p v-for="r in data?.refused" :key="r.child" class="bar" :class="r.forged ? 'bad' : 'warn'">{{ t('sharing.refused', { ...r, child: nameOf(r.child) }) }}</p>
     <Empty v-if="data?.rows.length === 0" :title="t('sharing.none')" :help="t('sharing.none_help')" />
     <DataTable v-else v-model="key" v-slot="{ row: c }" class="list" :columns :rows="data?.rows" row-key="key">
@@ -118,7 +118,7 @@ const columns = computed(() => [
           </template>
           <RouterLink v-if="chosen.state === 'adopted'" class="button" :to="toEntry(chosen.key)">{{ t('sharing.in_library') }}</RouterLink>
         </p>
-        <Trouble :text="refused" />
+        <ErrorMessage :text="refused" />
       </Topic>
       <Topic :title="t('sharing.reports')" :note="t('sharing.signed')">
         <div v-for="r in chosen.reports" :key="r.origin">

@@ -11,7 +11,7 @@ import Empty from '../parts/Empty.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { nameOf } from '../tree'
 import { minute } from '../words/time'
@@ -20,10 +20,10 @@ import Edit, { type Field } from './office/Edit.vue'
 /** Lessons from closed incidents: this site's own, those from below, and those from above. */
 type Lesson = Schemas['Lesson']
 const { t } = useI18n()
-const { run, busy, wrong: refused } = useAction()
+const { run, busy, error: refused } = useAction()
 const q = useParam('q')
 const key = useParam('case')
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/lessons', { ...o, params: { query: { q: q.value, limit: 200 } } })), {
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/lessons', { ...o, params: { query: { q: q.value, limit: 200 } } })), {
   every: 5000,
   watch: () => q.value,
 })
@@ -56,7 +56,7 @@ const columns = computed(() => [
       <input v-model.lazy.trim="q" type="search" :aria-label="t('sharing.find_lesson')" :placeholder="t('sharing.find_lesson')" />
       <span v-if="data && data.total > data.rows.length" class="note">{{ t('sharing.more', { n: data.rows.length, of: data.total }) }}</span>
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data?.rows.length === 0" :title="t('sharing.no_lesson')" :help="t('sharing.write_help')" />
     <DataTable v-else v-model="key" v-slot="{ row: l }" class="list" :columns :rows="data?.rows" row-key="case">
       <td>
@@ -96,7 +96,7 @@ const columns = computed(() => [
             <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">{{ t('sharing.reject') }}</button>
           </template>
         </p>
-        <Trouble :text="refused" />
+        <ErrorMessage :text="refused" />
       </Topic>
       <Topic v-for="name in texts" :key="name" :title="t(`sharing.lesson.${name}`)">
         <p class="text">{{ chosen[name] || '—' }}</p>

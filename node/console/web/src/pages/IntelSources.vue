@@ -11,7 +11,7 @@ import Empty from '../parts/Empty.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
@@ -21,13 +21,13 @@ import Import from './intel/Import.vue'
 import { share, sourceName, trimmed, type Source } from './intel/intel'
 import Outcome from './intel/Outcome.vue'
 import Edit, { type Field } from './office/Edit.vue'
-import { told } from '../words/node'
+import { translateServerText } from '../words/node'
 
 /** Where intelligence comes from and how each source fares; beside that, the nine libraries or one source. */
 type Draft = Schemas['IntelSource']
 const { t } = useI18n()
-const { run, busy, wrong: refused } = useAction()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/intel/sources', o)), { every: 5000 })
+const { run, busy, error: refused } = useAction()
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/intel/sources', o)), { every: 5000 })
 const { data: census } = useLoad((o) => take(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })), { watch: () => data.value })
 const id = useParam('source')
 const idOf = (s: Source) => `${s.site}/${s.name}`
@@ -87,13 +87,13 @@ const columns = computed(() => [
       <Import v-if="may('triage')" @done="reload" />
       <AddButton v-if="may('issue')" @click="editing = { kind: 'taxii', trust: 90, hours: 6 }">{{ t('intel.add_source') }}</AddButton>
     </Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data?.length === 0" :title="t('intel.none')" :help="t('intel.none_help')" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows="data" :row-key="idOf" :selected="(s) => s === chosen" @pick="(s) => (id = idOf(s))">
       <td>
         <button>{{ sourceName(s.site, s.name) }}</button>
         <p class="note clip" :class="{ bad: s.error }">
-          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }} {{ told(s.error) || s.url || some(s.own ?? []) }}
+          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }} {{ translateServerText(s.error) || s.url || some(s.own ?? []) }}
         </p>
       </td>
       <td class="second">
@@ -140,7 +140,7 @@ const columns = computed(() => [
             <button class="button" @click="edit(chosen)">{{ t('assets.edit') }}</button>
           </template>
         </p>
-        <Trouble :text="refused || told(chosen.error)" />
+        <ErrorMessage :text="refused || translateServerText(chosen.error)" />
       </Topic>
       <Topic v-if="chosen.last" :title="t('intel.heard')" :note="minute(chosen.heard!)"><Outcome :update="chosen.last" /></Topic>
       <Topic v-if="chosen.claims" :title="t('intel.export')">

@@ -13,7 +13,7 @@ import Empty from '../parts/Empty.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { clock, latency } from '../words/say'
 import { digits, span } from '../words/time'
@@ -28,7 +28,7 @@ type Device = Schemas['LinkageDevice']
 const { t } = useI18n()
 const q = useParam('q')
 const limit = 200
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/linkage', { ...o, params: { query: { q: q.value, limit } } })), {
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/linkage', { ...o, params: { query: { q: q.value, limit } } })), {
   every: 2000,
   watch: () => q.value,
 })
@@ -59,7 +59,7 @@ const columns = computed(() => [
       <span v-if="orders.length === limit" class="note">{{ t('linkage.first', { n: limit }) }}</span>
       <input v-model.lazy.trim="q" class="push" type="search" :aria-label="t('linkage.find')" :placeholder="t('linkage.find')" />
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !orders.length" :title="t(q ? 'linkage.no_match' : 'linkage.none')" :help="q ? '' : t('linkage.none_help')" />
     <DataTable v-else v-model="id" v-slot="{ row: o }" class="list" :columns :rows="orders" row-key="id">
       <td class="second">{{ clock(o.asked) }}</td>

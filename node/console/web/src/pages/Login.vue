@@ -10,7 +10,7 @@ import { useAction, useLoad } from '../load'
 import Beacons from '../parts/Beacons.vue'
 import Digits from '../parts/Digits.vue'
 import Meter from '../parts/Meter.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { home } from '../router'
 import { look } from '../session'
 import { clock } from '../words/say'
@@ -22,9 +22,9 @@ type Step = Schemas['LoginStep']
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const { data: ways } = useLoad((o) => take(client.GET('/api/v1/login/ways', o)))
-const { data: picture, wrong: noPicture, reload: draw } = useLoad((o) => take(client.GET('/api/v1/login/picture', o)))
+const { data: picture, error: noPicture, reload: draw } = useLoad((o) => take(client.GET('/api/v1/login/picture', o)))
 
 const typed = reactive({ name: '', password: '', letters: '', code: '', pass: '' })
 const second = ref<Step>()
@@ -86,7 +86,7 @@ async function factor() {
 }
 function choose(byRecovery: boolean) {
   recovery.value = byRecovery
-  typed.code = wrong.value = ''
+  typed.code = error.value = ''
   void focus()
 }
 
@@ -135,7 +135,7 @@ onMounted(async () => {
           </span>
         </p>
       </template>
-      <Trouble :text="wrong || noPicture" />
+      <ErrorMessage :text="error || noPicture" />
       <button class="button main large" :disabled="busy">{{ t(visiting ? 'login.in' : 'login.next') }}</button>
       <button v-if="ways?.provider" type="button" class="button large" @click="run(toProvider)">{{ t('login.provider', { name: ways.provider }) }}</button>
       <p class="spread">
@@ -168,7 +168,7 @@ onMounted(async () => {
         <p v-if="!usable" class="second">{{ t('login.not_bound') }}</p>
         <p v-else-if="way === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
         <div v-else class="proof">
-          <Digits v-if="way === 'code'" v-model="typed.code" :label="t('login.second.code')" :wrong="!!wrong" @whole="step(factor)" />
+          <Digits v-if="way === 'code'" v-model="typed.code" :label="t('login.second.code')" :invalid="!!error" @whole="step(factor)" />
           <button v-else class="button main large" :disabled="busy">{{ t(`login.second.${way}`) }}</button>
           <p class="second">{{ t(`login.help.${way}`) }}</p>
           <div v-if="way === 'code'" class="note seconds">
@@ -177,7 +177,7 @@ onMounted(async () => {
           </div>
         </div>
       </template>
-      <Trouble :text="wrong" />
+      <ErrorMessage :text="error" />
       <p class="spread">
         <button type="button" class="link" @click="choose(!recovery)">{{ t(recovery ? 'login.by_factor' : 'login.recovery') }}</button>
         <span class="note">{{ rule }}</span>

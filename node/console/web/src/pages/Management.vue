@@ -14,7 +14,7 @@ import { useLoad } from '../load'
 import Bars from '../parts/Bars.vue'
 import Lead from '../parts/Lead.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { useLightPrint } from '../theme'
 import { nameOf } from '../tree'
 import { beijing, count } from '../words/say'
@@ -25,7 +25,7 @@ const { t } = useI18n()
 const period = useParam('period', beijing(serverTime()).slice(0, 7))
 const { scope, site, alone } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
-const { data, wrong, busy } = useLoad((o) => take(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })), { watch: query })
+const { data, error, busy } = useLoad((o) => take(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })), { watch: query })
 const print = useLightPrint()
 
 const place = computed(() => {
@@ -61,13 +61,13 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
   <div class="management">
     <Tabs class="screen">
       <PickPeriod v-model="period" />
-      <button class="button" :disabled="!data || busy || !!wrong" @click="print">
+      <button class="button" :disabled="!data || busy || !!error" @click="print">
         <Printer class="icon" aria-hidden="true" />
         {{ t('management.print') }}
       </button>
     </Tabs>
     <div class="sheet">
-      <Trouble v-if="wrong" :text="wrong" />
+      <ErrorMessage v-if="error" :text="error" />
       <p v-else-if="busy" class="second" role="status">{{ t('periodic.counting') }}</p>
       <template v-else-if="data">
         <div>

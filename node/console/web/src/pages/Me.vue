@@ -6,7 +6,7 @@ import { client, take } from '../api/client'
 import { useAction, useLoad } from '../load'
 import Ask from '../parts/Ask.vue'
 import DataTable from '../parts/DataTable.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { lock, look, may, session } from '../session'
 import { toast } from '../toast'
 import { everySite, tree } from '../tree'
@@ -23,7 +23,7 @@ import Tokens from './people/Tokens.vue'
 
 /** One's own account: how one proves oneself, where one is logged in, what acts in one's name. */
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const changes = ref(0) // of the password, which end sessions and tokens
 const { data: sessions, reload } = useLoad((o) => take(client.GET('/api/v1/me/sessions', o)), { every: 10_000, watch: () => changes.value })
 const doing = ref<'password' | 'factor'>()
@@ -64,7 +64,7 @@ const renew = () =>
         </button>
         <button v-if="!session.me.source" class="button small" @click="doing = 'password'">{{ t('me.password') }}…</button>
       </header>
-      <Trouble v-if="!dropping && !renewing" :text="wrong" />
+      <ErrorMessage v-if="!dropping && !renewing" :text="error" />
       <OwnAlerts v-if="may('own')" />
       <header class="head">
         <h2 class="region">{{ t('me.factors') }}</h2>
@@ -133,8 +133,8 @@ const renew = () =>
         </form>
       </Requests>
     </div>
-    <Ask v-if="dropping" :title="t('me.drop_ask')" :verb="t('me.drop')" :wrong="wrong" danger @yes="drop" @no="dropping = ''" />
-    <Ask v-if="renewing" :title="t('me.renew_ask')" :verb="t('me.renew')" :wrong="wrong" @yes="renew" @no="renewing = false" />
+    <Ask v-if="dropping" :title="t('me.drop_ask')" :verb="t('me.drop')" :error="error" danger @yes="drop" @no="dropping = ''" />
+    <Ask v-if="renewing" :title="t('me.renew_ask')" :verb="t('me.renew')" :error="error" @yes="renew" @no="renewing = false" />
   </div>
 </template>
 

@@ -11,10 +11,10 @@ import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Split from '../parts/Split.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { word } from '../words/node'
 import { dated, minute } from '../words/time'
-import { listOf, said, type Notice } from './office/office'
+import { listOf, localized, type Notice } from './office/office'
 import Pager from './office/Pager.vue'
 import Rounds from './office/Rounds.vue'
 
@@ -26,7 +26,7 @@ const id = useParam('notice')
 const size = 100
 const offset = useOffset(() => only.value)
 const query = () => ({ only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/notify/notices', { ...o, params: { query: query() } })), { every: 2000, watch: query })
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/notify/notices', { ...o, params: { query: query() } })), { every: 2000, watch: query })
 const chosen = computed(() => data.value?.notices.find((n) => n.id === id.value))
 const told = (n: Notice) => listOf(n.rounds.flatMap((r) => (r.at && r.people) || []).map((p) => p.name))
 const channels = (n: Notice, failing: boolean) =>
@@ -53,11 +53,11 @@ const columns = computed(() => [
       <RouterLink to="/duty">{{ t('duty.title') }}</RouterLink>
       <Choice v-model="only" class="push" :label="t('office.show')" :options="selections.map((value) => ({ value, label: t(`notices.only.${value}`) }))" />
     </header>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !data.total" :title="t('notices.none')" :help="t('notices.none_help')" />
     <DataTable v-else v-slot="{ row: n }" class="list" :columns :rows="data?.notices" row-key="id" :selected="(n) => n === chosen" @pick="(n) => (id = n.id!)">
       <td>
-        <button>{{ said(n.title) }}</button>
+        <button>{{ localized(n.title) }}</button>
         <p class="note">{{ minute(n.at) }} · {{ word('notices.kind', n.kind) }}</p>
       </td>
       <td>
@@ -80,8 +80,8 @@ const columns = computed(() => [
           {{ dated(chosen.at) }}
           <Close @click="id = ''" />
         </p>
-        <h2 class="page-title">{{ said(chosen.title) }}</h2>
-        <p class="second">{{ said(chosen.body) }}</p>
+        <h2 class="page-title">{{ localized(chosen.title) }}</h2>
+        <p class="second">{{ localized(chosen.body) }}</p>
         <p v-if="chosen.link">
           <RouterLink class="button" :to="chosen.link">{{ t('inbox.open') }}</RouterLink>
         </p>

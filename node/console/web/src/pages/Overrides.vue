@@ -8,7 +8,7 @@ import { useAction, useLoad } from '../load'
 import Ask from '../parts/Ask.vue'
 import Empty from '../parts/Empty.vue'
 import PickFile from '../parts/PickFile.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
@@ -19,8 +19,8 @@ import { filesOf, mayChange } from './policies/policy'
 
 /** The local changes to rules that are in force at this site, in the order in which they apply. */
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/rule-overrides', o)))
-const { run, busy, wrong: refused } = useAction()
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/rule-overrides', o)))
+const { run, busy, error: refused } = useAction()
 const q = useParam('q')
 const shownMax = 500
 const found = computed(() => data.value?.filter((o) => o.text.toLowerCase().includes(q.value.toLowerCase())) ?? [])
@@ -50,7 +50,7 @@ async function importFiles() {
         </button>
       </template>
     </header>
-    <Trouble :text="wrong || (files.length ? '' : refused)" />
+    <ErrorMessage :text="error || (files.length ? '' : refused)" />
     <Empty v-if="data?.length === 0" :title="t('overrides.none')" :help="t('overrides.none_help')" />
     <table v-else-if="data" class="list">
       <thead>
@@ -90,7 +90,7 @@ async function importFiles() {
       :then="[files.map((f) => f.name).join(t('word.comma')), t('overrides.reach')]"
       :verb="t('overrides.import_verb')"
       :ready="!busy"
-      :wrong="refused"
+      :error="refused"
       @yes="run(importFiles)"
       @no="((files = []), (refused = ''))"
     />

@@ -18,7 +18,7 @@ import Mistake from '../parts/Mistake.vue'
 import PickFile from '../parts/PickFile.vue'
 import Region from '../parts/Region.vue'
 import Split from '../parts/Split.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may, session } from '../session'
 import { toast } from '../toast'
 import { nameOf, tree } from '../tree'
@@ -51,10 +51,10 @@ watch(
 const question = () => ({ draft: read.value, version: Number(version.value) || 0, example: example.value })
 const {
   data: plan,
-  wrong,
+  error,
   busy: reading,
 } = useLoad((o) => take(client.POST('/api/v1/plan/study', { ...o, body: question() })), { every: 10_000, watch: question })
-const sound = computed(() => !!read.value && read.value === draft.value?.text && !reading.value && !wrong.value && !plan.value?.mistakes)
+const sound = computed(() => !!read.value && read.value === draft.value?.text && !reading.value && !error.value && !plan.value?.mistakes)
 
 function begin() {
   const { outline, issuer, name, versions } = plan.value!
@@ -78,7 +78,7 @@ function abandon() {
 }
 
 const asking = ref(false)
-const { run, busy, wrong: refused } = useAction()
+const { run, busy, error: refused } = useAction()
 async function issue() {
   const { text, ...document } = draft.value!
   await take(client.POST('/api/v1/policies', { body: { ...document, kind: 'plan', body: await base64(new Blob([text])), shrink: true } }))
@@ -91,7 +91,7 @@ async function issue() {
 
 <template>
   <div class="plan">
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <template v-if="plan">
       <Heading
         :title="worded(plan.outline.name)"
@@ -126,7 +126,7 @@ async function issue() {
             <PickFile @picked="open">{{ t('plan.open') }}</PickFile>
             <button class="button small" @click="save">{{ t('plan.save') }}</button>
           </p>
-          <Trouble :text="unreadable" />
+          <ErrorMessage :text="unreadable" />
           <textarea v-model="draft.text" class="mono" rows="22" wrap="off" spellcheck="false" :aria-label="t('plan.view.text')" />
           <Mistake v-for="(m, i) in plan.mistakes" :key="i" :source="read ?? ''" :line="m.line" :column="m.column" :text="m.text" />
         </div>
@@ -156,7 +156,7 @@ async function issue() {
         :title="t('plan.ask', { n: plan.outline.version })"
         :then="[t('plan.then.reach', { n: plan.changes?.length ?? 0 }), t('plan.then.cases')]"
         :verb="t('plan.issue')"
-        :wrong="refused"
+        :error="refused"
         :ready="!busy"
         @yes="run(issue)"
         @no="asking = false"

@@ -8,7 +8,7 @@ import { useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Meter from '../parts/Meter.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { nameOf, tree } from '../tree'
 import { bytes, clock, some } from '../words/say'
@@ -19,7 +19,7 @@ import { addressOf, labelOf, noticeOf, states, termsOf, type Policy } from './po
 
 /** Every document that this site holds, its own and those from above. */
 const { t } = useI18n()
-const { data: policies, wrong } = useLoad((o) => take(client.GET('/api/v1/policies', { ...o })), { every: 3000 })
+const { data: policies, error } = useLoad((o) => take(client.GET('/api/v1/policies', { ...o })), { every: 3000 })
 const drift = useParam('drift')
 const issuing = ref(false)
 const applied = (p: Policy) => p.sites?.applied ?? 0
@@ -50,7 +50,7 @@ const columns = computed(() => [
         {{ t('policies.fresh') }}…
       </button>
     </header>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Drift v-if="drift" />
     <Empty v-if="policies?.length === 0" :title="t('policies.none')" :help="t('policies.none_help')" />
     <DataTable

@@ -8,7 +8,7 @@ import { download, useAction, useLoad } from '../load'
 import Meter from '../parts/Meter.vue'
 import Split from '../parts/Split.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { nameOf } from '../tree'
 import { word } from '../words/node'
 import { bytes, clock, count, latency } from '../words/say'
@@ -30,10 +30,10 @@ const issuer = useParam('issuer')
 const from = useParam('from')
 const all = useParam('all')
 const named = computed(() => ({ issuer: issuer.value, kind, name }))
-const { data: status, wrong, reload } = useLoad((o) => statusOf(named.value, o), { every: 1000, watch: () => named.value })
+const { data: status, error, reload } = useLoad((o) => statusOf(named.value, o), { every: 1000, watch: () => named.value })
 const policy = computed(() => status.value?.policy)
 const rollout = computed(() => (policy.value?.rollout?.version === policy.value?.version ? policy.value?.rollout : undefined))
-const { data: changes, wrong: uncompared } = useLoad(
+const { data: changes, error: uncompared } = useLoad(
   async (o) => {
     if (!policy.value) return undefined
     const { path, query } = paramsOf(policy.value)
@@ -63,7 +63,7 @@ function answered() {
   asking.value = undefined
   void reload()
 }
-const { run, wrong: unsaved } = useAction()
+const { run, error: unsaved } = useAction()
 const save = () => run(async () => download(`${name}-v${policy.value!.version}.txt`, new Blob([await contentOf(named.value)])))
 </script>
 
@@ -90,7 +90,7 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
           </button>
         </div>
       </div>
-      <Trouble :text="wrong || unsaved || status?.notice || ''" />
+      <ErrorMessage :text="error || unsaved || status?.notice || ''" />
       <template v-if="policy">
         <p class="second">
           {{ t('policies.issued', { by: nameOf(policy.issuer), at: clock(policy.created) }) }} ·
@@ -114,7 +114,7 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
             {{ t(all ? 'word.less' : 'policies.all_changes') }}
           </button>
         </template>
-        <Trouble :text="uncompared" />
+        <ErrorMessage :text="uncompared" />
         <Changes v-if="changes" :changes="changes" :most="all ? Infinity : 12" />
       </Topic>
       <template #side>

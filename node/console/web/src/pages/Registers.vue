@@ -13,7 +13,7 @@ import Ask from '../parts/Ask.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may, session } from '../session'
 import { toast } from '../toast'
 import { tree } from '../tree'
@@ -31,7 +31,7 @@ const all = useLoad((o) => take(client.GET('/api/v1/registers', { ...o, params: 
 const soonest = (r: Schemas['CaseRegister']) => Date.parse(r.clocks?.[0]?.due ?? '9999')
 const list = computed(() => [...(all.data.value ?? [])].sort((a, b) => soonest(a) - soonest(b)))
 const chosen = computed(() => props.id || all.data.value?.[0]?.id)
-const { data: register, wrong } = useLoad(
+const { data: register, error } = useLoad(
   async (o) =>
     chosen.value ? take(client.GET('/api/v1/registers/{id}', { ...o, params: { path: { id: chosen.value }, query: { site: site.value } } })) : undefined,
   { watch: () => [chosen.value, site.value] },
@@ -40,7 +40,7 @@ const due = (c: Schemas['CaseClock']) =>
   c.due ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', { at: dated(c.due).replace(' 23:59', '') }) : ''
 
 const entry = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
-const { run, busy, wrong: refused } = useAction()
+const { run, busy, error: refused } = useAction()
 const add = (c?: Schemas['CaseClock']) =>
   (entry.value = { said: c?.offer?.entry.said, fields: { ...c?.offer?.entry.fields }, text: c?.offer?.entry.text ?? '' })
 const correct = (r: Schemas['CaseRecord']) => (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
@@ -53,7 +53,7 @@ async function save() {
   toast(t('register.added'))
   await all.refresh()
 }
-const { run: decide, busy: deciding, wrong: declined } = useAction()
+const { run: decide, busy: deciding, error: declined } = useAction()
 async function approve(r: Schemas['CaseRecord']) {
   const body = { what: 'register entry', said: { replaces: r.id, approves: 'true' } }
   register.value = await take(client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body })).catch(inWordsOfPlan)
@@ -71,7 +71,7 @@ const columns = computed(() => [
 <template>
   <div class="registers">
     <Tabs />
-    <Trouble :text="all.wrong.value || wrong || declined" />
+    <ErrorMessage :text="all.error.value || error || declined" />
     <div class="columns">
       <nav :aria-label="t('register.title')">
         <RouterLink v-for="r in list" :key="r.id" class="plain spread" :class="{ chosen: r.id === chosen }" :to="`/reports/registers/${r.id}`">
@@ -152,7 +152,7 @@ const columns = computed(() => [
       v-if="entry && register"
       :title="worded(register.what)"
       :verb="t('register.add')"
-      :wrong="refused"
+      :error="refused"
       :ready="filled && !busy"
       @yes="run(save)"
       @no="entry = undefined"

@@ -16,7 +16,7 @@ import { useAction, useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
 import Heading from '../parts/Heading.vue'
 import Split from '../parts/Split.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { tree } from '../tree'
 import { count } from '../words/say'
 import { dated } from '../words/time'
@@ -27,11 +27,11 @@ const { t, locale } = useI18n()
 const router = useRouter()
 const {
   data: report,
-  wrong,
+  error,
   refresh,
 } = useLoad((o) => take(client.GET('/api/v1/reports/{id}', { ...o, params: { path: { id } } })), { every: 10_000, watch: () => id })
 const { data: all } = useLoad((o) => take(client.GET('/api/v1/reports', o)), { watch: () => id })
-const { run, busy, wrong: refused } = useAction()
+const { run, busy, error: refused } = useAction()
 const passages = useTemplateRef<InstanceType<typeof Passage>[]>('passages')
 const asking = ref<Request['action']>()
 const current = ref('overview')
@@ -75,7 +75,7 @@ async function begin(action: Request['action']) {
 
 <template>
   <div class="report">
-    <Trouble :text="wrong || refused" />
+    <ErrorMessage :text="error || refused" />
     <template v-if="report">
       <Heading :title="worded(report.title)" :crumbs="[{ text: t('rail.reports'), to: '/reports' }, { text: report.issuer }]">
         <template #tags>

@@ -11,7 +11,7 @@ import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { tree } from '../tree'
 import { beijing } from '../words/say'
@@ -21,11 +21,11 @@ const { t } = useI18n()
 const router = useRouter()
 const sides = ['here', 'below'] as const
 const whose = useOneOf('whose', sides)
-const { data: list, wrong } = useLoad((o) => take(client.GET('/api/v1/reports', { ...o, params: { query: { below: whose.value === 'below' } } })), {
+const { data: list, error } = useLoad((o) => take(client.GET('/api/v1/reports', { ...o, params: { query: { below: whose.value === 'below' } } })), {
   every: 15_000,
   watch: () => whose.value,
 })
-const { run, busy, wrong: refused } = useAction()
+const { run, busy, error: refused } = useAction()
 const period = ref(beijing(serverTime()).slice(0, 7))
 const open = (r: { id: string }) => router.push(`/reports/${r.id}`)
 const begin = () => run(async () => open(await take(client.POST('/api/v1/reports', { body: { period: period.value } }))))
@@ -43,7 +43,7 @@ const columns = computed(() => ['period', 'column.title', 'issuer', 'column.stag
     <p v-if="tree.root?.children?.length" class="whose">
       <Choice v-model="whose" :label="t('periodic.issuer')" :options="sides.map((value) => ({ value, label: t(`periodic.whose.${value}`) }))" />
     </p>
-    <Trouble :text="wrong || refused" />
+    <ErrorMessage :text="error || refused" />
     <DataTable v-if="list?.length" v-slot="{ row: r }" :columns :rows="list" row-key="id" @pick="open">
       <td>{{ r.period.name }}</td>
       <td>

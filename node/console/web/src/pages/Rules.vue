@@ -11,7 +11,7 @@ import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import Empty from '../parts/Empty.vue'
 import Fires from '../parts/Fires.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { nameOf } from '../tree'
 import { count, some, titleOf } from '../words/say'
@@ -34,7 +34,7 @@ watch(typed, (now) => {
 onScopeDispose(() => clearTimeout(typing))
 
 const query = computed(() => ({ q: q.value, state: state.value }))
-const { data: list, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/rules', { ...o, params: { query: query.value } })), { watch: () => query.value })
+const { data: list, error, reload } = useLoad((o) => take(client.GET('/api/v1/rules', { ...o, params: { query: query.value } })), { watch: () => query.value })
 const found = computed(() => {
   const { on = 0, off = 0 } = list.value ?? {}
   return { '': on + off, on, off }
@@ -93,7 +93,7 @@ useKeys([
         </div>
         <input ref="field" v-model="typed" type="search" maxlength="200" :aria-label="t('rules.find')" :placeholder="t('rules.find')" />
         <p><Choice v-model="state" :options="filters" :label="t('policies.state')" /></p>
-        <Trouble :text="wrong || chosen.wrong.value" />
+        <ErrorMessage :text="error || chosen.error.value" />
       </header>
       <p class="spread note columns">
         <span v-if="silent.length" class="warn">{{ t('rules.without', { names: some(silent, 1) }) }}</span>

@@ -12,7 +12,7 @@ import Meter from '../parts/Meter.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { count, some } from '../words/say'
 import { minute } from '../words/time'
@@ -24,8 +24,8 @@ import { dayOf, listOf, optionsOf } from './office/office'
 type Scan = Schemas['InventoryScan']
 type Permit = Schemas['Permit']
 const { t } = useI18n()
-const { data: scans, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/scans', o)), { every: 2000 })
-const { data: permits, wrong: unread, reload: reread } = useLoad((o) => take(client.GET('/api/v1/authorisations', o)))
+const { data: scans, error, reload } = useLoad((o) => take(client.GET('/api/v1/scans', o)), { every: 2000 })
+const { data: permits, error: unread, reload: reread } = useLoad((o) => take(client.GET('/api/v1/authorisations', o)))
 
 const target = useParam('target')
 const scan = ref<Partial<Scan> | undefined>(target.value ? { targets: [target.value] } : undefined)
@@ -60,7 +60,7 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
     <Tabs>
       <AddButton v-if="may('triage')" @click="scan = {}">{{ t('scans.add') }}</AddButton>
     </Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="scans?.length === 0" :title="t('scans.none')" :help="t('scans.help')" />
     <DataTable
       v-else
@@ -122,7 +122,7 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
           <button v-if="may('issue')" class="button small" @click="permit = { purposes: ['inventory'], rate: 50 }">{{ t('permits.add') }}</button>
         </template>
         <p class="second">{{ t('permits.help') }}</p>
-        <Trouble :text="unread" />
+        <ErrorMessage :text="unread" />
       </Topic>
       <Topic v-for="p in permits" :key="p.id">
         <p class="spread">

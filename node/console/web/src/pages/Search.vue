@@ -19,12 +19,12 @@ import Facet from '../parts/Facet.vue'
 import Mistake from '../parts/Mistake.vue'
 import Progress from '../parts/Progress.vue'
 import Region from '../parts/Region.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
 import { fieldLabel } from '../words/event-fields'
 import { valueLabel } from '../words/event-values'
-import { told } from '../words/node'
+import { translateServerText } from '../words/node'
 import { ago, beijing, count, some } from '../words/say'
 
 /** One question to this site and all below it, and who did not answer. */
@@ -42,7 +42,7 @@ const go = (change: LocationQueryRaw) => router.push({ query: { ...route.query, 
 const submit = () => (typed.value === q.text ? q.reload() : go({ q: typed.value || undefined }))
 
 const refusal = computed(() => q.missing.find((s) => s.status === 'refused')?.reason)
-const mistake = computed(() => /(?:column|第) (\d+)(?:: | 列：)(.*)/s.exec(q.wrong || refusal.value || ''))
+const mistake = computed(() => /(?:column|第) (\d+)(?:: | 列：)(.*)/s.exec(q.error || refusal.value || ''))
 const bars = computed(() => {
   const { step = 0, bars = [] } = q.histogram ?? {}
   const [start, end] = step < 60_000 ? [11, 19] : step < 3_600_000 ? [11, 16] : [5, 16]
@@ -79,8 +79,8 @@ async function share() {
         </form>
       </div>
       <div class="overview">
-        <Mistake v-if="mistake" :source="q.expr" :column="Number(mistake[1])" :text="told(mistake[2])" />
-        <Trouble v-else :text="q.wrong || sharing.wrong.value || told(refusal)" />
+        <Mistake v-if="mistake" :source="q.expr" :column="Number(mistake[1])" :text="translateServerText(mistake[2])" />
+        <ErrorMessage v-else :text="q.error || sharing.error.value || translateServerText(refusal)" />
         <Progress v-if="q.busy && !q.result" :title="t('search.asking')" :note="t('search.deadline', { n: deadline })" @cancel="q.cancel" />
         <div v-if="q.result && !mistake" class="summary">
           <p class="inline" role="status">
@@ -137,7 +137,7 @@ async function share() {
           v-for="f in q.fields"
           :key="f"
           :title="fieldLabel(f)"
-          :values="q.piped || q.error ? [] : valuesOf(f)"
+          :values="q.piped || q.rawError ? [] : valuesOf(f)"
           :model-value="q.chosen(f)"
           @update:model-value="q.choose(f, $event)"
         />

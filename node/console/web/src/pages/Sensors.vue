@@ -11,7 +11,7 @@ import Empty from '../parts/Empty.vue'
 import RollCall from '../parts/RollCall.vue'
 import Split from '../parts/Split.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { tree } from '../tree'
 import { word } from '../words/node'
@@ -32,7 +32,7 @@ const views = ['zones', 'list', 'coverage', 'stores', ...(may('system') ? (['set
 const view = useOneOf('view', views)
 const cell = useParam('cell')
 const id = useParam('feed')
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })), { every: 3000, watch: () => id.value })
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })), { every: 3000, watch: () => id.value })
 
 const feeds = computed(() => data.value?.feeds ?? [])
 // These views need no source at this node.
@@ -86,7 +86,7 @@ const columns = computed(() => [
       <b v-if="losing(feeds)" class="warn">{{ t('sensors.losing', { n: losing(feeds) }) }}</b>
       <Choice v-model="view" :label="t('sensors.title')" :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))" />
     </header>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Topic v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></Topic>
     <Empty v-if="empty && !standsAlone" :title="t('sensors.none')" :help="t(may('system') ? 'sensors.none_add' : 'sensors.none_help')">
       <RouterLink v-if="may('system')" to="/setup">{{ t('setup.title') }}</RouterLink>

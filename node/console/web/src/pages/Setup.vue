@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { client, take } from '../api/client'
 import { useAction, useLoad } from '../load'
 import Split from '../parts/Split.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { loadSetup, progress, setup } from '../setup'
 import CaptureUpload from './sensors/CaptureUpload.vue'
@@ -18,9 +18,9 @@ import Notification from './setup/Notification.vue'
 
 /** The first steps at a node, each done in place and in any order. */
 const { t } = useI18n()
-const { wrong, reload: reloadSteps } = useLoad(loadSetup, { every: 5000 })
-const { data: settings, wrong: unread, reload: reloadSettings } = useSettings()
-const { run, wrong: refused } = useAction()
+const { error, reload: reloadSteps } = useLoad(loadSetup, { every: 5000 })
+const { data: settings, error: unread, reload: reloadSettings } = useSettings()
+const { run, error: refused } = useAction()
 const reload = () => Promise.all([reloadSteps(), reloadSettings()])
 const optional = ['interface', 'inputs', 'notification']
 const skip = (step: string, skipped: boolean) =>
@@ -34,7 +34,7 @@ const skip = (step: string, skipped: boolean) =>
       <span v-if="setup" class="second" role="status">{{ setup.complete ? t('setup.complete') : t('setup.progress', progress()) }}</span>
       <RouterLink v-if="may('alerts')" class="button" :class="{ main: setup?.complete }" to="/alerts">{{ t('setup.alerts') }}</RouterLink>
     </header>
-    <Trouble :text="wrong || unread || refused" />
+    <ErrorMessage :text="error || unread || refused" />
     <ol v-if="setup && settings">
       <li v-for="({ id, state }, i) in setup.steps" :id="id" :key="id" :class="state">
         <i aria-hidden="true">

@@ -7,7 +7,7 @@ import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Tabs from '../parts/Tabs.vue'
 import { everySite, placeOf, type TreeSite } from '../tree'
-import { told } from '../words/node'
+import { translateServerText } from '../words/node'
 import { count } from '../words/say'
 import { worded } from '../words/wording'
 
@@ -56,7 +56,7 @@ const tone = (level: string) => ({ bad: level === 'stuck' || level === 'blind', 
           <span :class="tone(p.level)">{{ worded(p.title) }}</span>
           <span class="second">
             {{
-              [p.node, told(p.detail)]
+              [p.node, translateServerText(p.detail)]
                 .filter(Boolean)
                 .map((text) => ` · ${text}`)
                 .join('')

@@ -23,7 +23,7 @@ import Hours from '../parts/Hours.vue'
 import Ladder from '../parts/Ladder.vue'
 import Menu from '../parts/Menu.vue'
 import Places from '../parts/Places.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { cutSince, everySite, nameOf, siteOf, stateOf, tierOf, tree, unheard } from '../tree'
 import { clock } from '../words/say'
@@ -41,7 +41,7 @@ const code = computed(() => String(route.params.code || (scope.site.value ?? tre
 const site = computed(() => siteOf(code.value) ?? null)
 const codes = computed(() => everySite(site.value).map((s) => s.site))
 const { data: figures } = useFigures(() => (site.value && site.value !== tree.root ? codes.value : undefined))
-const { data: register, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/sites', o)), { every: 5000 })
+const { data: register, error, reload } = useLoad((o) => take(client.GET('/api/v1/sites', o)), { every: 5000 })
 watch(decision, reload)
 const own = () => site.value?.link === 'self'
 const { data: coverage } = useLoad(async (o) => (own() ? take(client.GET('/api/v1/coverage', o)) : null), { every: 3000, watch: own })
@@ -115,7 +115,7 @@ const sentence = computed(() => {
             </Menu>
           </div>
           <p :class="site.link === 'offline' ? 'bad' : 'second'">{{ sentence }}</p>
-          <Trouble :text="wrong" />
+          <ErrorMessage :text="error" />
         </div>
         <Places v-if="table" :places="places" />
         <Ladder v-else class="drawing" :site="site" :places="places" />

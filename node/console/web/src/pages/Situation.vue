@@ -30,5 +30,5 @@ const choose = (to: string) => (to === 'wall' ? router.push('/situation/wall') :
   <Empty v-else-if="tree.root && !s.site" :title="t('sites.unknown', { code: scope })">
     <button class="link" @click="scope = ''">{{ t('top.all') }}</button>
   </Empty>
-  <Empty v-else-if="s.wrong" :title="s.wrong" />
+  <Empty v-else-if="s.error" :title="s.error" />
 </template>

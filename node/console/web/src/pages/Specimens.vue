@@ -15,12 +15,12 @@ import PickFile from '../parts/PickFile.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { word } from '../words/node'
 import { bytes, count } from '../words/say'
 import { minute } from '../words/time'
-import { said } from './office/office'
+import { localized } from './office/office'
 import Pager from './office/Pager.vue'
 
 /** Files that were judged, each with its reasons part by part. */
@@ -31,9 +31,9 @@ const text = useParam('text')
 const size = 100
 const offset = useOffset(() => [only.value, text.value])
 const query = () => ({ verdict: only.value === 'all' ? undefined : only.value, text: text.value, offset: offset.value, limit: size })
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/specimens', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/specimens', { ...o, params: { query: query() } })), { every: 5000, watch: query })
 const sha256 = useChosen('file', () => data.value?.files?.map((f) => f.sha256))
-const { data: chosen, wrong: missing } = useLoad(
+const { data: chosen, error: missing } = useLoad(
   async (o) => (sha256.value ? take(client.GET('/api/v1/specimens/{sha256}', { ...o, params: { path: { sha256: sha256.value } } })) : undefined),
   { every: 5000, watch: () => sha256.value },
 )
@@ -41,7 +41,7 @@ const tone = (verdict: string) => ({ malicious: 'bad', suspicious: 'warn' })[ver
 const judged = (verdict: string) => count(verdict === 'all' ? sum(Object.values(data.value?.verdicts ?? {})) : (data.value?.verdicts[verdict] ?? 0))
 const label = (verdict: string) => `${t(`specimens.verdict.${verdict}`)} ${judged(verdict)}`
 
-const { run, busy, wrong: refused } = useAction()
+const { run, busy, error: refused } = useAction()
 async function handIn(file: File) {
   if (!file.size || file.size > 32 << 20) return (refused.value = t('specimens.size'))
   await run(async () => {
@@ -65,7 +65,7 @@ const columns = computed(() => [t('specimens.column.file'), t('specimens.column.
       <span class="push note" role="status">{{ busy ? t('specimens.busy') : '' }}</span>
       <PickFile v-if="may('triage')" @picked="handIn">{{ t('specimens.hand_in') }}</PickFile>
     </div>
-    <Trouble :text="refused || wrong || missing" />
+    <ErrorMessage :text="refused || error || missing" />
     <Empty v-if="data && !data.total" :title="t(text || only !== 'all' ? 'specimens.no_match' : 'specimens.none')" :help="t('specimens.none_help')" />
     <DataTable v-else v-model="sha256" v-slot="{ row: f }" class="list" :columns :rows="data?.files" row-key="sha256">
       <td>
@@ -74,7 +74,7 @@ const columns = computed(() => [t('specimens.column.file'), t('specimens.column.
       </td>
       <td>
         <span :class="tone(f.verdict)">{{ t(`specimens.verdict.${f.verdict}`) }} {{ f.family }}</span>
-        <p v-if="f.why" class="note">{{ said(f.why) }}</p>
+        <p v-if="f.why" class="note">{{ localized(f.why) }}</p>
       </td>
       <td class="second">
         {{ minute(f.last.at) }}
@@ -100,7 +100,7 @@ const columns = computed(() => [t('specimens.column.file'), t('specimens.column.
           <div v-for="r in p.reasons" :key="r.trait" class="reason">
             <b class="number">+{{ r.weight }}</b>
             <div>
-              {{ said(r) }}
+              {{ localized(r) }}
               <p class="note mono">{{ [r.technique ?? [], r.words ?? []].flat().join(' · ') }}</p>
             </div>
           </div>

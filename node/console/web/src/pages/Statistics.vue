@@ -13,7 +13,7 @@ import { serverTime } from '../clock'
 import { useLoad } from '../load'
 import Bars from '../parts/Bars.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { tree } from '../tree'
 import { beijing, count } from '../words/say'
 import { span } from '../words/time'
@@ -22,7 +22,7 @@ const { t } = useI18n()
 const period = useParam('period', beijing(serverTime()).slice(0, 7))
 const { scope } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
-const { data: figures, wrong, busy } = useLoad((o) => take(client.GET('/api/v1/statistics', { ...o, params: { query: query() } })), { watch: query })
+const { data: figures, error, busy } = useLoad((o) => take(client.GET('/api/v1/statistics', { ...o, params: { query: query() } })), { watch: query })
 const whole = computed(() => !scope.value || scope.value === tree.root?.site)
 const means = ['detect', 'respond', 'close'] as const
 </script>
@@ -31,7 +31,7 @@ const means = ['detect', 'respond', 'close'] as const
   <div>
     <Tabs><PickPeriod v-model="period" /></Tabs>
     <div class="sheet">
-      <Trouble v-if="wrong" :text="wrong" />
+      <ErrorMessage v-if="error" :text="error" />
       <p v-else-if="busy" class="second" role="status">{{ t('periodic.counting') }}</p>
       <template v-else-if="figures">
         <Gaps :figures />

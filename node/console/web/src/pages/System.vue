@@ -13,11 +13,11 @@ import Site from '../parts/Site.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import Verdict from '../parts/Verdict.vue'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
-import { told, word } from '../words/node'
+import { translateServerText, word } from '../words/node'
 import { ago, beijing, bytes, clock, count } from '../words/say'
 import { worded } from '../words/wording'
 import Receivers from './sites/Receivers.vue'
@@ -26,7 +26,7 @@ import StorageNodes from './system/StorageNodes.vue'
 
 /** The machines of this site, and what the doctor finds at the node that answers. */
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad(
+const { data, error, reload } = useLoad(
   async (o) => {
     const [status, doctor, books] = await Promise.all([
       take(client.GET('/api/v1/status', { ...o })),
@@ -78,7 +78,7 @@ const queues = computed(() => {
 
 const save = () => download(`doctor-${data.value!.status.site}-${data.value!.status.node}.json`, new Blob([JSON.stringify(data.value, null, 2)]))
 const target = ref<string>()
-const { run, busy, wrong: failed } = useAction()
+const { run, busy, error: failed } = useAction()
 async function backup() {
   await take(client.POST('/api/v1/backups', { body: { to: target.value! } }))
   target.value = undefined
@@ -104,14 +104,14 @@ const queueColumns = computed(() => [
         {{ t('system.save') }}
       </button>
     </Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <template v-if="data">
       <Topic>
         <div class="sentence">
           <Site :nodes="nodes.length" :size="48" :state="data.status.read_only ? 'offline' : 'well'" />
           <div>
             <h2 class="title">{{ sentence }}</h2>
-            <p v-if="data.status.read_only" class="bad">{{ t('system.readonly', { why: told(data.status.read_only) }) }}</p>
+            <p v-if="data.status.read_only" class="bad">{{ t('system.readonly', { why: translateServerText(data.status.read_only) }) }}</p>
             <p v-else class="second">
               {{ t('system.up', { node: data.status.node, span: ago(data.status.started) }) }}
               <b v-if="faults.length" class="warn">{{ t('system.faults', { names: faults.map((f) => worded(f.title)).join(t('word.comma')) }) }}</b>
@@ -187,7 +187,7 @@ const queueColumns = computed(() => [
       :title="t('system.backup_ask')"
       :verb="t('system.backup')"
       :ready="!busy"
-      :wrong="failed"
+      :error="failed"
       @yes="run(backup)"
       @no="target = undefined"
     >

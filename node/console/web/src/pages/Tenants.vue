@@ -9,7 +9,7 @@ import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { clock, count } from '../words/say'
 import Edit, { type Field } from './office/Edit.vue'
@@ -19,7 +19,7 @@ import { optionsOf, useContacts } from './office/office'
 type Tenant = Schemas['CloudTenant']
 const { t } = useI18n()
 const { unitName, unitOptions } = useContacts()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/clouds/tenants', o)), { every: 3000 })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/clouds/tenants', o)), { every: 3000 })
 const editing = ref<Partial<Tenant>>()
 const vpcs = ref<(Omit<Schemas['CloudVPC'], 'networks'> & { networks?: string })[]>([])
 
@@ -56,7 +56,7 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
     <Tabs>
       <AddButton v-if="may('system')" @click="edit({})">{{ t('tenants.add') }}</AddButton>
     </Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data?.length === 0" :title="t('tenants.none')" :help="t('tenants.help')" />
     <DataTable v-else v-slot="{ row: { tenant, reading } }" class="list" :columns :rows="data" :row-key="({ tenant }) => tenant.id">
       <td>

@@ -10,7 +10,7 @@ import Fires from '../parts/Fires.vue'
 import Opening from '../parts/Opening.vue'
 import Silent from '../parts/Silent.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { ago, beijing, count, titleOf } from '../words/say'
 import { minute } from '../words/time'
 import { useFilter } from './alerts/filter'
@@ -23,7 +23,7 @@ const spans = ['1h', '24h', '7d'] as const
 const span = useOneOf('span', ['24h', '1h', '7d'])
 const watches = ['event', 'weakness', 'entity', 'intel', 'endpoint'] as const
 const threats = ['malware', 'attack', 'data', 'violation'] as const
-const { data, wrong } = useLoad(
+const { data, error } = useLoad(
   async (o) => {
     const list = (query: object) => take(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), ...query, limit: 3 } } }))
     return {
@@ -49,7 +49,7 @@ const title = (g: Schemas['TriageGroup']) => titleOf({ msg: g.msg, metadata: g.t
 <template>
   <div class="threats">
     <Tabs><Choice v-model="span" :label="t('threats.span')" :options="spans.map((value) => ({ value, label: t(`threats.spans.${value}`) }))" /></Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Opening v-if="data" :says="t('threats.sentence', { span: t(`threats.spans.${span}`), n: count(sum(data.watches.map((w) => w.total))) })">
       {{ t('threats.counted') }}
       <span v-if="data.watches[0]?.partial" class="warn">{{ t('threats.partial', { at: minute(data.watches[0].partial) }) }}</span>

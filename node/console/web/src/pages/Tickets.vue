@@ -19,7 +19,7 @@ import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import Fires from '../parts/Fires.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { minute, span } from '../words/time'
 
@@ -82,7 +82,7 @@ const standing = (c: Row) =>
         <button v-if="isStaff()" class="button" @click="opening = true">{{ t('cases.open.ticket') }}…</button>
       </div>
     </header>
-    <Trouble :text="list.wrong" />
+    <ErrorMessage :text="list.error" />
     <div class="case-columns all">
       <nav class="tickets" :class="{ 'wide-only': number }" :aria-label="t('rail.tickets')">
         <RouterLink v-for="c in rows" :key="c.number" class="plain case-item" :to="linkTo(c)">

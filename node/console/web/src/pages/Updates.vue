@@ -10,11 +10,11 @@ import Close from '../parts/Close.vue'
 import DataTable from '../parts/DataTable.vue'
 import Split from '../parts/Split.vue'
 import Topic from '../parts/Topic.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { toast } from '../toast'
 import { tree } from '../tree'
-import { told, word } from '../words/node'
+import { translateServerText, word } from '../words/node'
 import { count } from '../words/say'
 import { minute } from '../words/time'
 import Edit, { type Field } from './office/Edit.vue'
@@ -28,8 +28,8 @@ import Working from './policies/Working.vue'
 type Source = Schemas['UpdateSource']
 type Settings = Schemas['UpdateSettings'] & { name: string }
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/updates', o)), { every: 3000 })
-const { run, busy, wrong: refused } = useAction()
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/updates', o)), { every: 3000 })
+const { run, busy, error: refused } = useAction()
 const name = useParam('source')
 const chosen = computed(() => data.value?.sources.find((s) => s.name === name.value))
 const enabling = ref<Source>()
@@ -84,7 +84,7 @@ const columns = computed(() => [
       <p class="second">{{ t('updates.lead') }}</p>
       <AddButton v-if="may('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">{{ t('updates.add') }}</AddButton>
     </header>
-    <Trouble :text="wrong || (enabling ? '' : refused)" />
+    <ErrorMessage :text="error || (enabling ? '' : refused)" />
     <DataTable
       v-if="data"
       v-slot="{ row: s }"
@@ -127,7 +127,7 @@ const columns = computed(() => [
       ]"
       :verb="t('updates.enable')"
       :ready="!busy"
-      :wrong="refused"
+      :error="refused"
       @yes="run(() => turn(enabling!, true))"
       @no="enabling = undefined"
     />
@@ -162,8 +162,8 @@ const columns = computed(() => [
         </dl>
         <Working v-if="chosen.running" :title="t('updates.running')" />
         <template v-else-if="chosen.last">
-          <Trouble v-if="chosen.last.error" :text="t('updates.untouched', { result: resultOf(chosen.last) })" />
-          <p class="note long">{{ told(chosen.last.error) }}</p>
+          <ErrorMessage v-if="chosen.last.error" :text="t('updates.untouched', { result: resultOf(chosen.last) })" />
+          <p class="note long">{{ translateServerText(chosen.last.error) }}</p>
           <Skipped :skipped="chosen.last.skipped" />
         </template>
         <p v-if="may('issue')" class="inline">

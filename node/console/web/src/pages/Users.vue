@@ -8,7 +8,7 @@ import { client, take, type Schemas } from '../api/client'
 import { useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { tree } from '../tree'
 import { word } from '../words/node'
@@ -34,7 +34,7 @@ const editing = ref<'new' | 'chosen'>()
 const first = ref<Schemas['FirstPassword']>()
 const few = 10
 
-const { data, wrong, reload } = useLoad(
+const { data, error, reload } = useLoad(
   (o) => Promise.all([take(client.GET('/api/v1/users', o)), take(client.GET('/api/v1/roles', o)), take(client.GET('/api/v1/groups', o))]),
   { every: 10_000 },
 )
@@ -97,7 +97,7 @@ const columns = computed(() => [
           </button>
         </span>
       </Tabs>
-      <Trouble :text="wrong" />
+      <ErrorMessage :text="error" />
       <template v-if="list">
         <header class="head">
           <h2 class="region">{{ t('users.title') }}</h2>

@@ -44,7 +44,7 @@ if (session.me?.roles.join() === 'leader') useLoad(({ signal }) => client.GET('/
     <div class="wall" :class="{ stale: live.broken }" :style="{ zoom: scale, translate: shift }">
       <div class="first">
         <RouterLink class="plain inline" to="/situation" :aria-label="t('wall.back')"><Mark /></RouterLink>
-        <h1 v-if="live.broken || s.wrong" class="title bad" role="alert">{{ live.broken ? t('top.broken', { at: clock(live.last) }) : s.wrong }}</h1>
+        <h1 v-if="live.broken || s.error" class="title bad" role="alert">{{ live.broken ? t('top.broken', { at: clock(live.last) }) : s.error }}</h1>
         <Sentence v-else :s="s" />
         <Clock class="title time" />
       </div>

@@ -14,7 +14,7 @@ import Opening from '../parts/Opening.vue'
 import Silent from '../parts/Silent.vue'
 import Split from '../parts/Split.vue'
 import Tabs from '../parts/Tabs.vue'
-import Trouble from '../parts/Trouble.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
 import { may } from '../session'
 import { nameOf } from '../tree'
 import { count } from '../words/say'
@@ -36,7 +36,7 @@ const size = 100
 const scope = computed(() => site.value?.site)
 const offset = useOffset(() => [q.value, only.value, scope.value])
 const query = () => ({ scope: scope.value, q: q.value, only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/websites', { ...o, params: { query: query() } })), { every: 3000, watch: query })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/websites', { ...o, params: { query: query() } })), { every: 3000, watch: query })
 
 const editing = ref<Partial<Schemas['WebsiteEntry']>>()
 const judging = ref(false)
@@ -74,7 +74,7 @@ const columns = computed(() => [
         <AddButton @click="editing = {}">{{ t('websites.add') }}</AddButton>
       </template>
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !data.matching" :title="t('websites.none')" :help="data.all ? undefined : t('websites.none_help')" />
     <DataTable v-else v-model="chosen" v-slot="{ row: r }" class="list" :columns :rows row-key="key">
       <td>

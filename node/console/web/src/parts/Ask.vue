@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Trouble from './Trouble.vue'
+import ErrorMessage from './ErrorMessage.vue'
 
 /** A question before something that cannot be taken back, or that needs words: what will happen stands there, the button says the verb. */
-withDefaults(defineProps<{ title: string; then?: string[]; verb: string; wrong?: string; ready?: boolean; danger?: boolean; confirm?: string }>(), {
+withDefaults(defineProps<{ title: string; then?: string[]; verb: string; error?: string; ready?: boolean; danger?: boolean; confirm?: string }>(), {
   ready: true,
 })
 const emit = defineEmits<{ yes: []; no: [] }>()
@@ -30,7 +30,7 @@ onUnmounted(() => opener?.focus())
         {{ t('word.confirm', { text: confirm }) }}
         <input v-model.trim="typed" autocomplete="off" />
       </label>
-      <Trouble :text="wrong ?? ''" />
+      <ErrorMessage :text="error ?? ''" />
       <p class="buttons">
         <button type="button" class="button" @click="emit('no')">{{ t('word.cancel') }}</button>
         <button class="button main" :class="{ danger }" :disabled="!ready || typed !== (confirm ?? '')">{{ verb }}</button>

@@ -2,7 +2,7 @@
 import { computed, nextTick, ref } from 'vue'
 
 /** Six boxes for a one-time code: one input, so that pasting, filling in and deleting work as everywhere. */
-const props = defineProps<{ label: string; wrong?: boolean; disabled?: boolean }>()
+const props = defineProps<{ label: string; invalid?: boolean; disabled?: boolean }>()
 const code = defineModel<string>({ required: true })
 const emit = defineEmits<{ whole: [string] }>()
 const input = ref<HTMLInputElement>()
@@ -17,7 +17,7 @@ defineExpose({ focus: () => nextTick(() => input.value?.focus()) })
 </script>
 
 <template>
-  <div class="digits" :class="{ wrong: props.wrong, focused }">
+  <div class="digits" :class="{ wrong: props.invalid, focused }">
     <span v-for="(d, i) in boxes" :key="i" :class="{ now: focused && i === Math.min(code.length, 5), gap: i === 2 }" aria-hidden="true">{{ d }}</span>
     <input
       ref="input"
@@ -26,7 +26,7 @@ defineExpose({ focus: () => nextTick(() => input.value?.focus()) })
       autocomplete="one-time-code"
       maxlength="6"
       :aria-label="label"
-      :aria-invalid="wrong"
+      :aria-invalid="invalid"
       :disabled="disabled"
       @input="typed"
       @focus="focused = true"

@@ -22,7 +22,7 @@ const columns = defineModel<Mapping>('columns', { required: true })
 const emit = defineEmits<{ close: [] }>()
 defineSlots<{ options(): unknown; default(props: { answer: Answer }): unknown }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const state = computed(() => (busy.value ? 'storing' : preview.busy ? 'reading' : preview.error ? 'failed' : 'previewed'))
 const failure = computed(() => {
   const e = preview.error
@@ -30,7 +30,7 @@ const failure = computed(() => {
 })
 watch(
   () => preview.checked,
-  () => (wrong.value = ''),
+  () => (error.value = ''),
 )
 
 function confirm() {
@@ -40,7 +40,7 @@ function confirm() {
 </script>
 
 <template>
-  <Ask class="import" :title :verb :danger :wrong="failure || wrong" :ready="!busy && !!preview.checked && storable" @yes="confirm" @no="emit('close')">
+  <Ask class="import" :title :verb :danger :error="failure || error" :ready="!busy && !!preview.checked && storable" @yes="confirm" @no="emit('close')">
     <p class="inline second">
       <span role="status">{{ t(`imports.${state}`) }}</span>
       <button v-if="preview.error" type="button" class="link" @click="preview.retry()">{{ t('imports.retry') }}</button>

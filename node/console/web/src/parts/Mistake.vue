@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Trouble from './Trouble.vue'
+import ErrorMessage from './ErrorMessage.vue'
 
 /** An error with its place: the line, and the word underlined. Line and column count characters from 1. */
 const { source, column, line = 1 } = defineProps<{ source: string; line?: number; column: number; text: string }>()
@@ -18,7 +18,7 @@ const parts = computed(() => {
 <template>
   <div class="mistake">
     <pre class="mono"><span class="line">{{ line }}</span>{{ parts.before }}<u class="bad">{{ parts.word }}</u>{{ parts.after }}</pre>
-    <Trouble :text="t('word.place', { line, column }) + text" />
+    <ErrorMessage :text="t('word.place', { line, column }) + text" />
   </div>
 </template>
 

@@ -11,7 +11,7 @@ import { session } from '../session'
 const { act, ready = true } = defineProps<{ title: string; verb: string; then?: string[]; ready?: boolean; act: () => Promise<unknown> }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const sealed = ref(false)
 const code = ref('')
 const input = ref<HTMLInputElement>()
@@ -39,7 +39,7 @@ const sign = (unseal: () => Promise<unknown>) =>
 </script>
 
 <template>
-  <Ask :title :verb :then :wrong :ready="ready && !busy" @yes="sign(byCode)" @no="emit('close')">
+  <Ask :title :verb :then :error :ready="ready && !busy" @yes="sign(byCode)" @no="emit('close')">
     <slot />
     <template v-if="sealed">
       <label class="labelled">

@@ -1,6 +1,6 @@
 import { i18n } from '.'
 
-export { told } from './told'
+export { translateServerText } from './server-text'
 
 /** The classes of rules are whole sentences, too long for a facet in English too. */
 const reasons: Record<string, [zh: string, en: string]> = {

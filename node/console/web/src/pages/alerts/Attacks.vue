@@ -8,7 +8,7 @@ import Spread from './Spread.vue'
 import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import Fires from '../../parts/Fires.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { nameOf } from '../../tree'
 import { clock, count, some } from '../../words/say'
@@ -30,7 +30,7 @@ watch(
   },
 )
 // Choosing an attack narrows the list below, and not this one.
-const { data: all, wrong } = useLoad((o) => take(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })), {
+const { data: all, error } = useLoad((o) => take(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })), {
   every: 20_000,
   watch: () => ({ ...filter, q: words.value, attack: '' }),
 })
@@ -70,7 +70,7 @@ function moves(a: Attack) {
       <span v-if="all?.breaches" class="bad">{{ t('attacks.breaches', { n: count(all.breaches) }) }}</span>
       <span v-if="all?.alerts" class="second clip">{{ t('attacks.ratio', { alerts: count(all.alerts), loose: count(all.loose), ratio: ratio(all) }) }}</span>
     </button>
-    <Trouble :text="unfolded ? wrong : ''" />
+    <ErrorMessage :text="unfolded ? error : ''" />
     <ul v-if="unfolded && all?.total">
       <li v-for="a in chosen ? [chosen] : all.attacks" :key="a.id">
         <button class="attack" :aria-expanded="a === chosen" @click="filter.attack = a === chosen ? '' : a.id">

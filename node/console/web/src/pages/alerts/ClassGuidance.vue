@@ -1,15 +1,15 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { said } from '../office/office'
+import { localized } from '../office/office'
 import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** What a rule from elsewhere means by its class, what to do about it, and its references. */
 const { alert } = defineProps<{ alert: Schemas['PlacedAlert'] }>()
 const { t } = useI18n()
-const { data, wrong } = useLoad(
+const { data, error } = useLoad(
   async (o) =>
     ['signature', 'sigma'].includes(alert.detector)
       ? take(client.GET('/api/v1/triage/groups/{id}/guidance', { ...o, params: { path: { id: alert.id } } }))
@@ -25,12 +25,12 @@ const label = (r: Schemas['RuleReference']) => (r.kind === 'url' || r.kind === '
     <template v-if="data?.class && data.meaning && data.advice">
       <dt>{{ t('builtin.meaning') }}</dt>
       <dd>
-        <b>{{ said(data.class) }}</b>
-        {{ said(data.meaning) }}
+        <b>{{ localized(data.class) }}</b>
+        {{ localized(data.meaning) }}
       </dd>
       <dt>{{ t('builtin.advice') }}</dt>
       <dd>
-        {{ said(data.advice) }}
+        {{ localized(data.advice) }}
         <p class="note">{{ t('alertlist.by_class') }}</p>
       </dd>
     </template>
@@ -44,7 +44,7 @@ const label = (r: Schemas['RuleReference']) => (r.kind === 'url' || r.kind === '
       </dd>
     </template>
   </dl>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
 </template>
 
 <style scoped>

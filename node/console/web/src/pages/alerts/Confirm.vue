@@ -5,7 +5,7 @@ import type { Host } from './deciding'
 import Ask from '../../parts/Ask.vue'
 
 /** Asks before several addresses, or any of the site's own, are dropped, and names them and what stands there. */
-const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; doubt: string; wrong: string }>()
+const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; doubt: string; error: string }>()
 defineEmits<{ yes: []; no: [] }>()
 const { t } = useI18n()
 const what = computed(() => (hosts.length === 1 ? hosts[0]!.address : t('alerts.addresses', { n: hosts.length })))
@@ -14,7 +14,7 @@ const heading = computed(() => t(own.value === hosts.length ? `alerts.confirm.${
 </script>
 
 <template>
-  <Ask :title="heading" :verb="t(`alerts.confirm.${verb}_verb`, { what })" :wrong danger @yes="$emit('yes')" @no="$emit('no')">
+  <Ask :title="heading" :verb="t(`alerts.confirm.${verb}_verb`, { what })" :error danger @yes="$emit('yes')" @no="$emit('no')">
     <ul class="hosts" tabindex="0">
       <li v-for="h in hosts" :key="h.address">
         <b v-if="h.own">{{ h.asset || t('alerts.confirm.unregistered') }}</b>

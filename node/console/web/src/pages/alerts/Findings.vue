@@ -11,7 +11,7 @@ import IntelVerdict from '../intel/Verdict.vue'
 import Guidance from '../policies/Guidance.vue'
 import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { replayNote } from '../../replayed'
 import { may } from '../../session'
 import { tree } from '../../tree'
@@ -70,7 +70,7 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
     <ClassGuidance :alert="a" />
     <p v-for="reason in a.metadata?.[locale === 'zh' ? 'why_zh' : 'why']" :key="reason" class="reason">{{ visible(reason) }}</p>
     <Why :rule="text" :signature="!!a.sid" :hits="exhibit?.hits" />
-    <Trouble :text="rule.wrong.value" />
+    <ErrorMessage :text="rule.error.value" />
     <p v-if="!text && !rule.busy.value && !a.metadata?.why && !builtin" class="second">
       {{ a.indicator ? t('alerts.why.indicator', { name: a.indicator }) : a.msg }}
     </p>

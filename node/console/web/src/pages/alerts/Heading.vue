@@ -14,7 +14,7 @@ import { csv } from '../../csv'
 import { download, useAction } from '../../load'
 import Bars from '../../parts/Bars.vue'
 import Menu from '../../parts/Menu.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { toast } from '../../toast'
 import { nameOf, siteOf, unheard } from '../../tree'
@@ -42,7 +42,7 @@ const bars = computed(() => {
 })
 const zoom = (first: number, last: number) => Object.assign(filter, { from: listing!.bars[first]!.at, to: listing!.bars[last + 1]?.at ?? filter.to })
 
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 async function save() {
   const { groups, total } = await take(
     client.GET('/api/v1/triage/export', { params: { query: { ...query(), ...(!view.buckets && view.sorting()), limit: 10_000 } } }),
@@ -107,7 +107,7 @@ async function save() {
     </header>
     <p v-if="offline.length" class="bad">{{ t('alerts.offline', { places: some(offline) }) }}</p>
     <p v-if="listing?.partial" class="warn">{{ t('alerts.partial', { at: clock(listing.partial) }) }}</p>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Bars :title="t('alerts.histogram')" :series :bars :height="36" @range="zoom" />
   </div>
 </template>

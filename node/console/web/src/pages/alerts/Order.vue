@@ -7,7 +7,7 @@ import { useLoad } from '../../load'
 import { may } from '../../session'
 import { nameOf, tree } from '../../tree'
 import { clock } from '../../words/say'
-import { told } from '../../words/told'
+import { translateServerText } from '../../words/server-text'
 
 /** A block or suppression, and whether the site it is for obeys it: ordered is not yet in force. Policies of sites below cannot be seen from here. */
 const { act, origin } = defineProps<{ act: Schemas['TriageAct']; origin: string }>()
@@ -31,6 +31,6 @@ const state = computed(() => (refusal.value ? 'refused' : nodes.value.some((n) =
 <template>
   <p class="order note" :class="[state, { bad: refusal }]">
     {{ t(`alerts.order.${path.kind}`, { until: clock(act.order!.until) }) }}
-    <template v-if="visible">· {{ t(`alerts.order.${state}`, { site: nameOf(origin), reason: told(refusal?.reason) }) }}</template>
+    <template v-if="visible">· {{ t(`alerts.order.${state}`, { site: nameOf(origin), reason: translateServerText(refusal?.reason) }) }}</template>
   </p>
 </template>

@@ -15,7 +15,7 @@ import type { Schemas } from '../../api/client'
 import type { Kind } from '../../cases'
 import Fires from '../../parts/Fires.vue'
 import Menu from '../../parts/Menu.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { toast } from '../../toast'
 import { placeOf } from '../../tree'
@@ -27,7 +27,7 @@ import Viewer from '../evidence/Viewer.vue'
 import { entityOf } from '../../words/node'
 
 /** One group explained: who attacked whom and how it ended, what can be done, the evidence, why it was raised, what was done, its delivery. */
-const { group: g, detail, deciding } = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; wrong: string; deciding: Deciding }>()
+const { group: g, detail, deciding } = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; error: string; deciding: Deciding }>()
 defineEmits<{ step: [by: number]; case: [Kind]; close: [] }>()
 const { t } = useI18n()
 
@@ -109,7 +109,7 @@ async function copy() {
         <InCases v-if="may('cases')" :key="g.id" :group="g.id" @open="$emit('case', $event)" />
       </div>
       <Refused :deciding />
-      <Trouble :text="wrong" />
+      <ErrorMessage :text="error" />
     </div>
     <div v-if="detail" class="rest">
       <Viewer v-if="read && read.alert.detector !== 'website'" :key="`evidence ${read.alert.id}`" v-bind="read" :evidence :events />

@@ -10,7 +10,7 @@ import { nameOf, tree } from '../../tree'
 import { clock, count, some } from '../../words/say'
 
 /** Asks for what a decision needs: a reason, a note, whom to hand to; and before an act on all that match, says how many they are. */
-const { verb, ids, groups, matches } = defineProps<Question & { wrong: string; progress: string }>()
+const { verb, ids, groups, matches } = defineProps<Question & { error: string; progress: string }>()
 const emit = defineEmits<{ answer: [Omit<Decision, 'groups'>]; cancel: [] }>()
 const { t } = useI18n()
 const text = ref('')
@@ -48,7 +48,7 @@ function enter(e: KeyboardEvent) {
   <Ask
     :title="matches ? t('alertlist.all.ask', { verb: t(`alerts.verb.${verb}`), n: count(ids.length) }) : t(`alerts.ask.${verb}`)"
     :verb="t(`alerts.verb.${verb}`)"
-    :wrong="wrong || colleagues.wrong.value"
+    :error="error || colleagues.error.value"
     :ready="!progress"
     @yes="answer"
     @no="emit('cancel')"

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Deciding } from './deciding'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** Which other groups a decision reaches. Why the last decision was not carried out, and where a colleague was faster, the way to do it all the same. */
 defineProps<{ deciding: Deciding }>()
@@ -10,8 +10,8 @@ const { t } = useI18n()
 
 <template>
   <p v-if="deciding.alongside" class="note alongside">{{ t('alertlist.alongside', { n: deciding.alongside }) }}</p>
-  <div v-if="!deciding.question && !deciding.confirming && (deciding.wrong || deciding.refusal)" class="refused spread">
-    <Trouble :text="deciding.wrong || deciding.refusal" />
+  <div v-if="!deciding.question && !deciding.confirming && (deciding.error || deciding.refusal)" class="refused spread">
+    <ErrorMessage :text="deciding.error || deciding.refusal" />
     <button v-if="deciding.contested" class="button small" @click="deciding.insist()">
       {{ t('alerts.insist', { verb: t(`alerts.verb.${deciding.contested}`) }) }}
     </button>

@@ -3,22 +3,22 @@ import { useI18n } from 'vue-i18n'
 import { title } from './group'
 import { client, take } from '../../api/client'
 import { useLoad } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { clock, count } from '../../words/say'
 
 /** Other sources that have sent a similar payload or used the same tool. */
 const { group } = defineProps<{ group: string }>()
 const { t } = useI18n()
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/triage/groups/{id}/similar', { ...o, params: { path: { id: group } } })))
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/triage/groups/{id}/similar', { ...o, params: { path: { id: group } } })))
 </script>
 
 <template>
-  <section v-if="data?.sources || wrong">
+  <section v-if="data?.sources || error">
     <header>
       <h3>{{ t('attacks.similar.title') }}</h3>
     </header>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <ul v-if="data">
       <li v-for="s in data.groups" :key="s.group.id">
         <RouterLink class="mono clip" :to="{ path: `/alerts/${s.group.id}`, query: $route.query }">{{ s.source }}</RouterLink>

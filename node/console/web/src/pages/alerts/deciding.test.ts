@@ -11,7 +11,7 @@ vi.mock('../../tree', () => ({ nameOf: String, siteOf: () => undefined, unheard:
 vi.mock('../../words', () => ({}))
 vi.mock('../../words/node', () => ({ called: () => '' }))
 vi.mock('../../words/say', () => ({ count: String, some: String, why: String }))
-vi.mock('../../words/told', () => ({ told: String }))
+vi.mock('../../words/server-text', () => ({ translateServerText: String }))
 
 const group = (id: string, attacker?: string) => ({ id, attacker }) as Group
 const fresh = () => useDeciding({ changed() {}, whole: (groups) => groups, open: () => undefined })

@@ -7,7 +7,7 @@ import { useAction } from '../../load'
 import { toast } from '../../toast'
 import { nameOf, siteOf, unheard } from '../../tree'
 import { count, some } from '../../words/say'
-import { told } from '../../words/told'
+import { translateServerText } from '../../words/server-text'
 
 /** How many groups one call may name. */
 export const bulkMax = 500
@@ -54,7 +54,7 @@ const distinct = (hosts: Host[]) => [...new Map(hosts.sort((a, b) => +a.own - +b
 /** Doing something about groups: at once where no words are needed, else after a question; always with a way back. */
 export function useDeciding(list: { changed: () => unknown; whole: (groups: Group[]) => Group[]; open: () => Group | undefined }) {
   const { t } = useI18n()
-  const { run, wrong } = useAction()
+  const { run, error } = useAction()
   const question = shallowRef<Question>()
   const left = shallowRef<{ details: Details; ids: string[]; refused: Refusal[] }>()
   const confirming = shallowRef<{ details: Details; ids: string[]; hosts: Host[]; doubt: string; done: Receipt[] }>()
@@ -135,19 +135,19 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
 
   function dismiss() {
     question.value = confirming.value = left.value = undefined
-    wrong.value = ''
+    error.value = ''
   }
 
   return reactive({
     question,
     confirming,
     progress,
-    wrong,
+    error,
     dismiss,
     refusal: computed(() => {
       const [first, ...others] = left.value?.refused ?? []
       if (!first) return ''
-      const reason = t(`alerts.refused.${first.code}`, { who: who(first.holder), text: told(first.text), address: first.address })
+      const reason = t(`alerts.refused.${first.code}`, { who: who(first.holder), text: translateServerText(first.text), address: first.address })
       return others.length ? t('alerts.refused.several', { n: others.length + 1, reason }) : reason
     }),
     /** The verb that was refused only because somebody else has the groups. */
@@ -169,7 +169,7 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
         dismiss()
         const { groups: ids, total, limit, partial } = await take(client.GET('/api/v1/triage/matches', { params: { query } }))
         if (ids.length) question.value = { verb, ids, groups: [], matches: { limit, partial } }
-        else wrong.value = total ? t('alertlist.all.too_many', { n: count(total), limit: count(limit) }) : t('alerts.no_match')
+        else error.value = total ? t('alertlist.all.too_many', { n: count(total), limit: count(limit) }) : t('alerts.no_match')
       }),
     confirm: () =>
       answering(confirming, (asked) => decide({ ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) }, asked.ids, asked)),

@@ -153,7 +153,7 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
     listing: head.data,
     total: computed(() => (head.data.value?.rows ?? head.data.value?.total ?? 0) + loaded.added.value),
     busy: head.busy,
-    wrong: computed(() => head.wrong.value || older.wrong.value),
+    error: computed(() => head.error.value || older.error.value),
     waiting: computed(() => {
       if (!head.data.value) return 0
       const newestFirst = view.sort === 'time' && view.order === 'desc'

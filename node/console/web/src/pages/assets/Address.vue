@@ -16,7 +16,7 @@ import { useAction, useLoad, type CallOptions } from '../../load'
 import Close from '../../parts/Close.vue'
 import Fires from '../../parts/Fires.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { toast } from '../../toast'
 import { nameOf, tree } from '../../tree'
@@ -27,9 +27,9 @@ import { dated } from '../../words/time'
 const { ip, scope } = defineProps<{ ip: string; scope: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const profile = (o: CallOptions) => take(client.GET('/api/v1/inventory/{ip}', { ...o, params: { path: { ip }, query: { scope } } }))
-const { data: page, wrong: unread, reload } = useLoad(profile, { every: 10_000 })
+const { data: page, error: unread, reload } = useLoad(profile, { every: 10_000 })
 const row = computed(() => page.value?.row)
 const a = computed(() => row.value?.asset)
 const mine = computed(() => row.value && row.value.site === tree.root?.site && may('triage'))
@@ -121,7 +121,7 @@ async function forget() {
         <RouterLink v-for="site in page.elsewhere" :key="site" :to="toAddress(ip, site)">{{ nameOf(site) }}</RouterLink>
       </p>
     </template>
-    <Trouble :text="wrong || unread" />
+    <ErrorMessage :text="error || unread" />
   </Topic>
   <div v-if="page" class="blocks">
     <Topic v-if="row">

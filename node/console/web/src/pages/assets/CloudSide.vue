@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { toAddress } from './assets'
-import { said } from '../office/office'
+import { localized } from '../office/office'
 import type { Schemas } from '../../api/client'
 import Fires from '../../parts/Fires.vue'
 import Lead from '../../parts/Lead.vue'
@@ -22,7 +22,7 @@ const ranks = (groups: Schemas['DirectoryGroup'][]) => groups.map((g) => ({ labe
     <Lead v-for="a in posture.latest.slice(0, 6)" :key="a.id" class="plain line" :to="may('alerts') ? `/alerts/${a.id}` : undefined">
       <Fires :severity="a.level" />
       <span>
-        {{ said({ zh: a.title_zh || a.msg, en: a.msg }) }}
+        {{ localized({ zh: a.title_zh || a.msg, en: a.msg }) }}
         <br />
         <span class="note">{{ [a.source, a.target].filter(Boolean).join(' → ') }}</span>
       </span>

@@ -8,7 +8,7 @@ import type { Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useLoad, type CallOptions } from '../../load'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { beijingOffsetMs, clock, count, some } from '../../words/say'
 import { dated } from '../../words/time'
@@ -48,7 +48,7 @@ async function search(o: CallOptions) {
     missing: [...missing],
   }
 }
-const { data, wrong } = useLoad(search)
+const { data, error } = useLoad(search)
 const first = computed(() => {
   const day = data.value?.days[0]?.at
   return page.met && (!day || dayOf(page.met.first) <= dayOf(day)) ? dated(page.met.first) : day && dayOf(day)
@@ -64,7 +64,7 @@ function how(e: Record<string, string>) {
 
 <template>
   <Topic class="logins" :title="t(page.inside ? 'found.logins' : 'found.logins_inward')" :note="data && t('found.times', { n: count(data.matched) })">
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <p v-if="data?.missing.length" class="note warn">{{ t('found.missing', { sites: some(data.missing) }) }}</p>
     <p v-for="(e, i) in data?.logins.slice(0, shown)" :key="i" class="line">
       <span>{{ e['user.name'] ?? e['fengsui.db.user'] ?? '—' }}</span>

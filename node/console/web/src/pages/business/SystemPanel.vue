@@ -7,7 +7,7 @@ import { useLoad, type CallOptions } from '../../load'
 import Choice from '../../parts/Choice.vue'
 import Fires from '../../parts/Fires.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf, tree } from '../../tree'
 import { clock, count, titleOf } from '../../words/say'
 
@@ -22,7 +22,7 @@ async function alerts(o: CallOptions) {
   const page = await take(client.GET('/api/v1/alerts', { ...o, params: { query: { q, origin: system.site, since: since(days), newest: true, limit: 50 } } }))
   return page.alerts.filter((a) => a.metadata?.business_system?.includes(system.name)) // the search also finds it as a word of longer names
 }
-const { data, wrong } = useLoad(alerts, { every: 60_000, watch: () => [days, system.alerts] })
+const { data, error } = useLoad(alerts, { every: 60_000, watch: () => [days, system.alerts] })
 const heading = (a: Alert) => titleOf(a).replace(`${system.title}：`, '').replace(`${system.title}: `, '')
 const actor = (a: Alert) => [accountOf(a.entity), a.src_ip].filter(Boolean).join(' · ')
 const reason = (a: Alert) => a.metadata?.[locale.value === 'zh' ? 'why_zh' : 'why']?.join(' ')
@@ -49,7 +49,7 @@ const text = ref('')
     <p v-else class="second">{{ t('business.trace.there', { site: nameOf(system.site) }) }}</p>
   </Topic>
   <Topic :title="t('business.newest')">
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <p v-if="data && !data.length" class="second">{{ t('business.calm') }}</p>
     <div v-for="a in data" :key="a.id" class="alert">
       <Fires :severity="a.level" />

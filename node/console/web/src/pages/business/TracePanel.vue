@@ -8,7 +8,7 @@ import Ask from '../../parts/Ask.vue'
 import Close from '../../parts/Close.vue'
 import Progress from '../../parts/Progress.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { toast } from '../../toast'
 import { beijing, clock, count } from '../../words/say'
@@ -18,7 +18,7 @@ const { question, days } = defineProps<{ question: Question; days: number }>()
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const body = () => ({ ...question, since: since(days) })
-const { data, wrong, busy } = useLoad((o) => take(client.POST('/api/v1/business/trace', { ...o, body: body() })), { watch: () => days })
+const { data, error, busy } = useLoad((o) => take(client.POST('/api/v1/business/trace', { ...o, body: body() })), { watch: () => days })
 
 const joined = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
 const verdict = computed(() => {
@@ -35,7 +35,7 @@ const lineOf = (x: Schemas['LeakStep']) => ({
 
 const sealing = ref(false)
 const wish = reactive({ why: '', clear: false })
-const { run, wrong: refused } = useAction()
+const { run, error: refused } = useAction()
 async function seal() {
   const name = `evidence-${data.value?.system}.zip`
   download(name, (await take(client.POST('/api/v1/business/evidence', { body: { ...body(), ...wish }, parseAs: 'blob' }))) as Blob)
@@ -51,7 +51,7 @@ async function seal() {
       <Close @click="$emit('close')" />
     </p>
     <Progress v-if="busy" :title="t('business.trace.busy')" @cancel="$emit('close')" />
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <template v-if="data">
       <h2 class="title">{{ verdict }}</h2>
       <p v-if="data.events" class="second">{{ t('business.trace.rests', { n: count(data.events) }) }}</p>
@@ -103,7 +103,7 @@ async function seal() {
     :title="t('business.evidence.title')"
     :then="[t('business.evidence.holds', { n: count(data?.events) }), t('business.evidence.audit'), t('business.evidence.verify')]"
     :verb="t('business.evidence.verb')"
-    :wrong="refused"
+    :error="refused"
     @yes="run(seal)"
     @no="sealing = false"
   >

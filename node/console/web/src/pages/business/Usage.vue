@@ -11,7 +11,7 @@ import Bars from '../../parts/Bars.vue'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { count } from '../../words/say'
 
 /** Who read what in one system, and at which hours. */
@@ -19,7 +19,7 @@ const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: 
 defineEmits<{ trace: [Question] }>()
 const { t } = useI18n()
 const table = useParam('table')
-const { data, wrong } = useLoad(
+const { data, error } = useLoad(
   (o) => take(client.GET('/api/v1/business/systems/{name}', { ...o, params: { path: { name: system.name }, query: { site: system.site, days } } })),
   { watch: () => [days, system.acts] },
 )
@@ -43,7 +43,7 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
   <Empty v-if="data && !data.acts" :title="t('business.idle')" :help="t('business.idle_help')" />
   <template v-else-if="data">
     <Topic :title="t('business.graph')" :note="t(data.named ? 'business.graph_note' : 'business.by_role')">

@@ -10,7 +10,7 @@ import { keepUnsent } from './unsent'
 import When from './When.vue'
 import { heading, isStaff, levelOf, term } from '../../cases'
 import Sign from '../../parts/Sign.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { word } from '../../words/node'
 import { beijing } from '../../words/say'
 import { fromBeijing } from '../people/people'
@@ -19,7 +19,7 @@ import { fromBeijing } from '../people/people'
 const { question: q, view } = defineProps<{ question: Question; view: View }>()
 const { t } = useI18n()
 const dossier = useDossier()
-const { data: words, wrong } = useVocabulary(view.number)
+const { data: words, error } = useVocabulary(view.number)
 const asks = (name: string) => q.ask?.includes(name) ?? false
 const corrects = q.entry.what === 'corrected'
 const signs = q.sign && !q.foreign
@@ -108,6 +108,6 @@ async function enter() {
       <input v-model.trim="text" name="text" maxlength="4000" autocomplete="off" />
     </label>
     <When v-if="!signs && !q.form && isStaff()" v-model="at" :label="t(corrects ? 'cases.when.right' : 'cases.when.title')" />
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
   </Sign>
 </template>

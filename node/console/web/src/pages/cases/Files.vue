@@ -7,7 +7,7 @@ import { joined } from '../../cases'
 import { download, useAction } from '../../load'
 import PickFile from '../../parts/PickFile.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { bytes } from '../../words/say'
 import { minute } from '../../words/time'
@@ -16,7 +16,7 @@ import { minute } from '../../words/time'
 const { view } = defineProps<{ view: View; title: string }>()
 const { t } = useI18n()
 const dossier = useDossier()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const bytesMax = 8 << 20
 
 const base64 = (file: File) =>
@@ -71,7 +71,7 @@ const save = (sm3: string) =>
       <span role="status">{{ t(busy ? 'cases.file.sending' : 'cases.file.drop') }}</span>
       <PickFile v-if="!busy" @picked="add([$event])">{{ t('cases.file.pick') }}</PickFile>
     </p>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
   </Topic>
 </template>
 

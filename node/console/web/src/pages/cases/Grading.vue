@@ -7,7 +7,7 @@ import { client, take, type Schemas } from '../../api/client'
 import { capital, joined, levelOf, reasons } from '../../cases'
 import { useLoad } from '../../load'
 import Flag from '../../parts/Flag.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { readable } from '../../plan-labels'
 
 /** The plan's questions, and the level that its table gives to the answers, with the reason. The table advises; the person decides. */
@@ -15,7 +15,7 @@ const { words, number } = defineProps<{ words: Schemas['CaseVocabulary']; number
 const said = defineModel<Record<string, string | undefined>>({ required: true })
 const { t } = useI18n()
 const facts = computed(() => Object.fromEntries(words.facts.map((f) => [f.name.en, String(said.value[f.name.en] ?? '')]).filter(([, answer]) => answer)))
-const { data: advice, wrong } = useLoad((o) => take(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })), {
+const { data: advice, error } = useLoad((o) => take(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })), {
   watch: () => facts.value,
 })
 watch(advice, (fresh, before) => {
@@ -47,7 +47,7 @@ const yesOrNo = [
       <p v-if="advice.unanswered" class="note warn">{{ t('cases.unanswered', [reasons(advice.unanswered)]) }}</p>
     </div>
   </div>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
 </template>
 
 <style scoped>

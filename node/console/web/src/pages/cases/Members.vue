@@ -6,13 +6,13 @@ import { client, take } from '../../api/client'
 import { heading, isStaff, terms } from '../../cases'
 import { useAction, useLoad } from '../../load'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** Who is in charge, and the working group with the numbers to dial. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const dossier = useDossier()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 
 // A site's own plan may have neither register.
 const { data: registers } = useLoad(async (call) => {
@@ -65,7 +65,7 @@ function choose(e: Event) {
         <option v-for="record in r.records" :key="record.id" :value="`${r.id} ${record.id}`">{{ record.fields?.[r.fields?.[0] ?? ''] }}</option>
       </optgroup>
     </select>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
   </Topic>
 </template>
 

@@ -21,7 +21,7 @@ const { kind, groups = [], drill } = defineProps<{ kind: Kind; groups?: Group[];
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const router = useRouter()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const { data: words } = useVocabulary()
 const groupsMax = 50
 const descends = kind === 'warning' || kind === 'period'
@@ -87,7 +87,7 @@ const submit = () =>
     class="case-dialog"
     :title="t(`cases.open.${kind}`)"
     :verb="t(into ? 'cases.join' : `cases.open.${kind}`)"
-    :wrong="groups.length > groupsMax ? t('cases.too_many', { n: groupsMax }) : wrong"
+    :error="groups.length > groupsMax ? t('cases.too_many', { n: groupsMax }) : error"
     :ready="!busy && groups.length <= groupsMax"
     @yes="submit"
     @no="emit('close')"

@@ -5,14 +5,14 @@ import { useI18n } from 'vue-i18n'
 import { called, useDossier, type View } from './dossier'
 import { isStaff, joined } from '../../cases'
 import { useAction } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { minute } from '../../words/time'
 
 /** What unit and centre say to each other about a ticket. It is part of the record. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const dossier = useDossier()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const title = computed(() => t(isStaff() ? 'tickets.talk_unit' : 'tickets.talk_centre'))
 const lines = computed(() => view.timeline.filter((l) => l.what.en === 'noted'))
 const newest = computed(() => lines.value.at(-1)?.id)
@@ -34,7 +34,7 @@ async function send() {
         <p class="prose">{{ l.text }}</p>
       </li>
     </ol>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <form v-if="!view.closed" class="inline" @submit.prevent="send">
       <input v-model.trim="text" maxlength="4000" autocomplete="off" :readonly="busy" :aria-label="title" :placeholder="t('tickets.write')" />
       <button class="tool" :aria-label="t('cases.send')" :title="t('cases.send')"><SendHorizontal class="icon" /></button>

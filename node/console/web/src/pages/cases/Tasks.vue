@@ -8,7 +8,7 @@ import { heading, isStaff, joined } from '../../cases'
 import { now } from '../../clock'
 import { useAction } from '../../load'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { minute } from '../../words/time'
 
 type Task = Schemas['CaseTask']
@@ -20,7 +20,7 @@ const textOf = (task: Task) => heading(task.do).replace(/ \[[a-z]{16}\]$/, '')
 const { view } = defineProps<{ view: View; title?: string }>()
 const { t } = useI18n()
 const dossier = useDossier()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const tasks = computed(() => view.tasks ?? [])
 const note = computed(() => (tasks.value.length ? t('cases.task.count', { n: tasks.value.length, done: tasks.value.filter((task) => task.done).length }) : ''))
 
@@ -64,7 +64,7 @@ function tick({ offer, id, do: what }: Task) {
       </li>
     </ul>
     <p v-else class="note">{{ t('cases.task.none') }}</p>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
   </Topic>
 </template>
 

@@ -14,7 +14,7 @@ import Deadline from '../../parts/Deadline.vue'
 import FormFields from '../../parts/FormFields.vue'
 import Heading from '../../parts/Heading.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { fieldName, sourceName } from '../../words/fields'
 import { clock, why } from '../../words/say'
 import { minute } from '../../words/time'
@@ -24,7 +24,7 @@ const { view, form } = defineProps<{ view: View; form: Form }>()
 const { t } = useI18n()
 const router = useRouter()
 const dossier = useDossier()
-const [wrong, savedAt] = [ref(''), ref('')]
+const [error, savedAt] = [ref(''), ref('')]
 
 const params = { path: { number: view.number, form: form.name.en } }
 const draft = draftOf(
@@ -38,8 +38,8 @@ const draft = draftOf(
 const { values, dirty } = draft
 
 async function save(): Promise<boolean> {
-  wrong.value = await draft.save().then(() => '', why)
-  return !wrong.value
+  error.value = await draft.save().then(() => '', why)
+  return !error.value
 }
 const timer = setInterval(save, 15_000) // and on leaving a field: each save stays in the ledger
 const warn = (e: Event) => dirty.value && e.preventDefault()
@@ -79,8 +79,8 @@ async function proceed() {
   if (gaps.value[0]) return document.getElementsByName(gaps.value[0])[0]?.focus()
   if (!(await save())) return
   await nextTick() // the saved text brings offers of its own
-  wrong.value = lockOf(next.value)
-  if (!wrong.value) dossier.question = next.value
+  error.value = lockOf(next.value)
+  if (!error.value) dossier.question = next.value
 }
 </script>
 
@@ -100,7 +100,7 @@ async function proceed() {
       <button class="button main" @click="proceed">{{ gaps.length ? t('cases.paper.fill') : `${next.title}…` }}</button>
     </template>
   </Heading>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
   <div class="case-columns">
     <div>
       <Topic :title="t('cases.paper.fields')" :note="t('cases.paper.fields_help')">

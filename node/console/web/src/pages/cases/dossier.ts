@@ -40,7 +40,7 @@ function load(number: () => string) {
     watch: number,
   })
   const view = computed(() => (loaded.data.value?.number === number() ? loaded.data.value : undefined))
-  const wrong = computed(() => ((loaded.error.value as Problem)?.code === 'not_found' ? t('cases.unknown', { number: number() }) : loaded.wrong.value))
+  const error = computed(() => ((loaded.rawError.value as Problem)?.code === 'not_found' ? t('cases.unknown', { number: number() }) : loaded.error.value))
   const question = shallowRef<Question>()
 
   /** Shows what a change answers. Asking again gives up a look that began before it. */
@@ -76,7 +76,7 @@ function load(number: () => string) {
     return events.flatMap((what) => all.filter((o) => o.entry.what === what))[0]
   }
 
-  return proxyRefs({ view, wrong, question, change, post, enter, begin, beginOwn, offered })
+  return proxyRefs({ view, error, question, change, post, enter, begin, beginOwn, offered })
 }
 
 const sendsPaper = (o: Offer) => !!o.form && o.entry.what !== 'paper approved'

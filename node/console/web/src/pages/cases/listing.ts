@@ -36,14 +36,14 @@ export function useListing(kind: () => Kind) {
   }))
   watch(filter, () => after.value && (after.value = ''))
   const query = () => ({ ...filter.value, after: after.value, limit: 100 })
-  const { data, wrong, refresh } = useLoad((o) => take(client.GET('/api/v1/cases', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+  const { data, error, refresh } = useLoad((o) => take(client.GET('/api/v1/cases', { ...o, params: { query: query() } })), { every: 5000, watch: query })
   watch(lastToast, refresh)
 
   return proxyRefs({
     page: data,
     /** The open ones first. */
     rows: computed(() => (data.value?.rows ?? []).filter((c) => c.kind === kind()).sort((a, b) => Number(!!a.closed) - Number(!!b.closed))),
-    wrong,
+    error,
     refresh,
     show,
     text,

@@ -9,7 +9,7 @@ import { useLoad } from '../../load'
 import Close from '../../parts/Close.vue'
 import Fires from '../../parts/Fires.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { count } from '../../words/say'
 import { dated } from '../../words/time'
@@ -18,7 +18,7 @@ import { dated } from '../../words/time'
 const { id } = defineProps<{ id: string; classes: Class[] }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
-const { data: a, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/data/assets/{id}', { ...o, params: { path: { id } } })), { every: 10_000 })
+const { data: a, error, reload } = useLoad((o) => take(client.GET('/api/v1/data/assets/{id}', { ...o, params: { path: { id } } })), { every: 10_000 })
 const correcting = ref<Schemas['DataField']>()
 
 const corrected = (fix?: Schemas['DataCorrection']) => fix && t('data.why.person', { reason: fix.reason })
@@ -36,7 +36,7 @@ async function changed() {
       <span>{{ a && [a.source, t(`data.only.${a.kind}`), t('data.seen', { at: dated(a.seen) })].join(' · ') }}</span>
       <Close @click="emit('close')" />
     </p>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <template v-if="a">
       <h2 class="title">{{ a.name }}</h2>
       <p class="second">

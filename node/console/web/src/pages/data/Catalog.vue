@@ -14,7 +14,7 @@ import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
 import Fires from '../../parts/Fires.vue'
 import Split from '../../parts/Split.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { tree } from '../../tree'
 import { count } from '../../words/say'
 
@@ -26,7 +26,7 @@ const filter = reactive({ q: useParam('q'), class: useParam('class'), grade: use
 const offset = useOffset(() => filter)
 const size = 100
 const query = () => ({ ...filter, grade: Number(filter.grade), only: filter.only === 'all' ? undefined : filter.only, offset: offset.value, limit: size })
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/data/assets', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/data/assets', { ...o, params: { query: query() } })), { every: 5000, watch: query })
 
 const id = useChosen('asset', () => data.value?.assets.map((a) => a.id))
 const columns = computed(() => [
@@ -51,7 +51,7 @@ const columns = computed(() => [
       </select>
       <span v-if="tree.root?.children?.length" class="note">{{ t('data.own_only') }}</span>
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !data.total" :title="t('data.no_assets')" :help="t('data.no_assets_help')" />
     <DataTable v-else v-model="id" v-slot="{ row: a }" class="list" :columns :rows="data?.assets" row-key="id">
       <td>

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { category, className, sensitive, stalled, toView, type Class, type Posture } from './data'
 import { accountOf } from '../business/question'
-import { said } from '../office/office'
+import { localized } from '../office/office'
 import { useScope } from '../../address'
 import { sum } from '../../figures'
 import DataTable from '../../parts/DataTable.vue'
@@ -89,7 +89,7 @@ const columns = computed(() => [
         <td><Fires :severity="a.level" word /></td>
         <td>
           <RouterLink :to="{ path: `/alerts/${a.group}`, query: { span, kind: category } }">
-            {{ said({ zh: a.title_zh || a.title, en: a.title }) }}{{ a.count > 1 ? ` ×${count(a.count)}` : '' }}
+            {{ localized({ zh: a.title_zh || a.title, en: a.title }) }}{{ a.count > 1 ? ` ×${count(a.count)}` : '' }}
           </RouterLink>
         </td>
         <td>

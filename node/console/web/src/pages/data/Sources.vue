@@ -11,10 +11,10 @@ import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
 import Lead from '../../parts/Lead.vue'
 import Split from '../../parts/Split.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { nameOf, tree } from '../../tree'
-import { told, word } from '../../words/node'
+import { translateServerText, word } from '../../words/node'
 import { count } from '../../words/say'
 import { dated } from '../../words/time'
 
@@ -22,8 +22,8 @@ import { dated } from '../../words/time'
 const { summaries } = defineProps<{ summaries: Schemas['DataSummary'][] }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
-const { data: own, wrong: unread, reload } = useLoad((o) => take(client.GET('/api/v1/data/sources', o)), { every: 10_000 })
-const { run, wrong } = useAction()
+const { data: own, error: unread, reload } = useLoad((o) => take(client.GET('/api/v1/data/sources', o)), { every: 10_000 })
+const { run, error } = useAction()
 const rows = computed(() => summaries.map((s) => ({ ...s, own: own.value?.find((o) => o.id === s.name && s.site === tree.root?.site) })))
 const editing = ref<Partial<Schemas['DataSource']>>()
 
@@ -49,7 +49,7 @@ const columns = computed(() => [
       <span class="second">{{ t('data.source_help') }}</span>
       <AddButton v-if="may('triage')" class="push" @click="editing = { kind: 'postgresql', days: 7 }">{{ t('data.add') }}</AddButton>
     </div>
-    <Trouble :text="wrong || unread" />
+    <ErrorMessage :text="error || unread" />
     <Empty v-if="!rows.length" :title="t('data.no_sources')" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows :row-key="(s) => s.site + s.name">
       <td>
@@ -62,8 +62,8 @@ const columns = computed(() => [
       </td>
       <td>
         <p :class="stalled(s) ? 'warn' : 'second'">{{ t(`data.states.${s.state}`, { n: count(s.read) }) }}</p>
-        <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="told(s.error)">{{ t('data.authorise') }}</RouterLink>
-        <p v-else class="note">{{ s.ended && dated(s.ended) }} {{ told(s.error) }}</p>
+        <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="translateServerText(s.error)">{{ t('data.authorise') }}</RouterLink>
+        <p v-else class="note">{{ s.ended && dated(s.ended) }} {{ translateServerText(s.error) }}</p>
       </td>
       <td class="number">
         {{ count(s.assets) }}

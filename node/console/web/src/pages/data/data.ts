@@ -1,6 +1,6 @@
 import type { Schemas } from '../../api/client'
 import { router } from '../../router'
-import { optionsOf, said } from '../office/office'
+import { optionsOf, localized } from '../office/office'
 
 export type Class = Schemas['DataClass']
 export type Posture = Schemas['DataPosture']
@@ -16,7 +16,7 @@ export const stalled = ({ state }: Schemas['DataSummary']) => state === 'failed'
 /** A site below may have classes that this one does not know. */
 export function className(classes: Class[], id = ''): string {
   const known = classes.find((c) => c.id === id)
-  return known ? said({ zh: known.name_zh, en: known.name }) : id
+  return known ? localized({ zh: known.name_zh, en: known.name }) : id
 }
 
 export const toView = (view: string, query: Record<string, string> = {}) => ({ query: { scope: router.currentRoute.value.query.scope, view, ...query } })

@@ -14,7 +14,7 @@ import Opening from '../../parts/Opening.vue'
 import Split from '../../parts/Split.vue'
 import Tabs from '../../parts/Tabs.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { clock } from '../../words/say'
 import { levelOf, services } from './deed'
@@ -29,7 +29,7 @@ const { t } = useI18n()
 const q = useParam('q')
 const limit = 200
 const { data: decoys, reload } = useLoad((o) => take(client.GET('/api/v1/decoys', o)), { every: 3000 })
-const { data: touches, wrong } = useLoad((o) => take(client.GET('/api/v1/decoy-touches', { ...o, params: { query: { q: q.value, limit } } })), {
+const { data: touches, error } = useLoad((o) => take(client.GET('/api/v1/decoy-touches', { ...o, params: { query: { q: q.value, limit } } })), {
   every: 5000,
   watch: () => q.value,
 })
@@ -67,7 +67,7 @@ const columns = computed(() => [
       <input v-model.lazy.trim="q" type="search" :aria-label="t('decoys.find')" :placeholder="t('decoys.find')" />
       <span v-if="touches?.length === limit" class="note">{{ t('decoys.newest', { n: limit }) }}</span>
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="touches && !touches.length" :title="t(q ? 'decoys.no_match' : 'decoys.none')" :help="q ? '' : t('decoys.none_help')" />
     <DataTable v-else v-model="id" v-slot="{ row: x }" class="list" :columns :rows="touches" row-key="id">
       <td class="second">{{ clock(x.began) }}</td>

@@ -9,7 +9,7 @@ import { useLoad } from '../../load'
 import Bars from '../../parts/Bars.vue'
 import Fires from '../../parts/Fires.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { beijing, count } from '../../words/say'
 
@@ -18,7 +18,7 @@ const emit = defineEmits<{ source: [address: string] }>()
 const { t } = useI18n()
 const id = useParam('report', 'current')
 const { data: written } = useLoad((o) => take(client.GET('/api/v1/decoy-reports', o)))
-const { data: report, wrong } = useLoad((o) => take(client.GET('/api/v1/decoy-reports/{id}', { ...o, params: { path: { id: id.value } } })), {
+const { data: report, error } = useLoad((o) => take(client.GET('/api/v1/decoy-reports/{id}', { ...o, params: { path: { id: id.value } } })), {
   every: 15_000,
   watch: () => id.value,
 })
@@ -39,7 +39,7 @@ const bars = computed(() => report.value?.days.map((n, i) => ({ label: day(i), v
       <option value="current">{{ t('decoys.current') }}</option>
       <option v-for="r in written" :key="r.id" :value="r.id">{{ t('decoys.from', { day: r.id }) }}</option>
     </select>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <template v-if="report">
       <p>
         {{ t('decoys.sum', { n: count(report.touches), addresses: count(report.addresses) }) }}

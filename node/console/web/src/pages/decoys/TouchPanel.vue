@@ -8,14 +8,14 @@ import Close from '../../parts/Close.vue'
 import Fires from '../../parts/Fires.vue'
 import Topic from '../../parts/Topic.vue'
 import Transcript from '../../parts/Transcript.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { clock, latency } from '../../words/say'
 
 /** One connection to a decoy. It grows while the visitor stays. */
 const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { data: touch, wrong } = useLoad((o) => take(client.GET('/api/v1/decoy-touches/{id}', { ...o, params: { path: { id } } })), { every: 2000 })
+const { data: touch, error } = useLoad((o) => take(client.GET('/api/v1/decoy-touches/{id}', { ...o, params: { path: { id } } })), { every: 2000 })
 const turns = computed(() =>
   touch.value?.lines?.map((l) => ({ label: t(`decoys.deed.${l.deed}`), said: l.text, answer: l.answer, grave: levelOf[l.deed] === 1 })),
 )
@@ -41,7 +41,7 @@ const turns = computed(() =>
         <RouterLink class="button" :to="{ path: '/search', query: { in: 'events', q: `source.ip:='${touch.source}'` } }">{{ t('decoys.traffic') }}</RouterLink>
       </p>
     </template>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
   </Topic>
   <Topic v-if="touch" :title="t('decoys.transcript')" :note="t('decoys.played')">
     <Transcript v-if="turns" :turns />

@@ -7,14 +7,14 @@ import { client, take, type Schemas } from '../../api/client'
 import { addressOf, joined } from '../../cases'
 import { base64, useAction, useLoad } from '../../load'
 import Menu from '../../parts/Menu.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 import { inWordsOfPlan } from '../cases/dossier'
 
 /** Puts capture and transcript among an incident's files: by one click where the alert is in an incident, else into the one that is chosen. */
 const { alert: a, group, fetched } = defineProps<{ alert: Placed; group: string; fetched: Schemas['Exhibit'] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const incidents = (group?: string) =>
   useLoad((o) => take(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'incident', state: 'open', group } } })), { every: 30_000 }).data
 const [own, all] = [incidents(group), incidents()]
@@ -52,7 +52,7 @@ const attach = (number: string) =>
     </button>
     <p v-if="!others.length" class="second incident">{{ t('evidence.no_incident') }}</p>
   </Menu>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
 </template>
 
 <style scoped>

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { searchBetween, searchSession, timeOf, type SessionEvents } from './events'
 import type { Placed } from './evidence'
 import { instant, visible } from './text'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { count } from '../../words/say'
 import { masked, type Row } from '../search/rows'
@@ -16,7 +16,7 @@ const kindOf = ({ fields: f }: Row) =>
 </script>
 
 <template>
-  <Trouble :text="events.wrong" />
+  <ErrorMessage :text="events.error" />
   <ol v-if="events.rows?.length" class="session-events" tabindex="0" :aria-label="t('evidence.view.events')">
     <li v-for="row in events.rows" :key="row.id">
       <span class="note">{{ instant(timeOf(row.fields)) }}</span>

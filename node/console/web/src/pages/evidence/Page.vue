@@ -9,7 +9,7 @@ import Viewer from './Viewer.vue'
 import { client, take } from '../../api/client'
 import { useLoad } from '../../load'
 import Fires from '../../parts/Fires.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { title } from '../alerts/group'
 import Roles from '../alerts/Roles.vue'
 
@@ -17,7 +17,7 @@ import Roles from '../alerts/Roles.vue'
 const { id } = defineProps<{ id: string }>()
 const { t } = useI18n()
 const router = useRouter()
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id } } })), { watch: () => id })
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id } } })), { watch: () => id })
 const alert = computed(() => data.value?.alert)
 const evidence = useEvidence(
   () => alert.value,
@@ -36,7 +36,7 @@ const back = () => (String(router.options.history.state.back).startsWith('/alert
       <h1 class="page-title">{{ data ? title(data.group) : t('evidence.title') }}</h1>
       <button class="button small" @click="back">{{ t('evidence.back') }}</button>
     </header>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <div v-if="data" class="summary">
       <Roles :group="data.group" />
       <Request :evidence :events />

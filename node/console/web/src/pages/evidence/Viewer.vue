@@ -13,7 +13,7 @@ import Stream from './Stream.vue'
 import { lineOf, noteOf, visible } from './text'
 import { download } from '../../load'
 import Choice from '../../parts/Choice.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { nameOf, siteOf, unheard } from '../../tree'
 import { minute } from '../../words/time'
@@ -64,7 +64,7 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
       <p v-else-if="!may('raw')" class="note">{{ t('evidence.not_yours', { site }) }}</p>
       <p v-else-if="evidence.busy" class="second" role="status">{{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.asking', { site }) }}</p>
       <Reason v-else :evidence :site @asked="asked = true" />
-      <Trouble :text="evidence.wrong || (evidence.kept && unheard(siteOf(a.origin)) ? t('evidence.problem.unavailable', { site }) : '')" />
+      <ErrorMessage :text="evidence.error || (evidence.kept && unheard(siteOf(a.origin)) ? t('evidence.problem.unavailable', { site }) : '')" />
     </template>
     <div v-if="views.length" class="bar">
       <Choice v-if="views.length > 1" v-model="view" :options="views" :label="t('evidence.title')" />

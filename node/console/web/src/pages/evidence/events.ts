@@ -44,7 +44,7 @@ export function requestOf(events: Fields[], a: Pick<Placed, 'time' | 'src_ip' | 
 /** The stored events of an alert's session. They take no reason: they are masked like any search result. */
 export function useSessionEvents(alert: () => Placed | undefined) {
   const rows = shallowRef<Row[]>()
-  const [more, partial, wrong] = [ref(0), ref(false), ref('')]
+  const [more, partial, error] = [ref(0), ref(false), ref('')]
   let asking: AbortController | undefined
   let timer = 0
 
@@ -57,7 +57,7 @@ export function useSessionEvents(alert: () => Placed | undefined) {
     const body = { store: 'events' as const, expr: ofSession(a), scope: `${a.origin}!`, since: around(a, -1), until: around(a, 1), limit: eventsMax }
     const [answer] = await Promise.allSettled([ask(body, { signal, headers })])
     if (signal.aborted) return
-    wrong.value = answer.status === 'rejected' ? why(answer.reason) : ''
+    error.value = answer.status === 'rejected' ? why(answer.reason) : ''
     if (answer.status === 'rejected') return
     rows.value = rowsOf(answer.value).reverse()
     more.value = Math.max(answer.value.matched - rows.value.length, 0)
@@ -77,12 +77,12 @@ export function useSessionEvents(alert: () => Placed | undefined) {
       cancel()
       rows.value = undefined
       more.value = 0
-      wrong.value = ''
+      error.value = ''
       const a = alert()
       if (a?.flow_id) timer = window.setTimeout(() => load(a), pause)
     },
     { immediate: true },
   )
   onScopeDispose(cancel)
-  return reactive({ rows, more, partial, wrong, request })
+  return reactive({ rows, more, partial, error, request })
 }

@@ -26,7 +26,7 @@ export const captureOf = (e: Schemas['Exhibit']) => Uint8Array.from(atob(e.captu
 /** The evidence of an alert. It loads by itself while a reason is in force, except where each fetch would file a request for approval. */
 export function useEvidence(alert: () => Placed | undefined, group: () => string) {
   const fetched = shallowRef<Schemas['Exhibit']>()
-  const [busy, waiting, wrong] = [ref(false), ref(false), ref('')]
+  const [busy, waiting, error] = [ref(false), ref(false), ref('')]
   const kept = computed(() => !!(alert()?.metadata?.evidence || alert()?.events?.length))
   const reason = computed(() => reasonFor(group()))
   let asking: AbortController | undefined
@@ -36,7 +36,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     clearTimeout(timer)
     asking?.abort()
     busy.value = waiting.value = false
-    wrong.value = ''
+    error.value = ''
     fetched.value = undefined
   }
 
@@ -53,7 +53,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
       fetched.value = answer.value
       if (needsApproval()) approved = { id: a.id, fetched: answer.value }
     } else if (waiting.value) timer = window.setTimeout(load, retry)
-    else wrong.value = i18n.global.te(`evidence.problem.${code}`) ? i18n.global.t(`evidence.problem.${code}`, { site: nameOf(a.origin) }) : why(answer.reason)
+    else error.value = i18n.global.te(`evidence.problem.${code}`) ? i18n.global.t(`evidence.problem.${code}`, { site: nameOf(a.origin) }) : why(answer.reason)
   }
 
   watch(
@@ -74,7 +74,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     fetched,
     busy,
     waiting,
-    wrong,
+    error,
     kept,
     reason,
     fetch(text: string, shift: boolean) {

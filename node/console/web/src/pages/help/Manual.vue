@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { RouterLink, useRoute, useRouter } from 'vue-router'
 import { useParam } from '../../address'
 import { useLoad } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import type { Language } from '../../words'
 import { indexes, isChinese, twin, type Part } from './parts'
 
@@ -17,7 +17,7 @@ const article = ref<HTMLElement>()
 const language = computed(() => locale.value as Language)
 const asked = useParam('page')
 const name = computed(() => asked.value || indexes[language.value])
-const { data: shown, wrong } = useLoad(async () => ({ name: name.value, parts: (await pages.get(name.value)?.())?.default }), { watch: () => name.value })
+const { data: shown, error } = useLoad(async () => ({ name: name.value, parts: (await pages.get(name.value)?.())?.default }), { watch: () => name.value })
 
 const address = (page?: string, anchor = '') => ({ path: '/help', query: { ...route.query, page }, hash: anchor && `#${anchor}` })
 const idOf = (anchor: string) => `manual-${anchor}` // headings must not take the ids of the console
@@ -53,8 +53,8 @@ watch(language, (to) => {
 <template>
   <div class="manual">
     <RouterLink v-if="asked" class="index" :to="address()" :aria-current="false">{{ t('help.manual.index') }}</RouterLink>
-    <Trouble :text="wrong ? t('help.manual.unread') : shown && !shown.parts ? t('help.manual.unknown') : ''" />
-    <article v-if="shown?.parts && !wrong" ref="article" :key="shown.name" :lang="isChinese(shown.name) ? 'zh-CN' : 'en'">
+    <ErrorMessage :text="error ? t('help.manual.unread') : shown && !shown.parts ? t('help.manual.unknown') : ''" />
+    <article v-if="shown?.parts && !error" ref="article" :key="shown.name" :lang="isChinese(shown.name) ? 'zh-CN' : 'en'">
       <Content :parts="shown.parts" />
     </article>
   </div>

@@ -10,14 +10,14 @@ import { fires, items, severities } from './hosts'
 /** Makes a patch or a library known. */
 const emit = defineEmits<{ close: []; made: [] }>()
 const { t } = useI18n()
-const { run, wrong, busy } = useAction()
+const { run, error, busy } = useAction()
 const form = reactive<Schemas['HostAnnounce']>({ kind: 'patch', name: '', to: '', severity: 'high' })
 const fixes = ref('')
 const file = ref<File>()
 
 function picked(chosen: File) {
-  wrong.value = chosen.size > 32 << 20 ? t('hosts.too_large') : ''
-  if (wrong.value) return
+  error.value = chosen.size > 32 << 20 ? t('hosts.too_large') : ''
+  if (error.value) return
   file.value = chosen
   const [, name, to, arch] = /^(.+)_(.+)_(.+)\.deb$/.exec(chosen.name) ?? /^(.+)-([^-]+-[^-]+)\.(\w+)\.rpm$/.exec(chosen.name) ?? []
   Object.assign(form, to ? { kind: 'patch', name, to: to.replace('%3a', ':'), arch } : { kind: 'library', name: chosen.name })
@@ -36,7 +36,7 @@ const announce = () =>
     :title="t('hosts.announce')"
     :then="[t('hosts.announce_then')]"
     :verb="t('hosts.announce')"
-    :wrong="wrong"
+    :error="error"
     :ready="!busy"
     @yes="announce"
     @no="emit('close')"

@@ -6,17 +6,17 @@ import { useAction, useLoad } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import DataTable from '../../parts/DataTable.vue'
 import Fires from '../../parts/Fires.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { count } from '../../words/say'
-import { said } from '../office/office'
+import { localized } from '../office/office'
 import { fires } from './hosts'
 
 /** The checks that hosts are held against, those that most fail first. */
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/fleet/baseline', o)), { every: 10_000 })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/fleet/baseline', o)), { every: 10_000 })
 const rows = computed(() => data.value?.checks.map((c) => ({ ...c, failing: data.value?.failing[c.id] ?? 0 })).sort((a, b) => b.failing - a.failing))
-const { run, wrong: refused } = useAction()
+const { run, error: refused } = useAction()
 const draft = ref<Schemas['FleetOwnChecks']>()
 const example =
   'skip: [umask]\nchecks:\n- id: banner\n  severity: low\n  title: {zh: 有登录提示, en: A banner}\n  files: [/etc/ssh/sshd_config]\n  has: ^Banner'
@@ -37,10 +37,10 @@ const columns = computed(() => [
     <slot />
     <button v-if="data && may('issue')" class="button small push" @click="draft = { ...data.own }">{{ t('hosts.own_checks') }}</button>
   </div>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
   <DataTable v-slot="{ row: c }" class="list" :columns :rows row-key="id">
     <td>
-      {{ said(c.title) }}
+      {{ localized(c.title) }}
       <p class="note mono">{{ c.id }}</p>
     </td>
     <td class="mono second">{{ c.mend }}</td>
@@ -56,7 +56,7 @@ const columns = computed(() => [
     :title="t('hosts.own_checks')"
     :then="[t('hosts.own_then')]"
     :verb="t('hosts.save')"
-    :wrong="refused"
+    :error="refused"
     @yes="save(draft)"
     @no="draft = undefined"
   >

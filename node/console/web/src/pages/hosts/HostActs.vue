@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { client, take, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import Ask from '../../parts/Ask.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { filed } from '../people/people'
 import { items, minuteNs } from './hosts'
 
@@ -12,7 +12,7 @@ import { items, minuteNs } from './hosts'
 const props = defineProps<{ host: Schemas['FleetHost']; pace: number }>()
 const emit = defineEmits<{ changed: []; removed: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const asking = ref<'isolate' | 'revoke' | 'remove'>()
 const form = reactive({ reason: '', hours: 4, allow: '' })
 const allowed = computed(() => props.host.agent.allows?.includes('isolate'))
@@ -51,7 +51,7 @@ async function act(what: keyof typeof calls) {
     :title="`${t(`hosts.${asking}`)} ${host.name}`"
     :then="[t(`hosts.${asking}_then`, { pace }), t(`hosts.${asking}_after`)]"
     :verb="t(`hosts.${asking}`)"
-    :wrong="wrong"
+    :error="error"
     danger
     @yes="act(asking)"
     @no="asking = undefined"
@@ -71,5 +71,5 @@ async function act(what: keyof typeof calls) {
       </label>
     </template>
   </Ask>
-  <Trouble v-else :text="wrong" />
+  <ErrorMessage v-else :text="error" />
 </template>

@@ -8,7 +8,7 @@ import { useChosen, useOffset } from '../../list'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { minute } from '../../words/time'
 import Pager from '../office/Pager.vue'
 import { scoreTone, stateTone } from './hosts'
@@ -22,7 +22,7 @@ const [text, lacks, fails] = [useParam('q'), useParam('lacks'), useParam('fails'
 const size = 100
 const offset = useOffset(() => [state.value, text.value, lacks.value, fails.value])
 const query = () => ({ q: text.value, state: state.value, lacks: lacks.value, fails: fails.value, offset: offset.value, limit: size })
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/hosts', { ...o, params: { query: query() } })), { every: 2000, watch: query })
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/hosts', { ...o, params: { query: query() } })), { every: 2000, watch: query })
 const host = useChosen('host', () => data.value?.rows?.map((h) => h.name))
 const rest = (h: Schemas['FleetRow']) => (['failed', 'changed'] as const).filter((k) => h[k]).map((k) => t(`hosts.has.${k}`, { n: h[k] }))
 const columns = computed(() => [
@@ -48,7 +48,7 @@ const columns = computed(() => [
       <option v-for="s in states" :key="s" :value="s">{{ t(`hosts.state.${s}`) }}</option>
     </select>
   </div>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
   <DataTable v-if="data?.total" v-model="host" v-slot="{ row: h }" class="list" :columns :rows="data.rows" row-key="name">
     <td>
       <button>{{ h.name }}</button>

@@ -6,13 +6,13 @@ import { useAction, useLoad } from '../../load'
 import Close from '../../parts/Close.vue'
 import Fires from '../../parts/Fires.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { word } from '../../words/node'
 import { count } from '../../words/say'
 import { dated, minute } from '../../words/time'
-import { told } from '../../words/told'
-import { said } from '../office/office'
+import { translateServerText } from '../../words/server-text'
+import { localized } from '../office/office'
 import HostActs from './HostActs.vue'
 import { fires, portsOf, stateTone } from './hosts'
 import Trend from './Trend.vue'
@@ -22,7 +22,7 @@ const props = defineProps<{ name: string; fleet: Schemas['FleetOverview'] }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const params = { path: { host: props.name } }
-const { data: host, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
+const { data: host, error, reload } = useLoad((o) => take(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
 const checked = (state: string) => (host.value?.checks ?? []).filter((c) => c.state === state).sort((a, b) => fires(a.severity) - fires(b.severity))
 const allChanges = ref(false)
 const changes = computed(() => host.value?.changes?.slice(0, allChanges.value ? undefined : 8) ?? [])
@@ -30,7 +30,7 @@ const accepted = computed(() => host.value?.changes?.filter((c) => !c.package).s
 const wanted = ref('')
 const programs = computed(() => host.value?.inventory?.programs?.filter((p) => (wanted.value ? p.path.includes(wanted.value) : p.ports)))
 const packages = computed(() => (wanted.value ? host.value?.inventory?.packages?.filter((p) => p.name.includes(wanted.value)) : host.value?.libraries))
-const { run, wrong: refused } = useAction()
+const { run, error: refused } = useAction()
 const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{host}/accept', { params, body: { counted } })).then(reload))
 </script>
 
@@ -41,7 +41,7 @@ const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{h
       <Close @click="emit('close')" />
     </p>
     <h2 class="title">{{ name }}</h2>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <template v-if="host">
       <p role="status">
         <b :class="stateTone[host.state]">{{ t(`hosts.state.${host.state}`) }}</b>
@@ -75,8 +75,8 @@ const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{h
       <div v-for="c in [...checked('failed'), ...checked('unreadable')]" :key="c.id" class="item">
         <Fires :severity="fires(c.severity)" />
         <div>
-          {{ t(`hosts.check.${c.state}`, { title: said(c.title) }) }}
-          <p class="note mono">{{ told(c.found) }}</p>
+          {{ t(`hosts.check.${c.state}`, { title: localized(c.title) }) }}
+          <p class="note mono">{{ translateServerText(c.found) }}</p>
           <p v-if="c.mend" class="note mono">→ {{ c.mend }}</p>
         </div>
       </div>
@@ -85,7 +85,7 @@ const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{h
       <template v-if="host.changed && may('triage')" #end>
         <button class="button small" @click="accept(host.counted)">{{ t('hosts.accept', { n: host.changed }) }}</button>
       </template>
-      <Trouble :text="refused" />
+      <ErrorMessage :text="refused" />
       <p v-if="host.agent.unwatched" class="warn">{{ t('hosts.unwatched', { n: count(host.agent.unwatched) }) }}</p>
       <details v-for="c in changes" :key="c.path + c.at">
         <summary>

@@ -10,7 +10,7 @@ import { minuteNs } from './hosts'
 /** Makes a token for hosts and shows it, once; and takes open ones back. */
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const body = reactive({ group: '', hosts: 1, valid_ns: 24 * 60 * minuteNs })
 const token = ref<string>()
 const { data: open, reload } = useLoad((o) => take(client.GET('/api/v1/fleet/invitations', o)))
@@ -24,7 +24,7 @@ async function next() {
 </script>
 
 <template>
-  <Ask :title="t('hosts.invite')" :verb="t(token ? 'hosts.save_token' : 'hosts.make_token')" :wrong="wrong" @yes="next" @no="emit('close')">
+  <Ask :title="t('hosts.invite')" :verb="t(token ? 'hosts.save_token' : 'hosts.make_token')" :error="error" @yes="next" @no="emit('close')">
     <template v-if="token">
       <label class="labelled">
         {{ t('hosts.token') }}

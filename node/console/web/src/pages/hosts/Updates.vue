@@ -7,18 +7,18 @@ import Ask from '../../parts/Ask.vue'
 import Empty from '../../parts/Empty.vue'
 import Fires from '../../parts/Fires.vue'
 import Meter from '../../parts/Meter.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { filed } from '../people/people'
 import Announce from './Announce.vue'
 import { fires, items, minuteNs } from './hosts'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 
 /** Patches and libraries, and how far each has come. */
 type Update = Schemas['FleetProgress']
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/fleet/updates', o)), { every: 2000 })
-const { run, wrong: refused } = useAction()
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/fleet/updates', o)), { every: 2000 })
+const { run, error: refused } = useAction()
 const announcing = ref(false)
 const asking = ref<{ what: 'push' | 'withdraw'; update: Update }>()
 const form = reactive({ first: '', minutes: 30 })
@@ -38,7 +38,7 @@ async function act(what: keyof typeof calls, update: Update) {
     <slot />
     <button v-if="may('issue')" class="button small push" @click="announcing = true">{{ t('hosts.announce') }}</button>
   </div>
-  <Trouble :text="wrong || (asking ? '' : refused)" />
+  <ErrorMessage :text="error || (asking ? '' : refused)" />
   <table v-if="data?.length" class="list">
     <thead>
       <tr>
@@ -61,7 +61,7 @@ async function act(what: keyof typeof calls, update: Update) {
         <td>
           <RouterLink :to="{ query: { lacks: u.id } }">{{ t('hosts.progress', { ...u }) }}</RouterLink>
           <Meter :part="u.done / (u.done + u.pending + u.declines + u.failed)" tone="accent" />
-          <p v-for="f in u.failures" :key="f.host" class="note bad">{{ f.host }}: {{ told(f.error) }}</p>
+          <p v-for="f in u.failures" :key="f.host" class="note bad">{{ f.host }}: {{ translateServerText(f.error) }}</p>
         </td>
         <td v-if="may('issue')" class="number">
           <span class="inline">
@@ -80,7 +80,7 @@ async function act(what: keyof typeof calls, update: Update) {
     :title="`${t(`hosts.${asking.what}`)} ${asking.update.name} ${asking.update.to}`"
     :then="[t(`hosts.${asking.what}_then`), t('hosts.stays')]"
     :verb="t(`hosts.${asking.what}`)"
-    :wrong="refused"
+    :error="refused"
     @yes="act(asking.what, asking.update)"
     @no="asking = undefined"
   >

@@ -4,14 +4,14 @@ import { useI18n } from 'vue-i18n'
 import { client, take, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 
 /** What the cloud services say. They are asked only when a person wants it. */
 const { value } = defineProps<{ value: string }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const answers = shallowRef<Schemas['IntelCloudAnswer'][]>()
 const ask = async () => (answers.value = await take(client.POST('/api/v1/intel/cloud', { body: { key: value } })))
 </script>
@@ -21,14 +21,14 @@ const ask = async () => (answers.value = await take(client.POST('/api/v1/intel/c
     <template #end>
       <button class="link" :disabled="busy" @click="run(ask)">{{ t(busy ? 'intel.cloud.asking' : 'intel.cloud.ask') }}</button>
     </template>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <RouterLink v-if="answers?.length === 0" to="/intel/sources">{{ t('intel.cloud.none') }}</RouterLink>
     <ul v-for="a in answers" :key="a.source" class="facts">
       <li>
         <b>{{ a.source }}</b>
         <span :class="{ bad: a.why }">
           {{ t(`intel.cloud.${a.state}`) }}
-          <span class="note">{{ told(a.why) }}</span>
+          <span class="note">{{ translateServerText(a.why) }}</span>
         </span>
       </li>
       <li v-for="f in a.facts" :key="f.topic">

@@ -2,8 +2,8 @@
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import RowList from '../../parts/RowList.vue'
-import Trouble from '../../parts/Trouble.vue'
-import { told } from '../../words/node'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { translateServerText } from '../../words/node'
 import { count } from '../../words/say'
 
 /** What an import or a pull changes, and what it could not carry. */
@@ -15,18 +15,18 @@ function reason(why: string): string {
     .replace(/^held back: |[:;"].*/g, '')
     .trim()
     .replace(/\W+/g, '_')}`
-  return te(word) ? t(word, { why }) : told(why)
+  return te(word) ? t(word, { why }) : translateServerText(why)
 }
 </script>
 
 <template>
-  <Trouble v-if="update.refusal" :text="t('imports.refusal', { why: told(update.refusal) })" />
+  <ErrorMessage v-if="update.refusal" :text="t('imports.refusal', { why: translateServerText(update.refusal) })" />
   <p v-else class="outcome">{{ update.format === 'warninglist' ? t('intel.list_read') : t('intel.outcome', update) }}</p>
   <p v-if="update.incomplete" class="warn">{{ t('intel.incomplete') }}</p>
   <details v-if="update.faults?.length">
     <summary>{{ t('intel.rows', { rows: 0, skipped: 0, ...update }) }}</summary>
     <RowList v-slot="{ row: f }" :rows="update.faults" :total="update.skipped" :label="t('intel.losses')">
-      <span class="second">{{ told(f.place) }}</span>
+      <span class="second">{{ translateServerText(f.place) }}</span>
       {{ f.value }}: {{ reason(f.text) }}
     </RowList>
   </details>

@@ -16,7 +16,7 @@ import Close from '../../parts/Close.vue'
 import Fires from '../../parts/Fires.vue'
 import Meter from '../../parts/Meter.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { toast } from '../../toast'
 import { nameOf, tree } from '../../tree'
@@ -29,9 +29,9 @@ const { id } = defineProps<{ id: string; place: string }>()
 const emit = defineEmits<{ walk: [by: number]; done: []; close: [] }>()
 const { t } = useI18n()
 const { scope } = useScope()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const entry = (o: CallOptions) => take(client.GET('/api/v1/intel/entry', { ...o, params: { query: { key: id, scope: scope.value } } }))
-const { data: d, wrong: unread, reload } = useLoad(entry, { every: 2000, watch: () => scope.value })
+const { data: d, error: unread, reload } = useLoad(entry, { every: 2000, watch: () => scope.value })
 
 const value = valueOf(id)
 async function alerts(o: CallOptions) {
@@ -96,7 +96,7 @@ async function withdraw() {
         </template>
       </p>
     </template>
-    <Trouble :text="wrong || unread" />
+    <ErrorMessage :text="error || unread" />
   </Topic>
   <div v-if="d" class="rest">
     <Topic>

@@ -3,18 +3,18 @@ import { useI18n } from 'vue-i18n'
 import { gist, toEntry } from './intel'
 import { client, take } from '../../api/client'
 import { useLoad } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { some } from '../../words/say'
 
 /** What the library says of a value, for other pages. */
 const { value } = defineProps<{ value: string }>()
 const { t } = useI18n()
-const { data, wrong } = useLoad((o) => take(client.POST('/api/v1/intel/lookup', { ...o, body: { values: [value] } })), { watch: () => value })
+const { data, error } = useLoad((o) => take(client.POST('/api/v1/intel/lookup', { ...o, body: { values: [value] } })), { watch: () => value })
 </script>
 
 <template>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
   <p v-for="e in data?.[0]?.entries" :key="e.key" class="spread">
     <RouterLink :to="toEntry(e.key)">{{ e.value }} · {{ gist(e) }}{{ e.actor ? ` · ${e.actor}` : '' }}</RouterLink>
     <span :class="e.state === 'active' ? 'bad' : 'second'">{{ t('intel.field.confidence') }} {{ e.confidence ?? 0 }} · {{ t(`intel.state.${e.state}`) }}</span>

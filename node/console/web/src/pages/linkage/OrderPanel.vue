@@ -11,7 +11,7 @@ import Close from '../../parts/Close.vue'
 import Signatures, { type Signature } from '../../parts/Signatures.vue'
 import Topic from '../../parts/Topic.vue'
 import Transcript from '../../parts/Transcript.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { latency } from '../../words/say'
 import { span } from '../../words/time'
@@ -22,10 +22,10 @@ const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const params = { path: { id } }
-const { data: order, wrong: unread, reload } = useLoad((o) => take(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
+const { data: order, error: unread, reload } = useLoad((o) => take(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
 const waiting = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
 const { data: covers } = useLoad(async (o) => (waiting() ? coverageOf(waiting()!, o) : undefined), { watch: waiting })
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const ending = ref<'decline' | 'lift' | 'forget'>()
 
 const steps = computed<Signature[]>(() => {
@@ -89,7 +89,7 @@ function end({ reason }: { reason: string }) {
         </RouterLink>
       </p>
     </template>
-    <Trouble :text="wrong || unread" />
+    <ErrorMessage :text="error || unread" />
   </Topic>
   <Topic v-if="order"><Signatures :steps /></Topic>
   <Topic v-if="turns" :title="t('linkage.said')" :note="t(order?.dry ? 'linkage.said_dry' : 'linkage.said_note')"><Transcript :turns /></Topic>

@@ -3,21 +3,21 @@ import { PhoneOff } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Edit from './Edit.vue'
-import { listOf, said, type Notice } from './office'
+import { listOf, localized, type Notice } from './office'
 import Rounds from './Rounds.vue'
 import { client, take } from '../../api/client'
 import { now } from '../../clock'
 import { useLoad } from '../../load'
 import Lead from '../../parts/Lead.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { digits, minute } from '../../words/time'
 
 /** The call that has waited longest, the rules by which it climbs, and the last test call. */
 const { t } = useI18n()
 const list = (only: 'calling' | 'test') => useLoad((o) => take(client.GET('/api/v1/notify/notices', { ...o, params: { query: { only } } })), { every: 4000 })
-const { data: calling, wrong, reload } = list('calling')
+const { data: calling, error, reload } = list('calling')
 const { data: tests, reload: reloadTests } = list('test')
 const { data: rules } = useLoad((o) => take(client.GET('/api/v1/notify/rules', o)))
 const call = computed(() => calling.value?.notices.filter((n) => n.urgent).at(-1) ?? calling.value?.notices.at(-1))
@@ -38,11 +38,11 @@ const sendTest = () => take(client.POST('/api/v1/notify/tests', { body: {} }))
         {{ t('notices.end') }}
       </button>
     </template>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <template v-if="call">
-      <p class="note">{{ said(call.body) }}</p>
+      <p class="note">{{ localized(call.body) }}</p>
       <Lead class="plain" :to="call.link">
-        <b>{{ said(call.title) }}</b>
+        <b>{{ localized(call.title) }}</b>
       </Lead>
       <p class="spread">
         <b class="title" :class="{ bad: call.urgent }">{{ digits(Math.max(0, now - Date.parse(call.at))) }}</b>
@@ -82,7 +82,7 @@ const sendTest = () => take(client.POST('/api/v1/notify/tests', { body: {} }))
     v-if="ending"
     :title="t('notices.end')"
     :verb="t('notices.end')"
-    :help="said(ending.title)"
+    :help="localized(ending.title)"
     words="notices.field"
     :value="{ text: '' }"
     :fields="[{ name: 'text', required: true, wide: true }]"

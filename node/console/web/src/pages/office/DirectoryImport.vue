@@ -6,9 +6,9 @@ import { client, take, type Schemas } from '../../api/client'
 import { base64 } from '../../load'
 import ImportDialog from '../../parts/ImportDialog.vue'
 import RowList from '../../parts/RowList.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
-import { told, word } from '../../words/node'
+import { translateServerText, word } from '../../words/node'
 
 /** A table of units, persons or assets: what it would add, replace and leave out. */
 const { kind, file } = defineProps<{ kind: Entries; file: File }>()
@@ -44,7 +44,7 @@ const columnOf = (name: string) => name && word('entry', kind === 'persons' && n
     :store
     @close="emit('close')"
   >
-    <Trouble v-if="noHeadings" :text="told(noHeadings.text)" />
+    <ErrorMessage v-if="noHeadings" :text="translateServerText(noHeadings.text)" />
     <p v-else>{{ t('office.trial', { added: answer.added, changed: answer.changed, unchanged: answer.unchanged }) }}</p>
     <p v-for="n in answer.notes" :key="n.code" class="second">{{ t(`office.note.${n.code}`, { n: n.count }) }}</p>
     <details v-if="answer.changes?.length" :open="options.overwrite || options.clear_empty">

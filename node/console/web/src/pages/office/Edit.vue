@@ -30,7 +30,7 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ close: []; done: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const draft = reactive(JSON.parse(JSON.stringify(props.value)))
 const shown = computed(() => (Array.isArray(props.fields) ? props.fields : props.fields(draft)))
 const removing = ref(false)
@@ -53,7 +53,7 @@ async function finish(does: () => Promise<unknown>, says: string) {
     class="edit"
     :title="title"
     :verb="verb ?? t('office.save')"
-    :wrong="wrong"
+    :error="error"
     :ready="!busy"
     @yes="finish(() => save(result()), t(verb ? 'office.done' : 'office.saved'))"
     @no="emit('close')"

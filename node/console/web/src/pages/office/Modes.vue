@@ -6,7 +6,7 @@ import { client, take } from '../../api/client'
 import { addressOf, daysOf, heading } from '../../cases'
 import { useLoad, type CallOptions } from '../../load'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** Key periods, exercises and drills that are open. Each is a case, with its checklist on its own page. */
 const { t } = useI18n()
@@ -15,7 +15,7 @@ async function list(o: CallOptions) {
   const pages = await Promise.all(queries.map((query) => take(client.GET('/api/v1/cases', { ...o, params: { query: { ...query, state: 'open' } } }))))
   return pages.flatMap((page) => page.rows)
 }
-const { data, wrong } = useLoad(list, { every: 15_000 })
+const { data, error } = useLoad(list, { every: 15_000 })
 const opening = ref<'period' | 'incident'>()
 </script>
 
@@ -25,7 +25,7 @@ const opening = ref<'period' | 'incident'>()
       <button class="note link" @click="opening = 'period'">{{ t('duty.start_period') }}…</button>
       <button class="note link" @click="opening = 'incident'">{{ t('duty.start_drill') }}…</button>
     </template>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <div v-for="c in data" :key="c.number">
       <RouterLink :to="addressOf(c)">{{ c.title }}</RouterLink>
       <p class="note">

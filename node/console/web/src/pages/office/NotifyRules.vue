@@ -6,15 +6,15 @@ import { ways } from './office'
 import { client, take, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 
 /** Kinds of messages × ways, and the times. `present` are the ways for which the site has a channel. */
 type Rules = Schemas['NotifyRules']
 defineProps<{ present: string[] }>()
 const { t } = useI18n()
-const { data: rules, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/notify/rules', o)))
-const { run, wrong: failed } = useAction()
+const { data: rules, error, reload } = useLoad((o) => take(client.GET('/api/v1/notify/rules', o)))
+const { run, error: failed } = useAction()
 const editing = ref(false)
 const kinds = ['alert', 'clock', 'incident', 'warning', 'ticket', 'report', 'duty']
 const numbers = ['wait_minutes', 'patience_minutes', 'climb_minutes', 'cap'] as const
@@ -34,7 +34,7 @@ async function toggle(kind: string, way: string) {
 
 <template>
   <Topic :title="t('channels.ways')" :note="t('channels.two')">
-    <Trouble :text="wrong || failed" />
+    <ErrorMessage :text="error || failed" />
     <table v-if="rules" class="ways">
       <thead>
         <tr>

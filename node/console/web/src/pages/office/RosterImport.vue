@@ -9,7 +9,7 @@ import ImportDialog from '../../parts/ImportDialog.vue'
 import RowList from '../../parts/RowList.vue'
 import { usePreview } from '../../preview'
 import { toast } from '../../toast'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 
 /** A roster from a table: the shifts that it would set, or the rows that keep it from being applied. */
 const { file } = defineProps<{ file: File }>()
@@ -50,7 +50,7 @@ const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.g
       <b class="bad">{{ t('duty.import.bad') }}</b>
       <RowList v-slot="{ row: f }" class="faults" :rows="answer.faults" :label="t('duty.import.bad')">
         <span v-if="f.column || f.value">{{ t(f.value ? 'duty.import.cell' : 'duty.import.column', { column: f.column, value: f.value }) }}</span>
-        {{ told(f.text) }}
+        {{ translateServerText(f.text) }}
       </RowList>
     </template>
     <template v-else>
@@ -67,7 +67,7 @@ const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.g
         </DataTable>
       </div>
     </template>
-    <p v-for="note in answer.notes" :key="note" class="second">{{ told(note) }}</p>
+    <p v-for="note in answer.notes" :key="note" class="second">{{ translateServerText(note) }}</p>
   </ImportDialog>
 </template>
 

@@ -11,7 +11,7 @@ import Menu from '../../parts/Menu.vue'
 import PickFile from '../../parts/PickFile.vue'
 import RowList from '../../parts/RowList.vue'
 import TemplateMenu from '../../parts/TemplateMenu.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 import type { Language } from '../../words'
 
@@ -19,8 +19,8 @@ import type { Language } from '../../words'
 const { kind, below } = defineProps<{ kind: Entries; below?: string }>()
 const emit = defineEmits<{ done: [] }>()
 const { t, locale } = useI18n()
-const { run, wrong } = useAction()
-const { run: runUndo, busy: undoing, wrong: notUndone } = useAction()
+const { run, error } = useAction()
+const { run: runUndo, busy: undoing, error: notUndone } = useAction()
 const file = shallowRef<File>()
 const asking = ref(false)
 const partly = shallowRef<Schemas['DirectoryUndone']>()
@@ -51,7 +51,7 @@ async function give(format: 'xlsx' | 'csv') {
 </script>
 
 <template>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
   <template v-if="!below">
     <PickFile @picked="file = $event">{{ t('office.import') }}</PickFile>
     <button type="button" class="tool" :aria-label="t('office.undo.latest')" :title="t('office.undo.latest')" @click="((asking = true), (notUndone = ''))">
@@ -74,7 +74,7 @@ async function give(format: 'xlsx' | 'csv') {
     :title="t('office.undo.latest')"
     :then="[t('office.undo.which', { kind: t(`office.entries.${kind}`) }), t('office.undo.effect')]"
     :verb="t('word.undo')"
-    :wrong="notUndone"
+    :error="notUndone"
     :ready="!undoing"
     danger
     @yes="runUndo(undoLatest)"

@@ -3,7 +3,7 @@ import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import { i18n } from '../../words'
 import { beijing } from '../../words/say'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 
 export type Notice = Schemas['NotifyNotice']
 export type Watch = Schemas['DutyWatch']
@@ -14,7 +14,7 @@ export const posts = ['leader', 'officer', 'analyst', 'backup'] as const
 export const ways = ['sms', 'mail', 'wecom', 'dingtalk', 'webhook', 'file'] as const
 export const dayMs = 86_400_000
 
-export const said = (text: { zh: string; en: string }) => text[i18n.global.locale.value]
+export const localized = (text: { zh: string; en: string }) => text[i18n.global.locale.value]
 export const dayOf = (at: string | number) => beijing(at).slice(0, 10)
 export const hourOf = (at: string | number) => beijing(at).slice(11, 16)
 export const listOf = (texts: (string | false | undefined)[] = []) => texts.filter(Boolean).join(i18n.global.t('word.comma'))
@@ -33,7 +33,7 @@ const failures = {
 /** Why a gateway did not take a message. The node says it in English; what is common gets Chinese words. */
 export function failureOf(error = ''): string {
   const [name, pattern] = Object.entries(failures).find(([, pattern]) => pattern.test(error)) ?? []
-  return pattern && i18n.global.locale.value === 'zh' ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] }) : told(error)
+  return pattern && i18n.global.locale.value === 'zh' ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] }) : translateServerText(error)
 }
 
 /** The units and persons of this site, or of one below. */

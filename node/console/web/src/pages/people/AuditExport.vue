@@ -10,7 +10,7 @@ import { fromBeijing } from './people'
 
 const { day, site } = defineProps<{ day: string; site: string }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const span = ref<'day' | 'month' | 'other'>('day')
 const format = ref<'csv' | 'fsx'>('csv')
 const spans = computed(() => (['day', 'month', 'other'] as const).map((value) => ({ value, label: t(`audit.span.${value}`) })))
@@ -39,7 +39,7 @@ const save = () =>
       </button>
     </p>
     <p class="note">{{ t('audit.export_help') }}</p>
-    <Ask v-if="form.open" :title="t('call.export-audit')" :verb="t(busy ? 'word.loading' : 'audit.export')" :wrong="wrong" @yes="save" @no="form.open = false">
+    <Ask v-if="form.open" :title="t('call.export-audit')" :verb="t(busy ? 'word.loading' : 'audit.export')" :error="error" @yes="save" @no="form.open = false">
       <label class="labelled">
         {{ t('users.why') }}
         <input v-model="form.why" maxlength="160" required />

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { client, take } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import Digits from '../../parts/Digits.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { look } from '../../session'
 import FactorTabs, { type Way } from './FactorTabs.vue'
 import { makePasskey, passkeysWork } from './passkey'
@@ -13,14 +13,14 @@ import { makePasskey, passkeysWork } from './passkey'
 /** Binds a second factor of any kind. The first one comes with recovery codes. */
 const emit = defineEmits<{ bound: [codes: string[]] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const way = ref<Way>('code')
 const national = ref(false)
 const shown = ref(false)
 const code = ref('')
 
 const kind = computed(() => (national.value ? 'totp-sm3' : 'totp'))
-const { data: offer, wrong: noOffer } = useLoad((o) => take(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })), {
+const { data: offer, error: noOffer } = useLoad((o) => take(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })), {
   watch: () => kind.value,
 })
 const square = computed(() => {
@@ -49,12 +49,12 @@ async function bind() {
 
 <template>
   <div class="bind">
-    <FactorTabs v-model="way" @update:model-value="wrong = ''" />
+    <FactorTabs v-model="way" @update:model-value="error = ''" />
     <div v-if="way === 'code' && offer" class="scan">
       <svg :viewBox="`-3 -3 ${square.size + 6} ${square.size + 6}`" role="img" :aria-label="t('welcome.square')"><path :d="square.path" /></svg>
       <div>
         <p>{{ t('welcome.help.code') }}</p>
-        <Digits v-model="code" class="small" :label="t('login.second.code')" :wrong="!!wrong" @whole="bind" />
+        <Digits v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @whole="bind" />
         <code v-if="shown" class="secret">{{ offer.secret }}</code>
         <button v-else type="button" class="link" @click="shown = true">{{ t('welcome.cannot_scan') }}</button>
         <label class="inline note">
@@ -70,7 +70,7 @@ async function bind() {
         <button type="button" class="button main" :disabled="busy" @click="bind">{{ t(`welcome.bind.${way}`) }}</button>
       </p>
     </template>
-    <Trouble :text="wrong || noOffer" />
+    <ErrorMessage :text="error || noOffer" />
   </div>
 </template>
 

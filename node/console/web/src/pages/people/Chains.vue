@@ -4,14 +4,14 @@ import { useI18n } from 'vue-i18n'
 import { client, take, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useLoad } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { clock, count, some } from '../../words/say'
 
 /** How far the audit is written, checked and signed for: this site's, and those below. */
 const { own, below } = defineProps<{ own: Schemas['AuditChain']; below: Schemas['AuditChain'][] }>()
 const emit = defineEmits<{ checked: [] }>()
 const { t } = useI18n()
-const { data: proof, wrong, busy, reload } = useLoad(async (o) => ({ ...(await take(client.GET('/api/v1/audit/proof', o))), at: serverTime() }))
+const { data: proof, error, busy, reload } = useLoad(async (o) => ({ ...(await take(client.GET('/api/v1/audit/proof', o))), at: serverTime() }))
 watch(proof, () => emit('checked')) // or more would seem checked than written
 
 const linksShown = 22
@@ -31,7 +31,7 @@ const verdict = computed(() => {
       <h2 class="region">{{ t('audit.chain') }}</h2>
       <button class="link end" :disabled="busy" @click="reload">{{ t(busy ? 'audit.checking' : 'audit.verify') }}</button>
     </header>
-    <Trouble v-if="wrong" :text="wrong" />
+    <ErrorMessage v-if="error" :text="error" />
     <p v-else class="lead" :class="{ bad: proof && !proof.holds }" role="status">{{ verdict }}</p>
     <p class="links" aria-hidden="true"><i v-for="n in links" :key="n" :class="{ filled: n <= anchored }" /></p>
     <dl class="facts">

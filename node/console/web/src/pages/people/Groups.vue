@@ -12,7 +12,7 @@ import Ticks from './Ticks.vue'
 const { users } = defineProps<{ groups: Schemas['Group'][]; users: User[]; roles: string[] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const form = ref<{ name: string; roles: string[]; external: string; networks: string; known: boolean }>()
 const removing = ref('')
 const members = (name: string) => users.filter((u) => u.groups.includes(name)).map(called)
@@ -22,7 +22,7 @@ function edit(g?: Schemas['Group']) {
 }
 function close() {
   form.value = undefined
-  removing.value = wrong.value = ''
+  removing.value = error.value = ''
   emit('changed')
 }
 function save() {
@@ -60,7 +60,7 @@ const remove = () =>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('groups.none') }}</p>
-  <Ask v-if="form" :title="form.known ? form.name : t('groups.add')" :verb="t('users.save')" :wrong="wrong" @yes="save" @no="close">
+  <Ask v-if="form" :title="form.known ? form.name : t('groups.add')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
     <label v-if="!form.known" class="labelled">
       {{ t('groups.name') }}
       <input v-model.trim="form.name" required />
@@ -80,7 +80,7 @@ const remove = () =>
     :title="t('groups.remove_ask', { name: removing })"
     :then="[t('groups.remove_then', { n: members(removing).length })]"
     :verb="t('groups.remove')"
-    :wrong="wrong"
+    :error="error"
     danger
     @yes="remove"
     @no="close"

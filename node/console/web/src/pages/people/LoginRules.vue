@@ -14,14 +14,14 @@ type Rules = Schemas['RoleList']['rules']
 defineProps<{ list: Schemas['RoleList'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const form = ref<Rules>()
 const { data: directories } = useLoad((o) => take(client.GET('/api/v1/directories', o)))
 const sources = computed(() => [t('directories.own'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(Boolean))
 
 function close() {
   form.value = undefined
-  wrong.value = ''
+  error.value = ''
   emit('changed')
 }
 const save = () =>
@@ -50,7 +50,7 @@ const save = () =>
         {{ listOf(sources) }}
       </dd>
     </dl>
-    <Ask v-if="form" :title="t('users.rules')" :verb="t('users.save')" :wrong="wrong" @yes="save" @no="close">
+    <Ask v-if="form" :title="t('users.rules')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
       <p class="note">{{ t('users.floors') }}</p>
       <div class="two">
         <label v-for="b in list.bounds" :key="b.name" class="labelled">

@@ -3,17 +3,17 @@ import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { client, take } from '../../api/client'
 import { useAction } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { look, session } from '../../session'
 
 const emit = defineEmits<{ set: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const typed = reactive({ old: '', fresh: '', again: '' })
 
 async function save() {
   if (typed.fresh !== typed.again) {
-    wrong.value = t('welcome.differs')
+    error.value = t('welcome.differs')
     return
   }
   await run(async () => {
@@ -35,7 +35,7 @@ async function save() {
       {{ t(`welcome.${f}`) }}
       <input :id="f" v-model="typed[f]" type="password" autocomplete="new-password" :minlength="session.me.rules.length" required />
     </label>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <p>
       <button class="button main" :disabled="busy">{{ t('welcome.save') }}</button>
     </p>

@@ -3,12 +3,12 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOwnAlerts } from './own-alerts'
 import DataTable from '../../parts/DataTable.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { clock, count, some } from '../../words/say'
 
 /** The alerts about the networks and assets of the user's unit, a page at a time. */
 const { t, locale } = useI18n()
-const { own, wrong, busy, search, pageNumber, showNextPage, showPreviousPage } = useOwnAlerts()
+const { own, error, busy, search, pageNumber, showNextPage, showPreviousPage } = useOwnAlerts()
 
 const networks = computed(() => own.value?.networks.map((n) => n.replace(/^([\d.]+)\/32$|\/128$/, '$1')) ?? [])
 const emptyText = computed(() => {
@@ -31,7 +31,7 @@ const emptyText = computed(() => {
       :aria-label="t('me.find_alerts')"
     />
   </header>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
   <p v-if="own?.partial" class="notice warn">{{ t('me.alerts_partial') }}</p>
   <p v-if="own?.truncated" class="notice warn">{{ t('me.alerts_truncated', { at: clock(own.since) }) }}</p>
   <DataTable v-if="own?.alerts.length" v-slot="{ row: a }" :rows="own.alerts" row-key="id">

@@ -6,7 +6,7 @@ import { client, take, type Schemas } from '../../api/client'
 import { now } from '../../clock'
 import { useAction, useLoad } from '../../load'
 import Ask from '../../parts/Ask.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may, session } from '../../session'
 import { word } from '../../words/node'
 import { ago, bytes, clock } from '../../words/say'
@@ -18,7 +18,7 @@ import Secret from './Secret.vue'
 const { request } = defineProps<{ request: Schemas['Request'] }>()
 const emit = defineEmits<{ moved: [number: number] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const params = { path: { number: request.number } }
 const { data } = useLoad((o) => take(client.GET('/api/v1/requests/{number}', { ...o, params })))
 const call = computed(() => data.value?.call)
@@ -97,7 +97,7 @@ const signatures = computed(() => {
     <button class="button" @click="asking = 'decline'">{{ t('requests.decline') }}…</button>
   </p>
   <Secret v-if="secret" :title="t('requests.secret')" :lines="[secret]" />
-  <Trouble :text="asking ? '' : wrong || (request.remark ?? '')" />
+  <ErrorMessage :text="asking ? '' : error || (request.remark ?? '')" />
   <ol>
     <li v-for="s in signatures" :key="s.step" class="head">
       <i :class="s.mark"><component :is="s.mark === 'no' ? X : Check" v-if="s.mark === 'signed' || s.mark === 'no'" aria-hidden="true" /></i>
@@ -108,7 +108,7 @@ const signatures = computed(() => {
     </li>
   </ol>
   <p class="note">{{ t('requests.rule') }}</p>
-  <Ask v-if="asking" :title="t(`requests.${asking}`)" :verb="t(`requests.${asking}`)" :wrong="wrong" @yes="move(asking)" @no="asking = undefined">
+  <Ask v-if="asking" :title="t(`requests.${asking}`)" :verb="t(`requests.${asking}`)" :error="error" @yes="move(asking)" @no="asking = undefined">
     <label class="labelled">
       {{ t('users.why') }}
       <input v-model="text" maxlength="500" required />

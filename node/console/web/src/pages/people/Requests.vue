@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useParam } from '../../address'
 import { client, take } from '../../api/client'
 import { useLoad } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may, session } from '../../session'
 import { word } from '../../words/node'
 import { clock } from '../../words/say'
@@ -13,7 +13,7 @@ import RequestCard from './RequestCard.vue'
 /** What waits for a second person, on top; what became of earlier requests, at the end. The page's other regions stand between. */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/requests', o)), { every: 5000 })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/requests', o)), { every: 5000 })
 const chosen = useParam('request')
 
 const all = computed(() => data.value ?? [])
@@ -37,7 +37,7 @@ async function moved(number: number) {
     </header>
     <RequestCard v-if="shown" :key="shown.number" :request="shown" @moved="moved" />
     <p v-else class="second">{{ t('requests.none') }}</p>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
   </section>
   <slot />
   <section v-if="listed.length" class="block">

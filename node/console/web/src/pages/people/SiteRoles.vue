@@ -14,7 +14,7 @@ import Ticks from './Ticks.vue'
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const roles = computed(() => list.roles.filter((r) => r.custom))
 const form = ref<{ role: string; rights: string[]; description: string; known: boolean }>()
 const removing = ref('')
@@ -24,13 +24,13 @@ function edit(r?: Schemas['RoleRights']) {
 }
 function close() {
   form.value = undefined
-  removing.value = wrong.value = ''
+  removing.value = error.value = ''
   emit('changed')
 }
 function save() {
   const { role, rights, description, known } = form.value!
-  if (!known && list.roles.some((r) => r.role === role)) return void (wrong.value = t('site_roles.taken'))
-  if (!rights.length) return void (wrong.value = t('site_roles.no_rights'))
+  if (!known && list.roles.some((r) => r.role === role)) return void (error.value = t('site_roles.taken'))
+  if (!rights.length) return void (error.value = t('site_roles.no_rights'))
   return run(() =>
     take(client.POST('/api/v1/roles', { body: { role, rights, description } }))
       .catch(filed)
@@ -65,7 +65,7 @@ const remove = () =>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('site_roles.none') }}</p>
-  <Ask v-if="form" :title="form.known ? form.role : t('site_roles.add')" :verb="t('users.save')" :wrong="wrong" @yes="save" @no="close">
+  <Ask v-if="form" :title="form.known ? form.role : t('site_roles.add')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
     <label v-if="!form.known" class="labelled">
       {{ t('site_roles.name') }}
       <input v-model.trim="form.role" required />
@@ -82,7 +82,7 @@ const remove = () =>
     :title="t('site_roles.remove_ask', { name: removing })"
     :then="[t('site_roles.remove_then')]"
     :verb="t('groups.remove')"
-    :wrong="wrong"
+    :error="error"
     danger
     @yes="remove"
     @no="close"

@@ -5,7 +5,7 @@ import { client, take } from '../../api/client'
 import { download, useAction, useLoad } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { word } from '../../words/node'
 import { clock } from '../../words/say'
 import { listOf } from './people'
@@ -15,7 +15,7 @@ import Ticks from './Ticks.vue'
 defineProps<{ rights: string[] }>()
 const emit = defineEmits<{ made: [token: string] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const { data: tokens, reload } = useLoad((o) => take(client.GET('/api/v1/me/tokens', o)))
 const form = ref<{ name: string; rights: string[]; days: number; request?: string }>()
 
@@ -48,7 +48,7 @@ const end = (id: string) => run(() => take(client.DELETE('/api/v1/me/tokens/{id}
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('me.no_tokens') }}</p>
-  <Ask v-if="form" :title="t('me.make_token')" :verb="t('me.make_token')" :wrong="wrong" @yes="make" @no="form = undefined">
+  <Ask v-if="form" :title="t('me.make_token')" :verb="t('me.make_token')" :error="error" @yes="make" @no="form = undefined">
     <label class="labelled">
       {{ t('me.token_for') }}
       <input v-model.trim="form.name" maxlength="64" required />
@@ -63,5 +63,5 @@ const end = (id: string) => run(() => take(client.DELETE('/api/v1/me/tokens/{id}
       <textarea v-model.trim="form.request" class="mono" />
     </label>
   </Ask>
-  <Trouble v-else :text="wrong" />
+  <ErrorMessage v-else :text="error" />
 </template>

@@ -12,7 +12,7 @@ import Ticks from './Ticks.vue'
 const { user } = defineProps<{ user?: User; roles: string[]; groups: string[] }>()
 const emit = defineEmits<{ done: [made?: Schemas['FirstPassword']] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const before = {
   name: user?.name ?? '',
   full: user?.full ?? '',
@@ -38,7 +38,7 @@ const save = () =>
 </script>
 
 <template>
-  <Ask :title="user ? called(user) : t('users.add')" :verb="t(user ? 'users.save' : 'users.add')" :wrong="wrong" @yes="save" @no="emit('done')">
+  <Ask :title="user ? called(user) : t('users.add')" :verb="t(user ? 'users.save' : 'users.add')" :error="error" @yes="save" @no="emit('done')">
     <label v-if="!user" class="labelled">
       {{ t('users.name') }}
       <input v-model.trim="form.name" autocomplete="off" required />

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { client, take, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import Ask from '../../parts/Ask.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { toast } from '../../toast'
 import { clock } from '../../words/say'
@@ -14,7 +14,7 @@ import { called, filed, listOf, past, rolesOf, type User } from './people'
 const { user } = defineProps<{ user: User }>()
 const emit = defineEmits<{ changed: [made?: Schemas['FirstPassword']]; edit: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const params = { path: { number: user.number } }
 const { data: sessions } = useLoad((o) => take(client.GET('/api/v1/users/{number}/sessions', { ...o, params })), { watch: () => user.sessions })
 const asking = ref<'reset' | 'stop'>()
@@ -75,7 +75,7 @@ async function act(verb: keyof typeof calls) {
       :title="t(`users.${asking}_ask`, { name: called(user) })"
       :then="[t('users.sessions_end'), t(`users.${asking}_then`)]"
       :verb="t(`users.${asking}`)"
-      :wrong="wrong"
+      :error="error"
       danger
       @yes="act(asking)"
       @no="asking = undefined"
@@ -85,6 +85,6 @@ async function act(verb: keyof typeof calls) {
         <input v-model="why" maxlength="200" required />
       </label>
     </Ask>
-    <Trouble v-else :text="wrong" />
+    <ErrorMessage v-else :text="error" />
   </section>
 </template>

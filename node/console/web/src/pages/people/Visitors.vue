@@ -5,7 +5,7 @@ import { client, take } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { beijing, clock } from '../../words/say'
 import { filed, fromBeijing, rolesOf } from './people'
@@ -14,7 +14,7 @@ import Ticks from './Ticks.vue'
 /** Who of the sites above may come in, as what, until when. */
 const { parent } = defineProps<{ parent: string; roles: string[] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const { data: admissions, reload } = useLoad((o) => take(client.GET('/api/v1/admissions', o)), { every: 10_000 })
 const form = ref<{ site: string; name: string; roles: string[]; until: string }>()
 const shift = 8 * 3_600_000
@@ -43,7 +43,7 @@ const end = (id = '') => run(() => take(client.DELETE('/api/v1/admissions/{id}',
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('visitors.none') }}</p>
-  <Ask v-if="form" :title="t('visitors.admit')" :verb="t('visitors.admit')" :wrong="wrong" @yes="admit" @no="form = undefined">
+  <Ask v-if="form" :title="t('visitors.admit')" :verb="t('visitors.admit')" :error="error" @yes="admit" @no="form = undefined">
     <label class="labelled">
       {{ t('visitors.site') }}
       <input v-model.trim="form.site" required />
@@ -58,5 +58,5 @@ const end = (id = '') => run(() => take(client.DELETE('/api/v1/admissions/{id}',
       <input v-model="form.until" type="datetime-local" required />
     </label>
   </Ask>
-  <Trouble v-else :text="wrong" />
+  <ErrorMessage v-else :text="error" />
 </template>

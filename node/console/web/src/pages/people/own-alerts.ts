@@ -13,7 +13,7 @@ export function useOwnAlerts() {
 
   const query = computed(() => ({ q: search.value || undefined, after: cursors.value.at(-1), limit: pageSize }))
   const schedule = { every: 60_000, watch: () => query.value }
-  const { data, wrong, busy } = useLoad(async (o) => {
+  const { data, error, busy } = useLoad(async (o) => {
     const page = await take(client.GET('/api/v1/me/alerts', { ...o, params: { query: query.value } }))
     // The node usually completes a partial list within seconds.
     schedule.every = page.partial ? 5000 : 60_000
@@ -28,5 +28,5 @@ export function useOwnAlerts() {
   function showPreviousPage() {
     cursors.value.pop()
   }
-  return { own: data, wrong, busy, search, pageNumber: computed(() => cursors.value.length + 1), showNextPage, showPreviousPage }
+  return { own: data, error, busy, search, pageNumber: computed(() => cursors.value.length + 1), showNextPage, showPreviousPage }
 }

@@ -6,7 +6,7 @@ import Region from '../../parts/Region.vue'
 import { readable } from '../../plan-labels'
 import { beijing } from '../../words/say'
 import { minute } from '../../words/time'
-import { told } from '../../words/told'
+import { translateServerText } from '../../words/server-text'
 import { worded } from '../../words/wording'
 
 defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
@@ -41,7 +41,7 @@ const setTime = (moment: string, e: Event) => valueOf(e) && (example.value = { .
         <span>{{ t(`plan.${m}`) }}</span>
         <input type="datetime-local" :value="beijing(example[m]).slice(0, 16)" @change="setTime(m, $event)" />
       </label>
-      <p v-if="trial?.refused" class="bad" role="status">{{ told(trial.refused) }}</p>
+      <p v-if="trial?.refused" class="bad" role="status">{{ translateServerText(trial.refused) }}</p>
       <template v-else-if="trial">
         <div class="verdict" role="status">
           <Flag :level="trial.level" />

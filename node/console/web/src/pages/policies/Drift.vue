@@ -5,17 +5,17 @@ import { client, take } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { placeOf } from '../../tree'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 import { repair } from './policy'
 
 /** What nodes run when they are asked, where that is not what was issued. */
 const { t } = useI18n()
-const { data: drift, wrong } = useLoad((o) => take(client.GET('/api/v1/policy-drift', { ...o })), { every: 15_000 })
+const { data: drift, error } = useLoad((o) => take(client.GET('/api/v1/policy-drift', { ...o })), { every: 15_000 })
 const astray = computed(() => [...new Set(drift.value?.findings.filter((f) => f.finding !== 'unknown').map((f) => f.site))])
-const { run, busy, wrong: unrepaired } = useAction()
+const { run, busy, error: unrepaired } = useAction()
 const columns = computed(() => [t('policies.site'), t('policies.name'), t('policies.state'), t('rollout.why')])
 </script>
 
@@ -28,12 +28,12 @@ const columns = computed(() => [t('policies.site'), t('policies.name'), t('polic
     <template #end>
       <button v-if="astray.length && may('issue')" class="button small" :disabled="busy" @click="run(() => repair(astray))">{{ t('rollout.retry') }}</button>
     </template>
-    <Trouble :text="wrong || unrepaired" />
+    <ErrorMessage :text="error || unrepaired" />
     <DataTable v-if="drift?.findings.length" v-slot="{ row: f }" :columns :rows="drift.findings">
       <td>{{ placeOf(f.site) }} {{ f.node }}</td>
       <td>{{ f.document }}</td>
       <td :class="{ bad: ['untrue', 'stray'].includes(f.finding) }">{{ t(`rollout.finding.${f.finding}`) }}</td>
-      <td class="second detail">{{ told(f.detail) }}</td>
+      <td class="second detail">{{ translateServerText(f.detail) }}</td>
     </DataTable>
   </Topic>
 </template>

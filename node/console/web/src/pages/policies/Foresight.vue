@@ -3,16 +3,16 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 import { count, some } from '../../words/say'
 
 /** What the sites say of a draft before it is signed, and what it makes of their recent traffic. */
 const { request } = defineProps<{ request: Schemas['PolicyRequest'] }>()
 const { t } = useI18n()
 const dry_run = ['ruleset', 'indicators', 'blocklist'].includes(request.kind)
-const { data: check, wrong, busy } = useLoad((o) => take(client.POST('/api/v1/policy-check', { ...o, body: { ...request, dry_run } })))
+const { data: check, error, busy } = useLoad((o) => take(client.POST('/api/v1/policy-check', { ...o, body: { ...request, dry_run } })))
 const verdicts = computed(() =>
   (['accepts', 'refuses', 'holds', 'unknown'] as const)
     .map((state) => ({ state, sites: check.value?.sites.filter((s) => s.state === state) ?? [] }))
@@ -30,9 +30,9 @@ const hits = computed(() => {
 <template>
   <div class="foresight" role="status">
     <p v-if="busy" class="second">{{ t('rollout.trying') }}</p>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <p v-for="v in verdicts" :key="v.state" :class="{ bad: v.state === 'refuses' }">
-      {{ t(`rollout.verdict.${v.state}`, { n: v.sites.length, names: some(v.sites.map((s) => nameOf(s.site))), why: told(v.sites[0]?.reason) }) }}
+      {{ t(`rollout.verdict.${v.state}`, { n: v.sites.length, names: some(v.sites.map((s) => nameOf(s.site))), why: translateServerText(v.sites[0]?.reason) }) }}
     </p>
     <p v-if="runs.length">{{ t('rollout.tried', { n: runs.length, packets: sum('packets'), before: sum('before'), after: sum('after') }) }}</p>
     <p v-else-if="check && dry_run" class="second">{{ t('rollout.no_traffic') }}</p>

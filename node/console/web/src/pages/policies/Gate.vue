@@ -5,7 +5,7 @@ import { client, take } from '../../api/client'
 import { useLoad } from '../../load'
 import Meter from '../../parts/Meter.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf, tree } from '../../tree'
 import { some } from '../../words/say'
 import { fails, paramsOf, type Policy, type Rollout } from './policy'
@@ -14,7 +14,7 @@ import { fails, paramsOf, type Policy, type Rollout } from './policy'
 const { policy, rollout } = defineProps<{ policy: Policy; rollout: Rollout }>()
 const { t } = useI18n()
 const live = computed(() => policy.issuer === tree.root?.site && ['running', 'paused'].includes(rollout.state) && !rollout.gate.some(fails))
-const { data: now, wrong } = useLoad(
+const { data: now, error } = useLoad(
   async (o) => (live.value ? take(client.GET('/api/v1/policies/{kind}/{name}/gate', { ...o, params: { path: paramsOf(policy).path } })) : undefined),
   { every: 5000, watch: () => [live.value, rollout.version] },
 )
@@ -23,11 +23,11 @@ const rounded = (n: number) => Number(n.toFixed(n < 1 ? 2 : 1))
 </script>
 
 <template>
-  <Topic v-if="readings.length || wrong" :title="t('rollout.gate')">
+  <Topic v-if="readings.length || error" :title="t('rollout.gate')">
     <template #end>
       <span class="note">{{ t(`rollout.on_failure.${rollout.on_failure}`) }}</span>
     </template>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <ul class="gate">
       <li v-for="r in readings" :key="r.measure">
         <p class="spread" :class="{ bad: fails(r) }">

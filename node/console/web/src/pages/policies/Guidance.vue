@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { said } from '../office/office'
+import { localized } from '../office/office'
 
 /** What a built-in detection means, and what to do about its alerts. */
 defineProps<{ detection: Schemas['BuiltinDetection'] }>()
@@ -11,9 +11,9 @@ const { t } = useI18n()
 <template>
   <dl class="guidance">
     <dt>{{ t('builtin.meaning') }}</dt>
-    <dd>{{ said(detection.meaning) }}</dd>
+    <dd>{{ localized(detection.meaning) }}</dd>
     <dt>{{ t('builtin.advice') }}</dt>
-    <dd>{{ said(detection.advice) }}</dd>
+    <dd>{{ localized(detection.advice) }}</dd>
     <dt>ATT&amp;CK</dt>
     <dd class="mono">{{ detection.techniques.join(' ') }}</dd>
   </dl>

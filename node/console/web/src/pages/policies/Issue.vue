@@ -11,11 +11,11 @@ import PickFile from '../../parts/PickFile.vue'
 import RowList from '../../parts/RowList.vue'
 import TablePreview from '../../parts/TablePreview.vue'
 import TemplateMenu from '../../parts/TemplateMenu.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
 import { toast } from '../../toast'
 import { everySite, nameOf, placeOf } from '../../tree'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 import { bytes, count, some, why } from '../../words/say'
 import Changes from './Changes.vue'
 import Covers from './Covers.vue'
@@ -70,7 +70,7 @@ const draft = computed(() => preview.answer)
 const meant = ref(false)
 const cutMeant = ref(false)
 watch(draft, () => (meant.value = cutMeant.value = false))
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 // An edit while the preview is on its way would be shown but not signed.
 watch([form, files, terms, plan], () => (submitted.value = undefined), { deep: true })
 
@@ -128,7 +128,7 @@ async function issue() {
     :then="consequences"
     :verb="t(draft ? 'policies.sign' : 'policies.preview')"
     :ready="ready"
-    :wrong="preview.error ? why(preview.error) : wrong"
+    :error="preview.error ? why(preview.error) : error"
     :danger="loses || !!covers"
     @yes="run(draft ? issue : submit)"
     @no="emit('done')"
@@ -143,18 +143,18 @@ async function issue() {
           :total="(draft.changes.account.notes?.length ?? 0) + (draft.changes.account.more_notes ?? 0)"
           :label="t('imports.account', draft.changes.account)"
         >
-          {{ told(row.text) }}
+          {{ translateServerText(row.text) }}
         </RowList>
       </template>
       <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :most="6" />
       <p v-if="!refusal && listKinds.includes(form.kind)" class="note">{{ t('covers.adds_up') }}</p>
       <Covers v-if="covers" v-model="cutMeant" :covers act="block" />
-      <Trouble
+      <ErrorMessage
         v-for="m in draft.changes.mistakes?.slice(0, 3)"
         :key="m.line"
-        :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${told(m.reason)}` })"
+        :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${translateServerText(m.reason)}` })"
       />
-      <Trouble v-if="refusal" :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: told(refusal) })" />
+      <ErrorMessage v-if="refusal" :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: translateServerText(refusal) })" />
       <p v-if="mayConfirm">
         <button type="button" class="button small" :disabled="preview.busy" @click="confirmColumns">{{ t('imports.confirm') }}</button>
       </p>
@@ -213,7 +213,7 @@ async function issue() {
           <X class="icon" role="img" :aria-label="t('rollout.remove')" />
         </button>
       </p>
-      <Trouble :text="tooLarge ? t('updates.too_large', { size: bytes(uploadBytesMax) }) : ''" />
+      <ErrorMessage :text="tooLarge ? t('updates.too_large', { size: bytes(uploadBytesMax) }) : ''" />
       <Planner v-model:terms="terms" v-model:plan="plan" />
     </template>
     <Working v-if="preview.busy || (busy && draft)" :title="t(preview.busy ? 'updates.checking' : 'updates.signing')" />

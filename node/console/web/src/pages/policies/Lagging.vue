@@ -4,10 +4,10 @@ import { useI18n } from 'vue-i18n'
 import { useParam } from '../../address'
 import { useAction } from '../../load'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { nameOf, placeOf } from '../../tree'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 import { ago, clock, some } from '../../words/say'
 import Cell from './Cell.vue'
 import { repair, those, type Reached } from './policy'
@@ -42,9 +42,9 @@ function reasonOf({ state, reason }: Reached) {
     const [whole, what = ''] = pattern.exec(reason) ?? []
     if (whole && state !== 'held') return t(`rollout.because.${saying}`, { what: ['until', 'expired'].includes(saying) ? clock(what) : nameOf(what) })
   }
-  return told(reason)
+  return translateServerText(reason)
 }
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 </script>
 
 <template>
@@ -53,7 +53,7 @@ const { run, busy, wrong } = useAction()
       <button v-if="lagging.length > groups.length && !table" class="link" @click="table = '1'">{{ t('rollout.list') }}</button>
     </template>
     <p v-if="!lagging.length" class="second">{{ t(sites.length ? 'policies.whole' : 'policies.nobody') }}</p>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
   </Topic>
   <Topic v-for="g in groups" :key="g.site" class="lagging">
     <p class="spread">

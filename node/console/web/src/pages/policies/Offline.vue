@@ -6,7 +6,7 @@ import { base64, useAction } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import PickFile from '../../parts/PickFile.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { bytes } from '../../words/say'
 import { dated } from '../../words/time'
@@ -18,7 +18,7 @@ import Working from './Working.vue'
 defineProps<{ updates: Schemas['Updates'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const packageBytesMax = 64 << 20
 const file = shallowRef<File>()
 const shrink = ref(false)
@@ -41,7 +41,7 @@ async function upload() {
 function close() {
   file.value = undefined
   shrink.value = false
-  wrong.value = refusal.value = ''
+  error.value = refusal.value = ''
 }
 const trust = (body: Schemas['UpdateKey']) => take(client.POST('/api/v1/updates/keys', { body }))
 const distrust = (fingerprint: string) =>
@@ -69,7 +69,7 @@ const distrust = (fingerprint: string) =>
       :then="[`${file.name} · ${bytes(file.size)}`, t('updates.upload_then')]"
       :verb="t('overrides.import_verb')"
       :ready="!busy && file.size <= packageBytesMax"
-      :wrong="refusal ? t(`updates.package_is.${refusal}`) : wrong"
+      :error="refusal ? t(`updates.package_is.${refusal}`) : error"
       @yes="run(upload)"
       @no="close"
     >
@@ -77,7 +77,7 @@ const distrust = (fingerprint: string) =>
         <input v-model="shrink" type="checkbox" />
         {{ t('updates.allow_shrink') }}
       </label>
-      <Trouble :text="file.size > packageBytesMax ? t('updates.too_large', { size: bytes(packageBytesMax) }) : ''" />
+      <ErrorMessage :text="file.size > packageBytesMax ? t('updates.too_large', { size: bytes(packageBytesMax) }) : ''" />
       <Working v-if="busy" :title="t('updates.checking')" />
     </Ask>
   </Topic>
@@ -93,7 +93,7 @@ const distrust = (fingerprint: string) =>
       </p>
       <code class="note long">{{ k.fingerprint }}</code>
     </div>
-    <Trouble :text="file ? '' : wrong" />
+    <ErrorMessage :text="file ? '' : error" />
     <Edit
       v-if="trusting"
       :title="t('updates.trust')"

@@ -30,7 +30,7 @@ const scopes = computed(() =>
     rule?.class && { value: `classtype:${rule.class}`, label: t('overrides.scope.class', { name: rule.class }) },
   ].flatMap((s) => s || []),
 )
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 
 async function add() {
   const threshold = `type ${form.type}, track ${form.track}, count ${form.count}, seconds ${form.seconds}`
@@ -49,7 +49,7 @@ async function add() {
     :then="[t('overrides.reach'), t('overrides.lasts')]"
     :verb="t(`overrides.action.${form.action}`)"
     :ready="!busy"
-    :wrong
+    :error
     @yes="run(add)"
     @no="emit('close')"
   >

@@ -15,7 +15,7 @@ const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
 const { path, query } = paramsOf(props.policy)
 const [from, to] = [props.policy.version, props.to] // what was asked about, whatever is issued meanwhile
-const { data: changes, wrong: unknown } = useLoad((o) =>
+const { data: changes, error: unknown } = useLoad((o) =>
   take(client.GET('/api/v1/policies/{kind}/{name}/changes', { ...o, params: { path, query: { ...query, from, to } } })),
 )
 const consequences = computed(
@@ -23,7 +23,7 @@ const consequences = computed(
 )
 const meant = ref(false)
 const cutMeant = ref(false)
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 
 async function rollback() {
   const p = await take(client.POST('/api/v1/policies/{kind}/{name}/rollback', { params: { path }, body: { to, replaces: from, shrink: meant.value } }))
@@ -39,7 +39,7 @@ async function rollback() {
     :then="consequences"
     :verb="t('policies.back', { to })"
     :ready="!!changes && !busy && (!changes.shrinks || meant) && (!changes.covers || cutMeant)"
-    :wrong="wrong || unknown"
+    :error="error || unknown"
     @yes="run(rollback)"
     @no="emit('done')"
   >

@@ -10,7 +10,7 @@ import PickFile from '../../parts/PickFile.vue'
 import Progress from '../../parts/Progress.vue'
 import Split from '../../parts/Split.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may, session } from '../../session'
 import { toast } from '../../toast'
 import { nameOf } from '../../tree'
@@ -50,7 +50,7 @@ const check = useLoad((o) => take(client.POST('/api/v1/rules/check', { ...o, bod
 const mistake = computed(() => (rested.value === text.value && !check.busy.value ? check.data.value?.[0] : undefined))
 
 const trial = shallowRef<Schemas['Trial'] & { text: string }>()
-const { run: attempt, busy: trying, wrong: untried } = useAction()
+const { run: attempt, busy: trying, error: untried } = useAction()
 function tryOn(file: File) {
   if (file.size > captureBytesMax) return void (untried.value = t('rules.large'))
   void attempt(async () => {
@@ -79,7 +79,7 @@ const hindrance = computed(() => {
 const asking = ref(false)
 const overriding = ref<Action>()
 const name = ref(rule?.name ?? 'local')
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 async function issue() {
   const edit = { text: text.value, off: rule?.commented }
   const p = await take(client.POST('/api/v1/rules', { body: { ...edit, name: name.value, sid: rule?.sid, replaces: rule?.version } }))
@@ -115,7 +115,7 @@ async function issue() {
         </p>
       </div>
       <RuleText v-model="text" :original="original" :mistake="mistake" />
-      <Trouble :text="check.wrong.value" />
+      <ErrorMessage :text="check.error.value" />
     </Topic>
     <Topic :title="t('rules.try')" :note="trial && t(trial.text === text ? 'rules.this_draft' : 'rules.older_draft')">
       <template #end>
@@ -129,7 +129,7 @@ async function issue() {
       </p>
       <p v-else class="second">{{ t('rules.try_help') }}</p>
       <Progress v-if="trying" :title="t('rules.trying')" />
-      <Trouble :text="untried" />
+      <ErrorMessage :text="untried" />
       <Hits v-if="trial" :trial="trial" />
     </Topic>
     <Ask
@@ -138,7 +138,7 @@ async function issue() {
       :then="[t('rules.then', { name }), ...(rule?.group ? [t('rules.edit_lost')] : [])]"
       :verb="t('rules.verb.put')"
       :ready="!busy"
-      :wrong="wrong"
+      :error="error"
       @yes="run(issue)"
       @no="asking = false"
     >
@@ -162,7 +162,7 @@ async function issue() {
         </p>
         <p v-if="rule.silent" class="second">{{ t('overrides.silent') }}</p>
         <p v-else-if="!rule.overrides" class="second">{{ t('overrides.lasts') }}</p>
-        <Trouble :text="asking ? '' : wrong" />
+        <ErrorMessage :text="asking ? '' : error" />
         <p v-if="may('issue')" class="inline">
           <button v-for="a in ['level', 'threshold'] as const" :key="a" class="button small" @click="overriding = a">{{ t(`overrides.action.${a}`) }}…</button>
         </p>

@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { around } from './text'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 
 /** A plain text field, with line numbers, changed lines and the mistake drawn behind it: input methods, undo and screen readers stay the browser's. */
 const { original, mistake } = defineProps<{ original: string; mistake?: Schemas['RuleMistake'] }>()
@@ -36,7 +36,7 @@ function mend() {
     <p v-if="mistake" class="mistake bad" role="alert">
       <CircleAlert class="icon" aria-hidden="true" />
       <b>{{ t('word.place', mistake) }}</b>
-      <span>{{ mistake.instead ? t('rules.instead', mistake) : [mistake.keyword, told(mistake.reason)].filter(Boolean).join(': ') }}</span>
+      <span>{{ mistake.instead ? t('rules.instead', mistake) : [mistake.keyword, translateServerText(mistake.reason)].filter(Boolean).join(': ') }}</span>
       <button v-if="mistake.instead" class="button small" @click="mend">{{ t('rules.mend', mistake) }}</button>
     </p>
   </div>

@@ -4,7 +4,7 @@ import { client, take } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useLoad } from '../../load'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { clock } from '../../words/say'
 import { addressOf, contentOf, type Policy } from './policy'
@@ -21,7 +21,7 @@ async function entriesOf(policy: Policy) {
     return stands ? [{ policy, site: value('site'), until: value('until'), ends: `${value('source') || '*'} → ${value('target') || '*'}` }] : []
   })
 }
-const { data: entries, wrong } = useLoad(async (o) => {
+const { data: entries, error } = useLoad(async (o) => {
   const all = await take(client.GET('/api/v1/policies', { ...o }))
   return (await Promise.all(all.filter((p) => p.kind === 'suppress').map(entriesOf))).flat()
 })
@@ -29,7 +29,7 @@ const { data: entries, wrong } = useLoad(async (o) => {
 
 <template>
   <Topic :title="t('rules.silenced')">
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <p v-if="entries?.length === 0" class="second">{{ t('rules.not_silenced') }}</p>
     <div v-for="(e, i) in entries" :key="i">
       <RouterLink class="plain" :to="addressOf(e.policy)">{{ e.ends }}</RouterLink>

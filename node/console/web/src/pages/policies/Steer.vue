@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { client, take } from '../../api/client'
 import { useAction } from '../../load'
 import Ask from '../../parts/Ask.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { toast } from '../../toast'
 import { fails, labelOf, mayChange, paramsOf, type Policy } from './policy'
@@ -30,7 +30,7 @@ const verbs = computed(() => {
 const asks = (verb: Verb) => verb === 'withdraw' || verb === 'hold' || (verb === 'resume' && policy.rollout?.gate.some(fails))
 const asking = ref<Verb>()
 const why = ref('')
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 
 const act = (verb: Verb) =>
   run(async () => {
@@ -43,7 +43,7 @@ const act = (verb: Verb) =>
 </script>
 
 <template>
-  <Trouble v-if="!asking" :text="wrong" />
+  <ErrorMessage v-if="!asking" :text="error" />
   <button v-for="v in verbs" :key="v" class="button" :disabled="busy" @click="asks(v) ? (asking = v) : act(v)">
     <component :is="v === 'pause' ? Pause : Play" v-if="v === 'pause' || v === 'resume'" class="icon" aria-hidden="true" />
     {{ t(`rollout.verb.${v}`) }}{{ asks(v) ? '…' : '' }}
@@ -55,7 +55,7 @@ const act = (verb: Verb) =>
     :verb="t(`rollout.verb.${asking}`)"
     :danger="asking !== 'hold'"
     :ready="!busy"
-    :wrong="wrong"
+    :error="error"
     @yes="act(asking)"
     @no="asking = undefined"
   >

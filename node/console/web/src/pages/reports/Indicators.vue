@@ -3,17 +3,17 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { client, take } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { worded } from '../../words/wording'
 
 /** The sheet of a yearly assessment. Recording it computes it again on the node. */
 const { period } = defineProps<{ period: string }>()
 const { t } = useI18n()
 const router = useRouter()
-const { data: sheet, wrong } = useLoad((o) => take(client.GET('/api/v1/statistics/indicators', { ...o, params: { query: { period } } })), {
+const { data: sheet, error } = useLoad((o) => take(client.GET('/api/v1/statistics/indicators', { ...o, params: { query: { period } } })), {
   watch: () => period,
 })
-const { run, busy, wrong: refused } = useAction()
+const { run, busy, error: refused } = useAction()
 async function record() {
   await take(client.POST('/api/v1/statistics/indicators', { body: { period } }))
   await router.push('/reports/registers/kpi')
@@ -26,7 +26,7 @@ async function record() {
       <h2 class="region">{{ t('periodic.indicators') }}</h2>
       <button class="button" :disabled="!sheet || busy" @click="run(record)">{{ t('periodic.assess') }}</button>
     </div>
-    <Trouble :text="wrong || refused" />
+    <ErrorMessage :text="error || refused" />
     <div class="groups">
       <dl v-for="g in sheet?.groups" :key="g.name.en">
         <dt>

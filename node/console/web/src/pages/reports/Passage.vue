@@ -7,7 +7,7 @@ import { behind, type Report } from './report'
 import { client, take, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import Lead from '../../parts/Lead.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { minute } from '../../words/time'
 import { worded } from '../../words/wording'
 import { called } from '../../words/node'
@@ -16,7 +16,7 @@ import { called } from '../../words/node'
 const { report, section } = defineProps<{ report: Report; section: Schemas['ReportSection']; heading: string; linked: boolean }>()
 const emit = defineEmits<{ saved: [Report] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const id = useId()
 const field = ref<HTMLTextAreaElement>()
 const editing = ref(report.state === 'draft' && !!section.gap)
@@ -141,7 +141,7 @@ function steer(e: KeyboardEvent) {
     </p>
   </template>
   <p v-if="section.merged && report.state === 'draft'" class="warn" role="status">{{ t('periodic.merged') }}</p>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
 </template>
 
 <style scoped>

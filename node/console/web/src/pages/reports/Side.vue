@@ -7,7 +7,7 @@ import { client, take } from '../../api/client'
 import { useLoad } from '../../load'
 import Region from '../../parts/Region.vue'
 import Signatures from '../../parts/Signatures.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { tree } from '../../tree'
 import { count, some } from '../../words/say'
 import { minute } from '../../words/time'
@@ -19,7 +19,7 @@ const { report, own } = defineProps<{ report: Report; own: boolean }>()
 const { t } = useI18n()
 const {
   data: check,
-  wrong,
+  error,
   busy,
 } = useLoad(async (o) => (own ? take(client.GET('/api/v1/reports/{id}/check', { ...o, params: { path: { id: report.id } } })) : undefined), {
   watch: () => [own, report.figures],
@@ -66,7 +66,7 @@ const addressed = computed(() => (report.state === 'draft' ? (tree.root?.childre
         {{ f.says }}
       </li>
     </ul>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
   </Region>
   <Region :title="t('periodic.approval')">
     <p v-if="report.returned" class="warn">

@@ -6,7 +6,7 @@ import { useParam } from '../../address'
 import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { count } from '../../words/say'
 import { span } from '../../words/time'
 
@@ -15,7 +15,7 @@ const { period, scope } = defineProps<{ period: string; scope?: string }>()
 const { t } = useI18n()
 const table = useParam('table')
 const query = () => ({ period, scope: scope || undefined })
-const { data: months, wrong } = useLoad((o) => take(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })), { watch: query })
+const { data: months, error } = useLoad((o) => take(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })), { watch: query })
 const length = (m: Schemas['StatsMean']) => (m.cases ? m.minutes * 60_000 : undefined)
 const lines = computed(() =>
   (['detect', 'respond', 'incidents'] as const).map((name) => {
@@ -31,7 +31,7 @@ const columns = computed(() => [t('periodic.kind.month'), ...lines.value.map((l)
 <template>
   <section :aria-label="t('periodic.trend.title')">
     <h2 class="region">{{ t('periodic.trend.title') }}</h2>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <DataTable v-if="months && table" v-slot="{ row: m, index: i }" :columns :rows="months" row-key="month">
       <td>{{ m.month }}</td>
       <td v-for="l in lines" :key="l.title" class="number">{{ l.texts[i] }}</td>

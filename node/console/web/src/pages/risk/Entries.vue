@@ -11,14 +11,14 @@ import AddButton from '../../parts/AddButton.vue'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
 import Tabs from '../../parts/Tabs.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 
 type Entry = Schemas['PostureEntry']
 
 /** The risks that no tool sees, rated by the same matrices. */
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/risk/entries', o)))
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/risk/entries', o)))
 const editing = ref<Partial<Entry>>()
 const fresh: Partial<Entry> = { treatment: 'reduce', factors: { confidentiality: 3, integrity: 3, availability: 3, threat: 3, weakness: 3 } }
 const graded = ['confidentiality', 'integrity', 'availability', 'threat', 'weakness'] as const
@@ -46,7 +46,7 @@ const columns = computed(() => [
     <Tabs>
       <AddButton v-if="may('triage')" @click="editing = fresh">{{ t('assessment.add') }}</AddButton>
     </Tabs>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !data.length" :title="t('assessment.none')" :help="t('assessment.none_help')" />
     <DataTable
       v-else-if="data"

@@ -16,7 +16,7 @@ import Lead from '../../parts/Lead.vue'
 import Split from '../../parts/Split.vue'
 import Tabs from '../../parts/Tabs.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { minute } from '../../words/time'
 
@@ -30,7 +30,7 @@ const name = computed({
   set: (to) => ([named.value, q.value, warning.value] = [to, '', '']),
 })
 const query = () => ({ scope: scope.value, package: name.value, q: q.value, warning: warning.value })
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })), { every: 5000, watch: query })
 const chosen = useChosen('weakness', () => data.value?.assets.flatMap((a) => a.weakness?.id ?? []))
 const issuing = ref(false)
 
@@ -70,7 +70,7 @@ const charts = computed(() => [
       <Lead v-if="name && may('policies')" :to="`/policies/catalog/${encodeURIComponent(name)}`">{{ t('exposure.reach') }}</Lead>
       <button v-if="may('issue')" class="button small push" @click="issuing = true">{{ t('exposure.issue') }}…</button>
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !data.numbers.length" :title="t('exposure.none')" :help="t('exposure.none_help')" />
     <Sentence v-else-if="data && hour" :says="t('exposure.sentence', hour)" :unsurveyed="data.unsurveyed" :partial="data.partial">
       {{ joined(...data.numbers.slice(0, 4), data.numbers.length > 4 && t('word.more', { n: data.numbers.length - 4 })) }}

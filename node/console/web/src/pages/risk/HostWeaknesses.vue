@@ -5,13 +5,13 @@ import { client, take } from '../../api/client'
 import { useLoad } from '../../load'
 import Fires from '../../parts/Fires.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** The weaknesses that wait on one host, for any page about it. It takes the right to read alerts. */
 const { site, host } = defineProps<{ site: string; host: string }>()
 const { t } = useI18n()
 const query = () => ({ scope: `${site}!`, host, limit: 8 })
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
 </script>
 
 <template>
@@ -19,7 +19,7 @@ const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/weaknesses', { .
     <template #end>
       <RouterLink v-if="data?.total" :to="toWeaknesses({ site, host })">{{ t('word.all') }}</RouterLink>
     </template>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <RouterLink v-for="w in data?.rows" :key="w.id" class="plain line" :to="toWeaknesses(w, w.id)">
       <Fires :severity="levelOf(w)" />
       <span>{{ titleOf(w) }}</span>

@@ -6,9 +6,9 @@ import { client, take, type Schemas } from '../../api/client'
 import { base64 } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import ImportDialog from '../../parts/ImportDialog.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 
 /** A scanner's report: what it holds and what cannot be read, and then what came of it. */
 const { file } = defineProps<{ file: File }>()
@@ -61,7 +61,7 @@ async function store(request: Request) {
     <template #default="{ answer }">
       <p>{{ t('weakness.previewed', answer) }}</p>
       <ReportLosses :report="answer" />
-      <Trouble :text="answer.refusal ? t('imports.refusal', { why: told(answer.refusal) }) : ''" />
+      <ErrorMessage :text="answer.refusal ? t('imports.refusal', { why: translateServerText(answer.refusal) }) : ''" />
     </template>
   </ImportDialog>
 </template>

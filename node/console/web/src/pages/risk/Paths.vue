@@ -14,14 +14,14 @@ import AsTable from '../../parts/AsTable.vue'
 import Empty from '../../parts/Empty.vue'
 import Split from '../../parts/Split.vue'
 import Tabs from '../../parts/Tabs.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** How an attacker could get to what matters, and where to begin. */
 const { t } = useI18n()
 const { scope } = useScope()
 const table = useParam('table')
 const query = () => ({ scope: scope.value })
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/risk/paths', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/risk/paths', { ...o, params: { query: query() } })), { every: 5000, watch: query })
 const chosen = useChosen('weakness', () => [...new Set(data.value?.paths.flat().flatMap((s) => s.weakness?.id ?? []))])
 const first = computed(() => data.value?.paths[0]?.[0])
 </script>
@@ -29,7 +29,7 @@ const first = computed(() => data.value?.paths[0]?.[0])
 <template>
   <Split :side="t('weakness.title')" :width="480">
     <Tabs />
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <template v-if="data">
       <Sentence :says="t(first ? 'paths.sentence' : 'paths.none', { n: data.total, all: data.important })" :unsurveyed="data.unsurveyed">
         {{ first ? t('paths.begin', { name: first.name ?? first.host, n: first.paths }) : t('paths.by_now') }}

@@ -15,7 +15,7 @@ import Meter from '../../parts/Meter.vue'
 import Split from '../../parts/Split.vue'
 import Tabs from '../../parts/Tabs.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { nameOf } from '../../tree'
 import { count } from '../../words/say'
@@ -23,7 +23,7 @@ import { dated, minute } from '../../words/time'
 
 /** The score in five parts, every input of it, and the sites side by side. */
 const { t } = useI18n()
-const { data, wrong } = usePosture()
+const { data, error } = usePosture()
 const part = useParam('part')
 const says = computed(() => {
   const [worst] = [...data.value!.parts].sort((a, b) => (a.score ?? 100) - (b.score ?? 100))
@@ -43,7 +43,7 @@ const columns = computed(() => [
 <template>
   <Split :side="t('posture.how')" :width="480">
     <Tabs />
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !data.assets" :title="t('posture.none')" :help="t('posture.none_help')" />
     <template v-else-if="data">
       <Sentence :says :partial="data.partial">

@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import RowList from '../../parts/RowList.vue'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 
 /** What was not read of a report. Gaps may hide findings, so they stand open. */
 defineProps<{ report: Schemas['WeaknessImported'] }>()
@@ -14,7 +14,7 @@ const { t } = useI18n()
     <details v-if="report[kind]?.length" :open="kind === 'gaps'">
       <summary :class="{ warn: kind === 'gaps' }">{{ t(`weakness.${kind}`, { n: report[kind].length }) }}</summary>
       <RowList v-slot="{ row: l }" :rows="report[kind]" :label="t(`weakness.${kind}`, { n: report[kind].length })">
-        {{ l.count }} × {{ told(l.what) }}: {{ told(l.why) }}
+        {{ l.count }} × {{ translateServerText(l.what) }}: {{ translateServerText(l.why) }}
         <span class="second">{{ l.example }}</span>
       </RowList>
     </details>

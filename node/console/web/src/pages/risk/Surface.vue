@@ -23,7 +23,7 @@ import Fires from '../../parts/Fires.vue'
 import Split from '../../parts/Split.vue'
 import Tabs from '../../parts/Tabs.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { count } from '../../words/say'
 
 type Asset = Schemas['PostureAsset']
@@ -33,7 +33,7 @@ const { t, te } = useI18n()
 const filter = reactive({ scope: useScope().scope, q: useParam('q'), only: useParam('only') })
 const offset = useOffset(() => filter)
 const query = () => ({ ...filter, offset: offset.value, limit: pageSize })
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/risk/assets', { ...o, params: { query: query() } })), { every: 15_000, watch: query })
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/risk/assets', { ...o, params: { query: query() } })), { every: 15_000, watch: query })
 const chosen = useChosen('asset', () => data.value?.rows.map(keyOf))
 const asset = computed(() => data.value?.rows.find((a) => keyOf(a) === chosen.value))
 
@@ -71,7 +71,7 @@ const columns = computed(() => [
       </a>
     </div>
     <p class="bar note">{{ t('risk.counted') }}</p>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !data.total" :title="t('risk.no_match')" />
     <DataTable
       v-else-if="data"

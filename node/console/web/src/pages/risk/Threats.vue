@@ -7,7 +7,7 @@ import { joined } from '../../cases'
 import { serverTime } from '../../clock'
 import { useLoad } from '../../load'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { reason } from '../../words/node'
 
 type Threat = Schemas['PostureThreat']
@@ -16,7 +16,7 @@ type Threat = Schemas['PostureThreat']
 const { t } = useI18n()
 const { scope } = useScope()
 const query = () => ({ scope: scope.value })
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/risk/threats', { ...o, params: { query: query() } })), { every: 30_000, watch: query })
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/risk/threats', { ...o, params: { query: query() } })), { every: 30_000, watch: query })
 const nameOf = (x: Threat) => (x.kind === 'category' ? reason(x.value) || t('weakness.rest') : joined(x.value, either(x.title_zh, x.title)))
 function addressOf({ kind, value }: Threat) {
   if (kind === 'category') return { path: '/alerts', query: { kind: value, from: new Date(serverTime() - 7 * 86_400_000).toJSON() } }
@@ -26,7 +26,7 @@ function addressOf({ kind, value }: Threat) {
 
 <template>
   <Topic>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <div class="threats">
       <div v-for="(list, name) in data" :key="name" :class="name">
         <h2 class="region">{{ t(`posture.${name}`) }}</h2>

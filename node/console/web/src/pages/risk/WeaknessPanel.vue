@@ -12,7 +12,7 @@ import Close from '../../parts/Close.vue'
 import Fires from '../../parts/Fires.vue'
 import Progress from '../../parts/Progress.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { toast } from '../../toast'
 import { nameOf } from '../../tree'
@@ -25,8 +25,8 @@ const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const params = { path: { id } }
-const { data: w, wrong: unread, reload } = useLoad((o) => take(client.GET('/api/v1/weaknesses/{id}', { ...o, params })), { every: 3000 })
-const { run, busy, wrong } = useAction()
+const { data: w, error: unread, reload } = useLoad((o) => take(client.GET('/api/v1/weaknesses/{id}', { ...o, params })), { every: 3000 })
+const { run, busy, error } = useAction()
 const asking = ref<'ticket' | 'verdict'>()
 const waits = computed(() => w.value?.state === 'open' || w.value?.state === 'ticketed')
 
@@ -80,7 +80,7 @@ async function retest() {
       </p>
     </template>
     <Progress v-if="busy" :title="t('weakness.working')" />
-    <Trouble :text="wrong || unread" />
+    <ErrorMessage :text="error || unread" />
   </Topic>
   <template v-if="w">
     <Topic>

@@ -21,7 +21,7 @@ import PickFile from '../../parts/PickFile.vue'
 import Split from '../../parts/Split.vue'
 import Tabs from '../../parts/Tabs.vue'
 import TemplateMenu from '../../parts/TemplateMenu.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { count } from '../../words/say'
 import { minute } from '../../words/time'
@@ -40,7 +40,7 @@ const within = reactive({ host: useParam('host'), zone: useParam('zone'), system
 const filter = () => ({ ...within, scope: scope.value, q: q.value, state: state.value || undefined, only: only.value || undefined })
 const offset = useOffset(filter)
 const query = () => ({ ...filter(), by: by.value === 'list' ? undefined : by.value, offset: offset.value, limit: pageSize })
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
 const chosen = useChosen('weakness', () => data.value?.rows.map((w) => w.id))
 const report = shallowRef<File>()
 
@@ -98,7 +98,7 @@ const columns = computed(() => [
         </a>
       </span>
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <Empty v-if="data && !data.total && filtered()" :title="t('risk.no_match')">
       <RouterLink to="/risk/weaknesses" :aria-current="false">{{ t('risk.unfilter') }}</RouterLink>
     </Empty>

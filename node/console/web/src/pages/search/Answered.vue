@@ -9,7 +9,7 @@ import { sum } from '../../figures'
 import Region from '../../parts/Region.vue'
 import RollCall from '../../parts/RollCall.vue'
 import { nameOf, pathTo, type State } from '../../tree'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 import { count } from '../../words/say'
 
 type Answer = Schemas['SiteAnswer']
@@ -38,7 +38,7 @@ function lineOf(code: string, list: Answer[]) {
     note: copied ? t('site_health.copy', { status: note }) : note,
     copied,
     to,
-    why: told(failed[0]?.reason),
+    why: translateServerText(failed[0]?.reason),
     rows: sum(list.map((a) => a.rows)),
   }
 }

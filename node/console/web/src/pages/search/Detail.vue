@@ -16,7 +16,7 @@ import { valueLabel } from '../../words/event-values'
 const { row, store } = defineProps<{ row: Row; store: 'events' | 'logs' | 'alerts' }>()
 const emit = defineEmits<{ narrow: [condition: string]; column: [field: string] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const clear = shallowRef<Fields>()
 const why = ref<string>()
 
@@ -72,7 +72,7 @@ async function unmask() {
       :title="t('search.unmask')"
       :then="[t('search.unmask_audited')]"
       :verb="t('search.unmask')"
-      :wrong="wrong"
+      :error="error"
       @yes="run(unmask)"
       @no="why = undefined"
     >

@@ -16,7 +16,7 @@ import { count, some } from '../../words/say'
 const { q } = defineProps<{ q: Question }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const formats = [
   { value: 'csv', label: 'CSV' },
   { value: 'jsonl', label: 'JSON Lines' },
@@ -41,7 +41,7 @@ async function write() {
     :title="t('search.export.title', { n: count(q.result?.matched) })"
     :then="[t('search.export.audited')]"
     :verb="t('search.export.verb')"
-    :wrong="gap || wrong"
+    :error="gap || error"
     :ready="!gap"
     @yes="run(write)"
     @no="emit('close')"

@@ -7,7 +7,7 @@ import { client, take, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import Menu from '../../parts/Menu.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 import { tree } from '../../tree'
 
@@ -16,8 +16,8 @@ type Saved = Schemas['SavedSearch']
 /** Searches that one has kept or that others share: the same ones as `fengsui search list`. */
 const { q } = defineProps<{ q: Question }>()
 const { t } = useI18n()
-const { data: list, wrong: unlisted, reload } = useLoad((o) => take(client.GET('/api/v1/searches', o)))
-const { run, wrong } = useAction()
+const { data: list, error: unlisted, reload } = useLoad((o) => take(client.GET('/api/v1/searches', o)))
+const { run, error } = useAction()
 const draft = ref<{ name: string; shared: boolean }>()
 
 function addressOf(s: Saved) {
@@ -56,9 +56,9 @@ async function forget(s: Saved) {
         <Trash2 class="icon" />
       </button>
     </p>
-    <Trouble :text="unlisted || wrong" />
+    <ErrorMessage :text="unlisted || error" />
   </Menu>
-  <Ask v-if="draft" :title="t('search.saved.save')" :verb="t('search.saved.verb')" :wrong="wrong" @yes="run(save)" @no="draft = undefined">
+  <Ask v-if="draft" :title="t('search.saved.save')" :verb="t('search.saved.verb')" :error="error" @yes="run(save)" @no="draft = undefined">
     <code class="second clip">{{ q.expr }}</code>
     <label class="labelled">
       {{ t('search.saved.name') }}

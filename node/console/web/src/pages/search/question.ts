@@ -128,7 +128,7 @@ export function useQuestion() {
     if (follow.value && missing.value.some((s) => s.status === 'offline' && siteOf(s.site)?.link === 'online' && !siteOf(s.site)?.foreign)) void load.refresh()
   })
 
-  const wrong = computed(() => load.wrong.value || paging.wrong.value)
+  const error = computed(() => load.error.value || paging.error.value)
   const address = { text, store, span, from, to, scope, ticked, chosen, choose }
-  return proxyRefs({ ...load, ...address, wrong, expr, piped, fields, asked, result, rows, missing, histogram, facets, next, more, follow })
+  return proxyRefs({ ...load, ...address, error, expr, piped, fields, asked, result, rows, missing, histogram, facets, next, more, follow })
 }

@@ -2,7 +2,7 @@ import { withoutHeader } from './syslog'
 import type { Alert, Schemas } from '../../api/client'
 import { i18n } from '../../words'
 import { bytes, titleOf } from '../../words/say'
-import { told } from '../../words/told'
+import { translateServerText } from '../../words/server-text'
 import { whenOf } from '../../replayed'
 
 /** Texts by the names of docs/fields.md. */
@@ -42,7 +42,7 @@ function ofAlert(a: Alert): Row {
 }
 
 function summaryOf(e: Fields): string {
-  if (e['event.dataset'] === 'asset') return told(e.message) // the node has written it
+  if (e['event.dataset'] === 'asset') return translateServerText(e.message) // the node has written it
   if (e['url.original']) return [e['http.request.method'], e['url.original']].filter(Boolean).join(' ')
   const said = ['dns.question.name', 'tls.client.server_name', 'file.name', 'message', 'event.original'].map((name) => e[name]).find((v) => v && v !== '-')
   if (said) return said === e.message || said === e['event.original'] ? withoutHeader(said) : said

@@ -8,7 +8,7 @@ import { useAction } from '../../load'
 import PickFile from '../../parts/PickFile.vue'
 import Progress from '../../parts/Progress.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { bytes, clock, count } from '../../words/say'
 import { dated } from '../../words/time'
@@ -16,7 +16,7 @@ import { dated } from '../../words/time'
 /** Runs a capture from this computer through the node's detection. */
 const emit = defineEmits<{ done: [Schemas['Replay']] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const name = ref('')
 const part = ref(0)
 const result = shallowRef<Schemas['Replay']>()
@@ -31,17 +31,17 @@ async function upload(file: File) {
   result.value = undefined
   const refusal = await refusalOf(file)
   if (refusal) {
-    wrong.value = t(`upload.${refusal}`, { name: file.name, size: bytes(file.size) })
+    error.value = t(`upload.${refusal}`, { name: file.name, size: bytes(file.size) })
     return
   }
   try {
     result.value = (await take(send(file, signal, (p) => (part.value = p)))) as Schemas['Replay']
   } catch (e) {
     if (!signal.aborted) throw e
-    wrong.value = t('upload.cancelled')
+    error.value = t('upload.cancelled')
     return
   }
-  if (result.value.state !== 'done') wrong.value = t('upload.broken', { why: result.value.error || result.value.state })
+  if (result.value.state !== 'done') error.value = t('upload.broken', { why: result.value.error || result.value.state })
   emit('done', result.value)
 }
 </script>
@@ -53,7 +53,7 @@ async function upload(file: File) {
     </template>
     <p class="second">{{ t(may('system') ? 'upload.help' : 'upload.right') }}</p>
     <Progress v-if="busy" :title="t('upload.sending', { name })" :part @cancel="cancel" />
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <div v-if="result" class="result" role="status">
       <p class="spread">
         <b>{{ t('upload.done', { name, packets: count(result.packets), flows: count(result.flows), alerts: count(result.alerts) }) }}</b>

@@ -5,15 +5,15 @@ import HomeNetworks from './HomeNetworks.vue'
 import KeepEvidence from './KeepEvidence.vue'
 import { useSettings } from './settings'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** What this node collects, for who may change it. */
 const { t } = useI18n()
-const { data, wrong, reload } = useSettings()
+const { data, error, reload } = useSettings()
 </script>
 
 <template>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
   <template v-if="data">
     <Topic v-for="kind in ['sources', 'inputs'] as const" :key="kind" :title="t(`collect.${kind}.title`)" :note="t('collect.at_once', { node: data.node })">
       <CollectedList :kind :settings="data" @changed="reload" />

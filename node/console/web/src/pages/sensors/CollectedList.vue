@@ -10,14 +10,14 @@ import { client, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import { toast } from '../../toast'
-import { told, word } from '../../words/node'
+import { translateServerText, word } from '../../words/node'
 import { count } from '../../words/say'
 
 /** The capture sources or the log inputs of this node, to add, change and remove. */
 const { kind, settings } = defineProps<{ kind: Kind; settings: Schemas['Settings'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const list = computed(() => settings[kind])
 const editing = ref<{ one?: Collected }>()
 const removing = ref('')
@@ -35,7 +35,7 @@ const editable = (c: Collected) => kind === 'sources' || String(c.settings.type)
 
 function close() {
   editing.value = undefined
-  removing.value = wrong.value = ''
+  removing.value = error.value = ''
   emit('changed')
 }
 const remove = () =>
@@ -65,7 +65,7 @@ const remove = () =>
           </template>
         </span>
       </div>
-      <p v-if="c.error" class="bad">{{ causeOf(c.error) ?? told(c.error) }}</p>
+      <p v-if="c.error" class="bad">{{ causeOf(c.error) ?? translateServerText(c.error) }}</p>
       <Newest v-if="shown === c.name && c.state !== 'unused'" :kind :name="c.name" />
     </div>
     <p>
@@ -82,7 +82,7 @@ const remove = () =>
       :title="t('collect.remove', { name: removing })"
       :then="[t(`collect.${kind}.remove_then`), t('collect.remove_stays')]"
       :verb="t('office.remove')"
-      :wrong
+      :error
       :ready="!busy"
       @yes="remove"
       @no="close"

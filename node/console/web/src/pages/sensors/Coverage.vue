@@ -6,7 +6,7 @@ import { client, take, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { nameOf } from '../../tree'
 
@@ -15,8 +15,8 @@ type Area = Schemas['AreaCoverage']['area']
 
 /** Which probe watches which area: of this site, and of the regions below that have only probes. */
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/coverage', o)), { every: 5000 })
-const { run, busy, wrong: refused } = useAction()
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/coverage', o)), { every: 5000 })
+const { run, busy, error: refused } = useAction()
 /** Changes after each attempt, so that a box that was refused is drawn anew. */
 const attempts = ref(0)
 async function toggle(p: Probe, area: Area) {
@@ -28,7 +28,7 @@ const probesOf = (region: string) => data.value?.probes.filter((p) => p.region =
 </script>
 
 <template>
-  <Trouble :text="wrong || refused" />
+  <ErrorMessage :text="error || refused" />
   <Topic v-for="r in data?.regions" :key="r.region" :title="nameOf(r.region)" :note="t('coverage.help')">
     <Areas :region="r" />
     <DataTable v-if="probesOf(r.region).length" v-slot="{ row: p }" :key="attempts" :columns :rows="probesOf(r.region)" row-key="id">

@@ -9,9 +9,9 @@ import { client, take, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import Bars from '../../parts/Bars.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 import { ago, clock, count } from '../../words/say'
 
 /** One probe or sender: what came lately, what became of it, and what the node gives up under load. */
@@ -41,7 +41,7 @@ const bars = computed(() => {
     </p>
     <h2 class="title">{{ feed.asset || feedName(feed) }}</h2>
     <p class="second">{{ t(`sensors.means.${feed.state}`, { span: feed.last && ago(feed.last) }) }}</p>
-    <Trouble :text="causeOf(feed.error) ?? told(feed.error)" />
+    <ErrorMessage :text="causeOf(feed.error) ?? translateServerText(feed.error)" />
   </Topic>
   <Topic>
     <Bars

@@ -4,14 +4,14 @@ import { useI18n } from 'vue-i18n'
 import { changed } from './settings'
 import { client, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 
 /** Which addresses are protected. The node reads what is typed, and answers with the networks that it has understood. */
 const { home } = defineProps<{ home: Schemas['HomeNetworks'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const text = ref(home.networks.join(', '))
 const save = () =>
   run(async () => {
@@ -30,10 +30,10 @@ const save = () =>
   </p>
   <form v-else class="home" @submit.prevent="save">
     <div class="line">
-      <textarea v-model="text" name="networks" class="mono" rows="2" required :aria-label="t('collect.home.title')" :aria-invalid="!!wrong" />
+      <textarea v-model="text" name="networks" class="mono" rows="2" required :aria-label="t('collect.home.title')" :aria-invalid="!!error" />
       <button class="button" :class="{ main: home.origin === 'default' }" :disabled="busy">{{ t('office.save') }}</button>
     </div>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
   </form>
 </template>
 

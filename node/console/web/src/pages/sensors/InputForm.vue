@@ -12,7 +12,7 @@ import Secret from '../people/Secret.vue'
 const { input, directories, names } = defineProps<{ input?: Collected; directories: string[]; names: string[] }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const lists = ['paths', 'units']
 const asText = (settings: Record<string, unknown>) =>
   Object.fromEntries(Object.entries(settings).map(([key, v]) => [key, lists.includes(key) && Array.isArray(v) ? v.join('\n') : v])) as Record<string, string>
@@ -54,7 +54,7 @@ const save = () =>
     class="wide"
     :title="input?.name ?? t('collect.inputs.add')"
     :verb="t(input ? 'office.save' : 'collect.receive')"
-    :wrong="wrong"
+    :error="error"
     :ready="!busy"
     @yes="save"
     @no="emit('close')"

@@ -5,7 +5,7 @@ import { changed } from './settings'
 import { client, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import Choice from '../../parts/Choice.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 import { tree } from '../../tree'
 import { bytes, clock, count } from '../../words/say'
@@ -14,7 +14,7 @@ import { bytes, clock, count } from '../../words/say'
 defineProps<{ evidence: Schemas['EvidenceSetting'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const kept = computed(() => tree.status?.evidence)
 const set = (choice: string) =>
   run(async () => {
@@ -46,6 +46,6 @@ const set = (choice: string) =>
     </p>
     <p v-if="kept?.not_kept" class="note bad">{{ t('collect.evidence.not_kept', { n: count(kept.not_kept) }) }}</p>
     <p v-if="kept?.displaced" class="note bad">{{ t('collect.evidence.displaced', { n: count(kept.displaced) }) }}</p>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
   </div>
 </template>

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import type { Kind } from './settings'
 import { client, take } from '../../api/client'
 import { useLoad, type CallOptions } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { bytes, clock } from '../../words/say'
 
@@ -22,12 +22,12 @@ async function rows(o: CallOptions) {
     text: [p.src_ip && `${end(p.src_ip, p.src_port)} → ${end(p.dest_ip, p.dest_port)}`, p.vlan && `VLAN ${p.vlan}`, bytes(p.length)].filter(Boolean).join('  '),
   }))
 }
-const { data, wrong } = useLoad(rows, { every: 2000, watch: () => [kind, name] })
+const { data, error } = useLoad(rows, { every: 2000, watch: () => [kind, name] })
 </script>
 
 <template>
   <div class="newest">
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <p v-if="!may('alerts')" class="note">{{ t('collect.not_for_you') }}</p>
     <p v-else-if="data && !data.length" class="note">{{ t(`collect.${kind}.nothing`) }}</p>
     <ol v-else class="mono" tabindex="0" :aria-label="t(`collect.${kind}.newest`)">

@@ -5,14 +5,14 @@ import { client, take, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import Progress from '../../parts/Progress.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { worded } from '../../words/wording'
 
 /** Passes a test event along the way of an alert, and shows how far it came. */
 const emit = defineEmits<{ done: [Schemas['SelfTest']] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const result = shallowRef<Schemas['SelfTest']>()
 
 async function test() {
@@ -29,7 +29,7 @@ async function test() {
     </template>
     <p class="second">{{ t(may('system') ? 'selftest.help' : 'selftest.right') }}</p>
     <Progress v-if="busy" :title="t('selftest.running')" />
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <ol v-if="result" aria-live="polite">
       <li v-for="s in result.stages" :key="s.id">
         <b :class="{ bad: s.state === 'failed', second: s.state === 'not_set_up' || s.state === 'skipped' }">{{ t(`selftest.state.${s.state}`) }}</b>

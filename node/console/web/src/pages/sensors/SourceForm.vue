@@ -13,11 +13,11 @@ import { count } from '../../words/say'
 const { source } = defineProps<{ source?: Collected }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const form = reactive({ interface: '', name: '', filter: '', promiscuous: true, ...source?.settings })
 const rates = ref<Record<string, number>>({})
 let before: { at: number; list: Schemas['NetworkInterface'][] } | undefined
-const { data, wrong: unread } = useLoad(
+const { data, error: unread } = useLoad(
   async (o) => {
     const list = await take(client.GET('/api/v1/settings/interfaces', o))
     const at = performance.now()
@@ -46,7 +46,7 @@ const columns = computed(() => [...['interface', 'addresses', 'state'].map((h) =
     class="wide"
     :title="source?.name ?? t('collect.sources.add')"
     :verb="t(source ? 'office.save' : 'collect.start')"
-    :wrong="wrong || unread"
+    :error="error || unread"
     :ready="!busy && !!form.interface"
     @yes="save"
     @no="emit('close')"

@@ -6,14 +6,14 @@ import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
 import Lead from '../../parts/Lead.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 import { count } from '../../words/say'
 
 /** Every class of data that the site holds. A count leads to what it counts. */
 const { t } = useI18n()
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/stores', o)), { every: 60_000 })
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/stores', o)), { every: 60_000 })
 const pages: Record<string, string> = {
   packets: '/alerts',
   alerts: '/alerts',
@@ -34,12 +34,12 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
   <Topic v-if="data" :title="t('stores.title')">
     <DataTable v-slot="{ row: c }" :columns :rows="data" row-key="class">
       <td>
         {{ t(`stores.class.${c.class}`) }}
-        <p v-if="c.partial" class="note bad">{{ t('stores.partial', { why: told(c.error ?? '') }) }}</p>
+        <p v-if="c.partial" class="note bad">{{ t('stores.partial', { why: translateServerText(c.error ?? '') }) }}</p>
       </td>
       <td class="second">{{ t(`stores.store.${c.store}`) }}</td>
       <td class="second">

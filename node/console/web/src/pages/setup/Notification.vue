@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { client, take, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useLoad } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may, session } from '../../session'
 import ChannelForm from '../office/ChannelForm.vue'
 import Edit from '../office/Edit.vue'
@@ -13,7 +13,7 @@ import { dayOf, listOf, useContacts } from '../office/office'
 /** An alert reaches a person when there is a channel and somebody is on duty. A site's only officer is on duty around the clock. */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { data: channels, wrong, reload: reloadChannels } = useLoad((o) => take(client.GET('/api/v1/notify/channels', o)))
+const { data: channels, error, reload: reloadChannels } = useLoad((o) => take(client.GET('/api/v1/notify/channels', o)))
 const { data: duty, reload: reloadDuty } = useLoad((o) => take(client.GET('/api/v1/duty', o)))
 const { data: contacts, reload: reloadContacts } = useContacts()
 const open = ref<'channel' | 'duty'>()
@@ -34,7 +34,7 @@ function done() {
 </script>
 
 <template>
-  <Trouble :text="wrong" />
+  <ErrorMessage :text="error" />
   <p class="spread">
     <span>{{ on.length ? t('setup.notification.channels', { names: listOf(on) }) : t('setup.notification.no_channel') }}</span>
     <span class="inline">

@@ -10,7 +10,7 @@ import { toast } from '../../toast'
 const { decision } = defineProps<{ decision: Decision }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const reason = ref('')
 const say = (what: string) => t(`sites.${decision.kind}.${what}`, { name: decision.name })
 
@@ -28,7 +28,7 @@ async function carryOut() {
     :verb="say('verb')"
     :confirm="decision.confirm"
     :danger="!!decision.confirm"
-    :wrong="wrong"
+    :error="error"
     @yes="run(carryOut)"
     @no="emit('close')"
   >

@@ -6,7 +6,7 @@ import type { Schemas } from '../../api/client'
 import Region from '../../parts/Region.vue'
 import { may } from '../../session'
 import { cutSince, everySite, nameOf, silentBelow, tree, unheard, type TreeSite } from '../../tree'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 import { clock, count } from '../../words/say'
 
 /** A site's nodes, its line upward, and what last happened to it and below. */
@@ -31,7 +31,7 @@ const line = computed(() => {
     backlog: !site.foreign && count(site.backlog ?? 0),
     backup: [nameOf(site.place?.backup ?? ''), site.place?.direct && t('sites.direct')].filter(Boolean).join(' · '),
     key: site.key?.replace(/.{8}/g, '$& '),
-    error: site.trouble || (cutSince.value && told(parent?.error)),
+    error: site.trouble || (cutSince.value && translateServerText(parent?.error)),
   }
   return Object.entries(facts).filter(([, text]) => text)
 })

@@ -10,7 +10,7 @@ import { clock } from '../../words/say'
 /** Makes the token by which a site below enrols. It is shown once. Nodes are invited by the operator alone. */
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const form = reactive({ site: '', name: '' })
 const made = shallowRef<Schemas['Invite']>()
 
@@ -28,7 +28,7 @@ async function copy() {
   <Ask
     :title="t('sites.invite.title')"
     :verb="t(made ? 'sites.invite.copy' : 'sites.invite.make')"
-    :wrong="wrong"
+    :error="error"
     @yes="run(made ? copy : make)"
     @no="emit('close')"
   >

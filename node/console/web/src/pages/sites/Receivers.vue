@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
 import Topic from '../../parts/Topic.vue'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 import { count } from '../../words/say'
 
 /** The systems of other departments to which this node forwards alerts and events. */
@@ -21,7 +21,7 @@ const columns = computed(() => [t('receivers.name'), t('receivers.state'), ...nu
         {{ r.name }}
         <span class="note">{{ r.type }}</span>
       </td>
-      <td :class="r.error ? 'bad' : 'second'" :title="told(r.error)">{{ told(r.error) || t('receivers.well') }}</td>
+      <td :class="r.error ? 'bad' : 'second'" :title="translateServerText(r.error)">{{ translateServerText(r.error) || t('receivers.well') }}</td>
       <td v-for="n in numbers" :key="n" class="number" :class="{ second: !r[n] }">{{ count(r[n]) }}</td>
     </DataTable>
     <p v-else class="second">{{ t('receivers.none') }}</p>

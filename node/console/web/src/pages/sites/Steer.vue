@@ -11,7 +11,7 @@ import { everySite, nameOf, tierOf, tree, unheard, type TreeSite } from '../../t
 const { site, verb } = defineProps<{ site: TreeSite; verb: 'move' | 'backup' }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const parent = site.place?.parent ?? site.parent
 const to = ref((verb === 'backup' && site.place?.backup) || '')
 const direct = ref(verb === 'backup' && !!site.place?.direct)
@@ -29,7 +29,7 @@ async function order() {
 </script>
 
 <template>
-  <Ask :title="say('title')" :then="[say('first'), say('then')]" :verb="say('verb')" :wrong="wrong" @yes="run(order)" @no="emit('close')">
+  <Ask :title="say('title')" :then="[say('first'), say('then')]" :verb="say('verb')" :error="error" @yes="run(order)" @no="emit('close')">
     <label class="labelled">
       {{ say('to') }}
       <select v-model="to" :required="verb === 'move'">

@@ -18,7 +18,7 @@ import Deadline from '../../parts/Deadline.vue'
 import Hours from '../../parts/Hours.vue'
 import Lead from '../../parts/Lead.vue'
 import Ranks from '../../parts/Ranks.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { childrenOf, nameOf, type TreeSite } from '../../tree'
 import { waiting } from '../../watch'
@@ -40,7 +40,7 @@ const busiest = computed(() => {
 })
 
 const { scope } = useScope()
-const { data: incidents, wrong } = useLoad(
+const { data: incidents, error } = useLoad(
   async (o) => {
     if (!may('cases')) return undefined
     const list = (state: 'open' | 'closed', limit: number) =>
@@ -65,7 +65,7 @@ const sentence = computed(() => {
         <h1>{{ sentence }}</h1>
         <p class="second">{{ s.limits || t('brief.whole') }}</p>
         <RouterLink v-if="may('cases') && may('alerts')" class="link" to="/reports/management">{{ t('management.more') }}</RouterLink>
-        <Trouble :text="s.wrong || wrong" />
+        <ErrorMessage :text="s.error || error" />
       </div>
       <div class="views"><slot /></div>
     </div>

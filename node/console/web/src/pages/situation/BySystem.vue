@@ -5,7 +5,7 @@ import { client, take } from '../../api/client'
 import { sum, tones } from '../../figures'
 import { useLoad } from '../../load'
 import Ranks from '../../parts/Ranks.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { count } from '../../words/say'
 import { minute } from '../../words/time'
 import { useFilter } from '../alerts/filter'
@@ -14,7 +14,7 @@ import { useFilter } from '../alerts/filter'
 const { most } = defineProps<{ most: number }>()
 const { t } = useI18n()
 const { filter, range } = useFilter()
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/triage/systems', { ...o, params: { query: range() } })), {
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/triage/systems', { ...o, params: { query: range() } })), {
   every: 30_000,
   watch: () => [filter.scope, filter.span],
 })
@@ -36,7 +36,7 @@ const lines = computed(() => {
       {{ t('by_system.title') }}
       <span v-if="data" class="note">{{ t('by_system.total', { n: count(data.alerts) }) }}</span>
     </h2>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <p v-if="data?.partial" class="warn">{{ t('threats.partial', { at: minute(data.partial) }) }}</p>
     <Ranks :lines />
   </section>

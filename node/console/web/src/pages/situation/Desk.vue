@@ -20,7 +20,7 @@ import Hours from '../../parts/Hours.vue'
 import Ladder from '../../parts/Ladder.vue'
 import Lead from '../../parts/Lead.vue'
 import Places from '../../parts/Places.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { tree, type TreeSite } from '../../tree'
 import { count } from '../../words/say'
@@ -61,7 +61,7 @@ useKeys([{ keys: ['.'], says: 'keys.hold', does: () => (held.value = !held.value
             </template>
             <template #limits>{{ s.limits && `· ${s.limits}` }}</template>
           </i18n-t>
-          <Trouble :text="s.wrong" />
+          <ErrorMessage :text="s.error" />
         </div>
         <div class="inline views">
           <AsTable icon />

@@ -12,7 +12,7 @@ import { useLoad } from '../../load'
 import Bars from '../../parts/Bars.vue'
 import Hours from '../../parts/Hours.vue'
 import Ranks from '../../parts/Ranks.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { everySite, nameOf, type TreeSite } from '../../tree'
 
@@ -20,7 +20,7 @@ import { everySite, nameOf, type TreeSite } from '../../tree'
 const { s, site, figures } = defineProps<{ s: Situation; site: TreeSite; figures: Figures }>()
 const { t } = useI18n()
 const { scope } = useScope()
-const { data: groups, wrong } = useLoad(
+const { data: groups, error } = useLoad(
   async (o) => (may('alerts') ? take(client.GET('/api/v1/triage/groups', { ...o, params: { query: { scope: scope.value || undefined, limit: 1 } } })) : null),
   { every: 30_000, watch: () => scope.value },
 )
@@ -47,7 +47,7 @@ const region = computed(() => coverage.value?.regions.find((r) => r.region === s
         <h1 class="title">{{ t('manage.heading', { site: nameOf(site.site) }) }}</h1>
         <p class="second">{{ s.limits }}</p>
         <RouterLink v-if="may('cases') && may('alerts')" class="link" to="/reports/management">{{ t('management.more') }}</RouterLink>
-        <Trouble :text="s.wrong || wrong" />
+        <ErrorMessage :text="s.error || error" />
       </div>
       <slot />
     </div>

@@ -12,7 +12,7 @@ import { useLoad } from '../../load'
 import { may } from '../../session'
 import { cutSince, everySite, nameOf, silentBelow, siteOf, tree, unheard } from '../../tree'
 import { waiting } from '../../watch'
-import { told, word } from '../../words/node'
+import { translateServerText, word } from '../../words/node'
 import { count, some } from '../../words/say'
 import { worded } from '../../words/wording'
 import { noticeOf, type Policy } from '../policies/policy'
@@ -146,7 +146,7 @@ export function useNeeds() {
         urgent: c.status === 'failing',
         state: t('needs.node'),
         title: t('needs.check', { name: word('check', c.name) }),
-        help: told(c.detail),
+        help: translateServerText(c.detail),
         to: may('system') ? '/admin/system' : undefined,
       }))
 

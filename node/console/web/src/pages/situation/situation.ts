@@ -22,7 +22,7 @@ export function useSituation() {
   const { t } = useI18n()
   const { scope, site, alone, codes, covers } = useScope()
   const origins = () => (scope.value && site.value ? codes.value : undefined)
-  const { data: figures, wrong } = useFigures(origins)
+  const { data: figures, error } = useFigures(origins)
   const { needs, silent, health, policies } = useNeeds()
   const { pulses, pulse } = usePulses()
 
@@ -60,7 +60,7 @@ export function useSituation() {
   })
   const cut = computed(() => (own.value ? cutSince.value : undefined))
   const hour = computed(() => sum(levelsOf(figures.value, 'hour')))
-  return proxyRefs({ site, own, zoned, cut, figures, wrong, hour, limits, needs, health, policies, sensors, land, places, pulses, latest, median })
+  return proxyRefs({ site, own, zoned, cut, figures, error, hour, limits, needs, health, policies, sensors, land, places, pulses, latest, median })
 }
 
 /** The newest alerts of some origins, from the ledger and then from the stream. */

@@ -7,12 +7,12 @@ import { useAction, useLoad } from '../../load'
 import Ask from '../../parts/Ask.vue'
 import DataTable from '../../parts/DataTable.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { beijing } from '../../words/say'
 
 /** The site's availability by month, and its maintenance windows. */
 const { t } = useI18n()
-const { data, wrong, reload } = useLoad((o) => take(client.GET('/api/v1/availability', { ...o })), { every: 60_000 })
+const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/availability', { ...o })), { every: 60_000 })
 const rows = computed(() => (data.value?.months.length ? [{ ...data.value.year, month: t('availability.year') }, ...data.value.months] : []))
 const columns = computed(() => [
   t('availability.month'),
@@ -24,7 +24,7 @@ const minute = (at: string | number) => beijing(at).slice(0, 16)
 const shown = (at: string) => minute(at).replace('T', ' ')
 
 const draft = ref<{ from: string; to: string; reason: string }>()
-const { run, busy, wrong: failed } = useAction()
+const { run, busy, error: failed } = useAction()
 const begin = () => (draft.value = { from: minute(serverTime() + 600_000), to: minute(serverTime() + 4_200_000), reason: '' })
 async function announce() {
   const { from, to, reason } = draft.value!
@@ -43,7 +43,7 @@ async function cancel(id: string) {
     <template #end>
       <button class="button small" @click="begin">{{ t('availability.announce') }}</button>
     </template>
-    <Trouble :text="wrong || (draft ? '' : failed)" />
+    <ErrorMessage :text="error || (draft ? '' : failed)" />
     <p v-for="w in data?.maintenance" :key="w.id" class="inline">
       {{ t('availability.window', { from: shown(w.from), to: shown(w.to), reason: w.reason }) }}
       <button v-if="Date.parse(w.from) > serverTime()" class="button small" :disabled="busy" @click="run(() => cancel(w.id!))">
@@ -55,7 +55,7 @@ async function cancel(id: string) {
       :title="t('availability.announce')"
       :verb="t('availability.announce')"
       :ready="!busy"
-      :wrong="failed"
+      :error="failed"
       @yes="run(announce)"
       @no="draft = undefined"
     >

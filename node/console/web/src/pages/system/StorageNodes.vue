@@ -5,7 +5,7 @@ import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
 import Meter from '../../parts/Meter.vue'
 import Topic from '../../parts/Topic.vue'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 import { bytes } from '../../words/say'
 
 /** The machines that keep the site's events; nothing where its nodes keep them. */
@@ -23,7 +23,7 @@ const { data } = useLoad((o) => take(client.GET('/api/v1/storage-nodes', { ...o 
           <span class="note">{{ bytes(n.size_bytes - n.free_bytes) }} / {{ bytes(n.size_bytes) }}</span>
         </span>
       </td>
-      <td v-else class="bad">{{ t('availability.down', { why: told(n.error ?? '') }) }}</td>
+      <td v-else class="bad">{{ t('availability.down', { why: translateServerText(n.error ?? '') }) }}</td>
     </DataTable>
   </Topic>
 </template>

@@ -5,14 +5,14 @@ import { jpeg } from './website'
 import { client, take } from '../../api/client'
 import { download, useLoad } from '../../load'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { clock } from '../../words/say'
 
 /** A page before and after. Its picture comes later than the rest, with the browser's next visit. */
 const { site, id, visited } = defineProps<{ site: string; id: string; visited?: string; past: boolean }>()
 const { t } = useI18n()
-const { data, wrong } = useLoad((o) => take(client.GET('/api/v1/website-evidence/{site}/{id}', { ...o, params: { path: { site, id } } })), {
+const { data, error } = useLoad((o) => take(client.GET('/api/v1/website-evidence/{site}/{id}', { ...o, params: { path: { site, id } } })), {
   watch: () => visited,
 })
 const save = (name: string, content: BlobPart) => download(`${site}-${id}-${name}`, new Blob([content]))
@@ -24,7 +24,7 @@ const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charC
     <template #end>
       <button v-if="data?.source" class="link" @click="save('source.txt', data.source)">{{ t('websites.source') }}</button>
     </template>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <template v-if="data">
       <Reason v-for="(s, i) in past ? data.signs : []" :key="i" :sign="s" />
       <div v-if="data.before || data.after" class="pictures">

@@ -10,7 +10,7 @@ import Ask from '../../parts/Ask.vue'
 /** Has the node open any URL, and shows the verdict with all that the page did. */
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const url = ref('')
 const found = ref<Schemas['WebsiteJudgement']>()
 const tone = { harmful: 'bad', suspicious: 'warn', unknown: 'warn', clean: '' }
@@ -27,7 +27,7 @@ async function judge() {
     :title="t('websites.judge')"
     :verb="t(busy ? 'websites.judging' : 'websites.judge')"
     :ready="!busy"
-    :wrong="wrong"
+    :error="error"
     @yes="run(judge)"
     @no="$emit('close')"
   >

@@ -6,7 +6,7 @@ import Topic from '../../parts/Topic.vue'
 import { nameOf } from '../../tree'
 import { clock } from '../../words/say'
 import { dayOf } from '../office/office'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 
 /** The last round of one site that looks. */
 defineProps<{ site: string; reach: Schemas['WebsiteVantage']['reach']; sighting?: Schemas['WebsiteSighting'] }>()
@@ -30,7 +30,7 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
         <template v-for="(r, i) in sighting.names" :key="i">
           <dt>{{ r.resolver || t('websites.resolver') }}</dt>
           <dd>
-            <span :class="{ bad: r.wrong || r.error }">{{ told(r.error) || r.addresses?.join(', ') }}</span>
+            <span :class="{ bad: r.wrong || r.error }">{{ translateServerText(r.error) || r.addresses?.join(', ') }}</span>
           </dd>
         </template>
         <template v-if="sighting.certificate">
@@ -39,7 +39,7 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
         </template>
         <dt>{{ t('websites.browser') }}</dt>
         <dd>
-          <span v-if="sighting.browser?.error" class="warn">{{ told(sighting.browser.error) }}</span>
+          <span v-if="sighting.browser?.error" class="warn">{{ translateServerText(sighting.browser.error) }}</span>
           {{ sighting.browser ? clock(sighting.browser.at) : '—' }}
         </dd>
         <template v-if="sighting.unread?.length">
@@ -47,7 +47,7 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
           <dd>
             <p v-for="(file, i) in sighting.unread" :key="i" class="file">
               {{ file.url }}
-              <span class="warn">{{ told(file.why) }}</span>
+              <span class="warn">{{ translateServerText(file.why) }}</span>
             </p>
             <p v-if="(sighting.unread_count ?? 0) > sighting.unread.length" class="note">
               {{ t('websites.unread_more', { n: (sighting.unread_count ?? 0) - sighting.unread.length }) }}

@@ -13,22 +13,22 @@ import Ask from '../../parts/Ask.vue'
 import Close from '../../parts/Close.vue'
 import Fires from '../../parts/Fires.vue'
 import Topic from '../../parts/Topic.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { may } from '../../session'
 import { toast } from '../../toast'
 import { nameOf, tree } from '../../tree'
 import { clock, some } from '../../words/say'
 import { dated } from '../../words/time'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 
 /** One website, named as owner/id: what is wrong, the evidence, and how each vantage sees it. */
 const { which } = defineProps<{ which: string }>()
 const emit = defineEmits<{ edit: [Website]; close: [] }>()
 const { t, locale } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const [owner, id = ''] = which.split('/')
 const params = { path: { id } }
-const { data: w, wrong: unread } = useLoad((o) => take(client.GET('/api/v1/websites/{id}', { ...o, params: { ...params, query: { owner } } })), { every: 2000 })
+const { data: w, error: unread } = useLoad((o) => take(client.GET('/api/v1/websites/{id}', { ...o, params: { ...params, query: { owner } } })), { every: 2000 })
 
 const findings = computed(() => (w.value ? findingsOf(w.value) : []))
 const acceptable = computed(() => findings.value.filter((f) => f.lens !== 'reach' && f.lens !== 'checkup'))
@@ -86,7 +86,7 @@ async function check() {
         </template>
       </p>
     </template>
-    <Trouble :text="wrong || unread" />
+    <ErrorMessage :text="error || unread" />
   </Topic>
   <Topic v-if="findings.length" :title="t('websites.findings')">
     <Reason v-for="f in findings" :key="f.id" :sign="f">{{ t('websites.seen', { sites: some([...f.sites].map(nameOf)), at: clock(f.since) }) }}</Reason>
@@ -104,7 +104,7 @@ async function check() {
     </p>
     <details v-for="(c, i) in checker.checkups" :key="c.at" :open="!i">
       <summary>{{ dated(c.at) }} {{ t('websites.checkup', { ...c, n: c.weaknesses?.length ?? 0 }) }}</summary>
-      <p v-if="c.error" class="warn">{{ told(c.error) }}</p>
+      <p v-if="c.error" class="warn">{{ translateServerText(c.error) }}</p>
       <p v-for="x in c.weaknesses" :key="x.id + x.path" class="line">
         <Fires :severity="tones.indexOf(x.severity) + 1" />
         <span>{{ locale === 'zh' ? x.title_zh : x.title }} {{ x.path }}</span>
@@ -120,7 +120,7 @@ async function check() {
       <button v-if="e.evidence" class="link" @click="named = `${id}/${e.site}/${e.evidence}`">{{ t('websites.evidence') }}</button>
     </p>
   </Topic>
-  <Ask v-if="accepting" :title="w?.name || id" :verb="t('websites.accept')" :wrong="wrong" @yes="run(accept)" @no="accepting = undefined">
+  <Ask v-if="accepting" :title="w?.name || id" :verb="t('websites.accept')" :error="error" @yes="run(accept)" @no="accepting = undefined">
     <p class="second">{{ t('websites.accept_then') }}</p>
     <Reason v-for="f in accepting" :key="f.id" :sign="f" />
   </Ask>

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { computed, ref } from 'vue'
-import { told } from './told'
+import { translateServerText } from './server-text'
 
 const { post, global } = vi.hoisted(() => ({ post: vi.fn(), global: { locale: { value: '' } } }))
 vi.mock('.', () => ({ i18n: { global } }))
@@ -16,35 +16,35 @@ beforeEach(() => {
 afterEach(() => void vi.useRealTimers())
 
 test('what a page shows is asked for once, in one quiet call, and then replaces the English', async () => {
-  const shown = computed(() => ['disk full', 'no quorum', 'disk full', '磁盘', undefined].map((text) => told(text)))
+  const shown = computed(() => ['disk full', 'no quorum', 'disk full', '磁盘', undefined].map((text) => translateServerText(text)))
   expect(shown.value).toEqual(['disk full', 'no quorum', 'disk full', '磁盘', ''])
   await vi.runAllTimersAsync()
   expect(shown.value).toEqual(['译 disk full', '译 no quorum', '译 disk full', '磁盘', ''])
   expect(batches()).toEqual([['disk full', 'no quorum']])
   expect(post.mock.calls[0]![1].headers).toHaveProperty('Fengsui-Quiet')
   global.locale.value = 'en'
-  expect([shown.value[0], told('new in English')]).toEqual(['disk full', 'new in English'])
+  expect([shown.value[0], translateServerText('new in English')]).toEqual(['disk full', 'new in English'])
   await vi.runAllTimersAsync()
   expect(post).toHaveBeenCalledOnce()
 })
 
 test('batches keep to the limits of the route', async () => {
-  for (let i = 0; i < 201; i++) told(`row ${i}`)
+  for (let i = 0; i < 201; i++) translateServerText(`row ${i}`)
   await vi.runAllTimersAsync()
-  for (let i = 0; i < 6; i++) told(`${i}`.padEnd(4000, 'x'))
-  told('x'.repeat(5000))
+  for (let i = 0; i < 6; i++) translateServerText(`${i}`.padEnd(4000, 'x'))
+  translateServerText('x'.repeat(5000))
   await vi.runAllTimersAsync()
   expect(batches().map((b) => b.length)).toEqual([200, 1, 5, 1])
 })
 
 test('after a failure the English stays, and is asked for again later', async () => {
   post.mockRejectedValueOnce(new Error('offline'))
-  told('led by n1')
+  translateServerText('led by n1')
   await vi.advanceTimersByTimeAsync(1000)
-  expect(told('led by n1')).toBe('led by n1')
+  expect(translateServerText('led by n1')).toBe('led by n1')
   await vi.runAllTimersAsync()
   expect(post).toHaveBeenCalledOnce()
-  told('led by n1')
+  translateServerText('led by n1')
   await vi.runAllTimersAsync()
-  expect(told('led by n1')).toBe('译 led by n1')
+  expect(translateServerText('led by n1')).toBe('译 led by n1')
 })

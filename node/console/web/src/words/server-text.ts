@@ -38,7 +38,7 @@ async function ask() {
 }
 
 /** A message of the node in the reader's language. Call it in a template or a computed value, and never with a user's text. */
-export function told(text = ''): string {
+export function translateServerText(text = ''): string {
   if (i18n.global.locale.value !== 'zh' || text.length > lengthMax || !/[a-z]{2}/i.test(text)) return text
   void answers.value
   const known = cache.get(text)
