@@ -1,21 +1,21 @@
 import { computed, shallowRef } from 'vue'
 import { router } from './router'
-import { everySite, siteOf, tree } from './tree'
+import { allSites, siteOf, tree } from './tree'
 
 // Everything is an address: what a page shows is read from the URL and written to it, so that a link or a reload gives the same page.
 
 /** What has been written and is not in the address yet. Readers see it at once. */
-const written = shallowRef<Record<string, string[]>>({})
+const pendingWrites = shallowRef<Record<string, string[]>>({})
 
-const read = (name: string) => written.value[name] ?? [router.currentRoute.value.query[name]].flat().filter((v) => typeof v === 'string')
+const read = (name: string) => pendingWrites.value[name] ?? [router.currentRoute.value.query[name]].flat().filter((v) => typeof v === 'string')
 
 function write(name: string, values: string[]) {
-  const mine = (written.value = { ...written.value, [name]: values })
+  const pending = (pendingWrites.value = { ...pendingWrites.value, [name]: values })
   queueMicrotask(async () => {
-    if (written.value !== mine) return // a later write takes this one along
-    const query = Object.entries({ ...router.currentRoute.value.query, ...mine }).filter(([, v]) => v?.length !== 0)
+    if (pendingWrites.value !== pending) return // a later write takes this one along
+    const query = Object.entries({ ...router.currentRoute.value.query, ...pending }).filter(([, v]) => v?.length !== 0)
     await router.replace({ query: Object.fromEntries(query.map(([k, v]) => [k, Array.isArray(v) && v.length === 1 ? v[0] : v])) })
-    if (written.value === mine) written.value = {}
+    if (pendingWrites.value === pending) pendingWrites.value = {}
   })
 }
 
@@ -41,6 +41,6 @@ export function useScope() {
   const scope = useParam('scope')
   const alone = computed(() => scope.value.endsWith('!'))
   const site = computed(() => (scope.value ? siteOf(scope.value.replace('!', '')) : tree.root) ?? null)
-  const codes = computed(() => (site.value && alone.value ? [site.value] : everySite(site.value)).map((s) => s.site))
+  const codes = computed(() => (site.value && alone.value ? [site.value] : allSites(site.value)).map((s) => s.site))
   return { scope, site, alone, codes, covers: (code: string) => !scope.value || codes.value.includes(code) }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { read } from './deadline'
+import { deadlineStatus } from './deadline'
 
 const minute = 60_000
 const at = (minutes: number) => new Date(minutes * minute).toJSON()
@@ -15,5 +15,5 @@ test.each([
   ['without a number it only turns red', { start: at(0), alarm: at(10) }, 11, 'counting', 11, true],
   ['without a number nobody was late', { start: at(0), alarm: at(10), done: at(50) }, 99, 'met', 50, false],
 ])('%s', (_, moments, now, state, minutes, red) => {
-  expect(read(moments, now * minute)).toMatchObject({ state, ms: minutes * minute, red })
+  expect(deadlineStatus(moments, now * minute)).toMatchObject({ state, ms: minutes * minute, red })
 })

@@ -1,7 +1,7 @@
-const marks = { 'utf-8': [0xef, 0xbb, 0xbf], 'utf-16le': [0xff, 0xfe], 'utf-16be': [0xfe, 0xff] }
+const byteOrderMarks = { 'utf-8': [0xef, 0xbb, 0xbf], 'utf-16le': [0xff, 0xfe], 'utf-16be': [0xfe, 0xff] }
 
 /** UTF-16 without a byte order mark shows by the zero bytes beside its ASCII characters. */
-function wideEncoding(bytes: Uint8Array) {
+function detectUtf16(bytes: Uint8Array) {
   const zeros = (parity: number) => bytes.subarray(0, 4096).filter((b, i) => b === 0 && i % 2 === parity).length
   const [even, odd] = [zeros(0), zeros(1)]
   if (Math.max(even, odd) * 40 <= Math.min(bytes.length, 4096)) return undefined
@@ -9,7 +9,7 @@ function wideEncoding(bytes: Uint8Array) {
 }
 
 function encodingOf(bytes: Uint8Array): string {
-  const known = Object.entries(marks).find(([, mark]) => mark.every((b, i) => bytes[i] === b))?.[0] ?? wideEncoding(bytes)
+  const known = Object.entries(byteOrderMarks).find(([, mark]) => mark.every((b, i) => bytes[i] === b))?.[0] ?? detectUtf16(bytes)
   if (known) return known
   const text = new TextDecoder().decode(bytes)
   const count = (pattern: RegExp) => text.match(pattern)?.length ?? 0

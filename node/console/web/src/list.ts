@@ -13,23 +13,23 @@ export function useOffset(filter: () => unknown) {
 }
 
 /** The keys of a list that has a panel. The chosen row stays in sight. */
-export function useWalk(walk: (by: number) => unknown, close: () => unknown) {
+export function useListKeys(move: (by: number) => unknown, close: () => unknown) {
   async function step(by: number) {
-    walk(by)
+    move(by)
     await nextTick()
     document.querySelector('tr[aria-selected=true]')?.scrollIntoView({ block: 'nearest' })
   }
   useKeys([
-    { keys: ['j', 'ArrowDown'], says: 'keys.next', does: () => step(1) },
-    { keys: ['k', 'ArrowUp'], says: 'keys.previous', does: () => step(-1) },
-    { keys: ['Escape'], says: 'word.close', does: () => close() },
+    { keys: ['j', 'ArrowDown'], labelKey: 'keys.next', handler: () => step(1) },
+    { keys: ['k', 'ArrowUp'], labelKey: 'keys.previous', handler: () => step(-1) },
+    { keys: ['Escape'], labelKey: 'word.close', handler: () => close() },
   ])
 }
 
 /** Which row has its panel open, as a value of the address that the keys change. */
-export function useChosen(name: string, ids: () => string[] | undefined) {
-  const chosen = useParam(name)
-  const walk = (by: number, all = ids() ?? []) => (chosen.value = all[all.indexOf(chosen.value) + by] ?? chosen.value)
-  useWalk(walk, () => (chosen.value = ''))
-  return chosen
+export function useSelectedRow(name: string, ids: () => string[] | undefined) {
+  const selected = useParam(name)
+  const move = (by: number, all = ids() ?? []) => (selected.value = all[all.indexOf(selected.value) + by] ?? selected.value)
+  useListKeys(move, () => (selected.value = ''))
+  return selected
 }

@@ -1,7 +1,7 @@
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
-import { quiet } from './api/client'
+import { backgroundHeaders } from './api/client'
 import { session } from './session'
-import { why } from './words/say'
+import { describeError } from './words/format'
 
 /** To be spread into the options of a call. */
 export type CallOptions = {
@@ -13,52 +13,52 @@ export type CallOptions = {
  * Keeps the answer to a question: asked at once, when what is watched changes, and `every` milliseconds after each answer.
  * Only the newest question is answered; the last answer stays while the next one fails.
  */
-export function useLoad<T>(ask: (o: CallOptions) => Promise<T>, when: { every?: number; watch?: () => unknown } = {}) {
+export function useLoad<T>(request: (o: CallOptions) => Promise<T>, options: { every?: number; watch?: () => unknown } = {}) {
   const data = shallowRef<T>()
   const rawError = shallowRef<unknown>()
   const busy = ref(false)
-  let asking: AbortController | undefined
+  let controller: AbortController | undefined
   let timer = 0
 
   function cancel() {
     clearTimeout(timer)
-    asking?.abort()
+    controller?.abort()
     busy.value = false
   }
-  async function load(byItself: boolean) {
+  async function load(inBackground: boolean) {
     cancel()
-    const { signal } = (asking = new AbortController())
-    busy.value = !byItself
-    const [answer] = await Promise.allSettled([ask({ signal, headers: byItself ? quiet : {} })])
+    const { signal } = (controller = new AbortController())
+    busy.value = !inBackground
+    const [result] = await Promise.allSettled([request({ signal, headers: inBackground ? backgroundHeaders : {} })])
     if (signal.aborted) return
-    if (answer.status === 'fulfilled') data.value = answer.value
-    rawError.value = answer.status === 'rejected' ? answer.reason : undefined
+    if (result.status === 'fulfilled') data.value = result.value
+    rawError.value = result.status === 'rejected' ? result.reason : undefined
     busy.value = false
-    later()
+    scheduleNext()
   }
-  function later() {
-    if (when.every) timer = window.setTimeout(() => (session.locked ? later() : load(true)), when.every)
+  function scheduleNext() {
+    if (options.every) timer = window.setTimeout(() => (session.locked ? scheduleNext() : load(true)), options.every)
   }
   const reload = () => load(false)
 
-  watch(() => JSON.stringify(when.watch?.()), reload, { immediate: true })
+  watch(() => JSON.stringify(options.watch?.()), reload, { immediate: true })
   onScopeDispose(cancel)
-  return { data, rawError, error: computed(() => (rawError.value ? why(rawError.value) : '')), busy, reload, refresh: () => load(true), cancel }
+  return { data, rawError, error: computed(() => (rawError.value ? describeError(rawError.value) : '')), busy, reload, refresh: () => load(true), cancel }
 }
 
 /** Something that a person does: once at a time, and with its error kept for the place where it arose. */
 export function useAction() {
   const busy = ref(false)
   const error = ref('')
-  async function run(does: () => Promise<unknown>): Promise<boolean> {
+  async function run(action: () => Promise<unknown>): Promise<boolean> {
     if (busy.value) return false
     busy.value = true
     error.value = ''
     try {
-      await does()
+      await action()
       return true
     } catch (e) {
-      error.value = why(e)
+      error.value = describeError(e)
       return false
     } finally {
       busy.value = false
@@ -75,7 +75,7 @@ export function download(name: string, content: Blob) {
 }
 
 /** A file that the person has chosen, as the API takes it. */
-export const base64 = (file: File) =>
+export const readAsBase64 = (file: File) =>
   new Promise<string>((resolve, reject) => {
     const reader = new FileReader()
     reader.onload = () => resolve(String(reader.result).split(',')[1] ?? '')

@@ -2,7 +2,7 @@ import { createApp, watch } from 'vue'
 import App from './App.vue'
 import './pages/evidence/reason' // forgets stated reasons at logout, on whatever page that happens
 import { router } from './router'
-import { session, watchPresence } from './session'
+import { session, watchActivity } from './session'
 import { i18n } from './words'
 import './styles/tokens.css'
 import './styles/base.css'
@@ -10,7 +10,7 @@ import './styles/phone.css'
 import { followTheme } from './theme'
 
 followTheme()
-watchPresence()
+watchActivity()
 createApp(App).use(i18n).use(router).mount('#app')
 
 // A session that ended anywhere ends everywhere: the address is kept for when somebody is back.

@@ -45,7 +45,7 @@ export function planWord(w: Word): string {
 }
 
 /** The name of a level, or a text made of grading questions and answers, without identifiers such as `fairly_large`. */
-export function readable(w: Word, of: 'level' | 'facts' = 'facts'): string {
+export function readablePlanText(w: Word, of: 'level' | 'facts' = 'facts'): string {
   const text = planWord(w)
   if (i18n.global.locale.value === 'zh') return text
   if (of === 'level') return levels.get(text) ?? text

@@ -21,38 +21,38 @@ export interface Preview<Request, Answer> {
  */
 export function usePreview<Options extends object, Answer>(
   options: () => Options | undefined,
-  ask: (request: Options & { columns?: Mapping }) => Promise<Answer>,
+  send: (request: Options & { columns?: Mapping }) => Promise<Answer>,
 ): Preview<Options & { columns?: Mapping }, Answer> {
   const columns = shallowRef<Mapping>({})
-  const wanted = computed(() => {
+  const currentRequest = computed(() => {
     const o = options()
     return o && { ...o, columns: Object.keys(columns.value).length ? columns.value : undefined }
   })
   const answer = shallowRef<Answer>()
   const settled = shallowRef<{ request: object; error?: unknown }>()
-  const present = computed(() => (settled.value?.request === wanted.value ? settled.value : undefined))
-  let asking = false
-  let ended = false
+  const currentResult = computed(() => (settled.value?.request === currentRequest.value ? settled.value : undefined))
+  let inFlight = false
+  let disposed = false
 
-  async function catchUp() {
-    if (asking) return
-    asking = true
-    while (!ended && wanted.value && !present.value) {
-      const request = wanted.value
-      const [result] = await Promise.allSettled([ask(request)])
-      if (request !== wanted.value) continue
+  async function runPreviews() {
+    if (inFlight) return
+    inFlight = true
+    while (!disposed && currentRequest.value && !currentResult.value) {
+      const request = currentRequest.value
+      const [result] = await Promise.allSettled([send(request)])
+      if (request !== currentRequest.value) continue
       if (result.status === 'fulfilled') answer.value = result.value
       settled.value = { request, error: result.status === 'rejected' ? result.reason : undefined }
     }
-    asking = false
+    inFlight = false
   }
-  function changed() {
-    if (wanted.value) return catchUp()
+  function onRequestChange() {
+    if (currentRequest.value) return runPreviews()
     answer.value = undefined
     columns.value = {}
   }
-  watch(wanted, changed, { immediate: true })
-  onScopeDispose(() => (ended = true))
+  watch(currentRequest, onRequestChange, { immediate: true })
+  onScopeDispose(() => (disposed = true))
 
   return {
     get columns() {
@@ -65,17 +65,17 @@ export function usePreview<Options extends object, Answer>(
       return answer.value
     },
     get checked() {
-      return present.value && !present.value.error ? wanted.value : undefined
+      return currentResult.value && !currentResult.value.error ? currentRequest.value : undefined
     },
     get error() {
-      return present.value?.error
+      return currentResult.value?.error
     },
     get busy() {
-      return !!wanted.value && !present.value
+      return !!currentRequest.value && !currentResult.value
     },
     retry() {
       settled.value = undefined
-      void catchUp()
+      void runPreviews()
     },
   }
 }

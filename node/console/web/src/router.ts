@@ -1,7 +1,7 @@
 import { createRouter, createWebHistory, type RouteRecordRaw } from 'vue-router'
-import { client, take } from './api/client'
-import { addressOf } from './cases'
-import { look, may, session } from './session'
+import { client, unwrap } from './api/client'
+import { casePath } from './cases'
+import { refreshSession, hasRight, session } from './session'
 
 declare module 'vue-router' {
   interface RouteMeta {
@@ -13,27 +13,27 @@ declare module 'vue-router' {
     /** Its tab is not for a unit's users. */
     staff?: boolean
     /** The page fills the screen, without the frame. */
-    whole?: boolean
+    fullScreen?: boolean
   }
 }
 
 const Cases = () => import('./pages/Cases.vue')
-const Nowhere = () => import('./pages/Nowhere.vue')
-const CasePaper = () => import('./pages/CasePaper.vue')
+const NotFound = () => import('./pages/NotFound.vue')
+const CaseDocument = () => import('./pages/CaseDocument.vue')
 
 /** Every page is an address. A right says who may open it: the rail shows it to nobody else, and others are told which role it needs. */
 const routes: RouteRecordRaw[] = [
   { path: '/login', name: 'login', component: () => import('./pages/Login.vue'), meta: { open: true } },
   { path: '/welcome', name: 'welcome', component: () => import('./pages/Welcome.vue'), meta: { open: true } },
   { path: '/situation', name: 'situation', component: () => import('./pages/Situation.vue'), meta: { right: 'look', rail: 'situation' } },
-  { path: '/situation/wall', name: 'wall', component: () => import('./pages/Wall.vue'), meta: { right: 'look', whole: true } },
+  { path: '/situation/wall', name: 'wall', component: () => import('./pages/Wall.vue'), meta: { right: 'look', fullScreen: true } },
   { path: '/help', name: 'help', component: () => import('./pages/Help.vue') },
   { path: '/alerts/:id?', name: 'alerts', component: () => import('./pages/Alerts.vue'), meta: { right: 'alerts', rail: 'alerts' } },
   { path: '/alerts/:id/evidence', props: true, component: () => import('./pages/evidence/Page.vue'), meta: { right: 'alerts', rail: 'alerts' } },
   { path: '/tickets/:number?', name: 'tickets', props: true, component: () => import('./pages/Tickets.vue'), meta: { right: 'cases', rail: 'tickets' } },
   { path: '/watch/threats', component: () => import('./pages/Threats.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'threats.title' } },
   { path: '/incidents', name: 'incidents', props: { kind: 'incident' }, component: Cases, meta: { right: 'cases', rail: 'incidents', tab: 'class.incident' } },
-  { path: '/incidents/linkage', component: () => import('./pages/Linkage.vue'), meta: { right: 'alerts', rail: 'incidents', tab: 'linkage.title' } },
+  { path: '/incidents/linkage', component: () => import('./pages/ResponseActions.vue'), meta: { right: 'alerts', rail: 'incidents', tab: 'linkage.title' } },
   { path: '/incidents/conduct', component: () => import('./pages/Conduct.vue'), meta: { right: 'cases', rail: 'incidents', tab: 'conduct.title' } },
   { path: '/incidents/:number', props: true, component: () => import('./pages/Incident.vue'), meta: { right: 'cases', rail: 'incidents' } },
   { path: '/warnings', name: 'warnings', props: { kind: 'warning' }, component: Cases, meta: { right: 'cases', rail: 'warnings', tab: 'rail.warnings' } },
@@ -42,10 +42,10 @@ const routes: RouteRecordRaw[] = [
   ...['incidents', 'warnings', 'tickets'].map((rail) => ({
     path: `/${rail}/:number/report`,
     props: true,
-    component: CasePaper,
+    component: CaseDocument,
     meta: { right: 'cases', rail },
   })),
-  { path: '/cases/:number', component: Nowhere, beforeEnter: (to) => pageOfCase(String(to.params['number'])), meta: { right: 'cases' } },
+  { path: '/cases/:number', component: NotFound, beforeEnter: (to) => pageOfCase(String(to.params['number'])), meta: { right: 'cases' } },
   { path: '/watch/websites', name: 'watch', component: () => import('./pages/Websites.vue'), meta: { right: 'look', rail: 'watch', tab: 'websites.title' } },
   { path: '/watch/business', component: () => import('./pages/Business.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'business.title' } },
   { path: '/search', name: 'search', component: () => import('./pages/Search.vue'), meta: { right: 'alerts', rail: 'search' } },
@@ -56,7 +56,7 @@ const routes: RouteRecordRaw[] = [
   { path: '/sites/:code?', name: 'sites', component: () => import('./pages/Sites.vue'), meta: { right: 'look', rail: 'sites', tab: 'site_health.tree' } },
   { path: '/sites/health', component: () => import('./pages/SiteHealth.vue'), meta: { right: 'look', rail: 'sites', tab: 'site_health.title' } },
   { path: '/risk', name: 'risk', component: () => import('./pages/risk/Posture.vue'), meta: { right: 'look', rail: 'risk', tab: 'posture.title' } },
-  { path: '/risk/weaknesses', component: () => import('./pages/risk/Weaknesses.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'weakness.title' } },
+  { path: '/risk/weaknesses', component: () => import('./pages/risk/Vulnerabilities.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'weakness.title' } },
   { path: '/risk/assets', component: () => import('./pages/risk/Surface.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'risk.title' } },
   { path: '/risk/paths', component: () => import('./pages/risk/Paths.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'paths.title' } },
   { path: '/risk/exposure', component: () => import('./pages/risk/Exposure.vue'), meta: { right: 'alerts', rail: 'risk', tab: 'exposure.title' } },
@@ -112,32 +112,32 @@ const routes: RouteRecordRaw[] = [
   },
   { path: '/watch/data', component: () => import('./pages/Data.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'data.title' } },
   { path: '/watch/hosts', component: () => import('./pages/Hosts.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'hosts.title' } },
-  { path: '/watch/decoys', component: () => import('./pages/decoys/Decoys.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'decoys.title' } },
-  { path: '/watch/files', component: () => import('./pages/Specimens.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'specimens.title' } },
+  { path: '/watch/decoys', component: () => import('./pages/honeypots/Honeypots.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'decoys.title' } },
+  { path: '/watch/files', component: () => import('./pages/FileSamples.vue'), meta: { right: 'alerts', rail: 'watch', tab: 'specimens.title' } },
   { path: '/duty', name: 'duty', component: () => import('./pages/Duty.vue'), meta: { right: 'look' } },
   { path: '/duty/notices', name: 'notices', component: () => import('./pages/Notices.vue'), meta: { right: 'look' } },
   { path: '/inbox', name: 'inbox', component: () => import('./pages/Inbox.vue') },
   { path: '/me', name: 'me', component: () => import('./pages/Me.vue') },
   { path: '/me/clouds', name: 'own-clouds', component: () => import('./pages/Clouds.vue'), meta: { right: 'own' } },
-  { path: '/:rest(.*)*', name: 'home', component: Nowhere },
+  { path: '/:rest(.*)*', name: 'home', component: NotFound },
 ]
 
 /** A number does not tell the kind of its case. Of one that cannot be read, the incident's page says why. */
 async function pageOfCase(number: string): Promise<string> {
-  const unread = `/incidents/${encodeURIComponent(number)}`
-  return take(client.GET('/api/v1/cases/{number}', { params: { path: { number } } })).then(addressOf, () => unread)
+  const fallback = `/incidents/${encodeURIComponent(number)}`
+  return unwrap(client.GET('/api/v1/cases/{number}', { params: { path: { number } } })).then(casePath, () => fallback)
 }
 
 export const router = createRouter({ history: createWebHistory(), routes })
 
 /** The first page that somebody may open. */
 export function home(): string {
-  const first = routes.find((r) => r.meta?.right && may(r.meta.right))
+  const first = routes.find((r) => r.meta?.right && hasRight(r.meta.right))
   return first ? first.path.replace(/\/:.*$/, '') : '/me'
 }
 
 router.beforeEach(async (to) => {
-  if (!session.known) await look()
+  if (!session.known) await refreshSession()
   if (to.meta.open) return to.name === 'login' && session.me && !session.me.todo.length ? home() : true
   if (!session.me) return { name: 'login', query: { back: to.fullPath } }
   if (session.me.todo.length) return { name: 'welcome' }

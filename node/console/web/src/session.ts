@@ -1,12 +1,12 @@
 import { reactive } from 'vue'
-import { client, onInterruption, Problem, quiet, take, type Me } from './api/client'
+import { client, onInterruption, Problem, backgroundHeaders, unwrap, type Me } from './api/client'
 
 /** Who is logged in. There is one of it, as there is one person before the screen. */
 export const session = reactive({ me: null as Me | null, locked: false, known: false })
 
-export async function look(awake = false): Promise<Me | null> {
+export async function refreshSession(userActive = false): Promise<Me | null> {
   try {
-    session.me = await take(client.GET('/api/v1/me', { headers: awake ? {} : quiet }))
+    session.me = await unwrap(client.GET('/api/v1/me', { headers: userActive ? {} : backgroundHeaders }))
     session.locked = session.me.locked
   } catch (e) {
     if (!(e instanceof Problem) || e.code === 'unreachable' || (session.me && e.code !== 'login')) throw e
@@ -16,27 +16,27 @@ export async function look(awake = false): Promise<Me | null> {
   return session.me
 }
 
-export function may(right: string): boolean {
+export function hasRight(right: string): boolean {
   return session.me?.rights.includes(right as Me['rights'][number]) ?? false
 }
 
-export async function leave() {
-  await take(client.POST('/api/v1/logout')).catch(() => undefined)
+export async function logOut() {
+  await unwrap(client.POST('/api/v1/logout')).catch(() => undefined)
   session.me = null
 }
 
 export async function lock() {
-  await take(client.POST('/api/v1/me/lock'))
+  await unwrap(client.POST('/api/v1/me/lock'))
   session.locked = true
 }
 
 /** Who types or scrolls is there, though nothing is sent; and a page that asks for nothing must lock too. */
-export function watchPresence() {
-  let there = false
-  for (const event of ['keydown', 'pointerdown', 'wheel']) window.addEventListener(event, () => (there = true), { capture: true, passive: true })
+export function watchActivity() {
+  let active = false
+  for (const event of ['keydown', 'pointerdown', 'wheel']) window.addEventListener(event, () => (active = true), { capture: true, passive: true })
   setInterval(() => {
-    if (session.me) look(there).catch(() => undefined) // the top bar says that the node does not answer
-    there = false
+    if (session.me) refreshSession(active).catch(() => undefined) // the top bar says that the node does not answer
+    active = false
   }, 10_000)
 }
 

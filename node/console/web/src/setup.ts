@@ -1,11 +1,11 @@
 import { shallowRef } from 'vue'
-import { client, take, type Schemas } from './api/client'
+import { client, unwrap, type Schemas } from './api/client'
 import type { CallOptions } from './load'
-import { may } from './session'
+import { hasRight } from './session'
 
 /** How far the first steps at this node are. The top bar and the checklist show the same answer. */
 export const setup = shallowRef<Schemas['Setup']>()
 
-export const loadSetup = async (o: CallOptions) => (setup.value = may('system') ? await take(client.GET('/api/v1/setup', o)) : undefined)
+export const loadSetup = async (o: CallOptions) => (setup.value = hasRight('system') ? await unwrap(client.GET('/api/v1/setup', o)) : undefined)
 
 export const progress = () => ({ done: setup.value?.steps.filter((s) => s.state !== 'open').length, all: setup.value?.steps.length })

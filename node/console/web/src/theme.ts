@@ -1,13 +1,13 @@
 import { computed, onScopeDispose, ref, watchEffect } from 'vue'
-import { kept } from './kept'
+import { storedRef } from './stored-ref'
 
 const system = window.matchMedia('(prefers-color-scheme: dark)')
 const systemDark = ref(system.matches)
-const chosen = kept<'dark' | 'light' | ''>('theme', '')
-const forced = ref(false)
+const chosenTheme = storedRef<'dark' | 'light' | ''>('theme', '')
+const forceDark = ref(false)
 
 /** The theme is the system's until somebody chooses. */
-export const dark = computed(() => forced.value || (chosen.value ? chosen.value === 'dark' : systemDark.value))
+export const dark = computed(() => forceDark.value || (chosenTheme.value ? chosenTheme.value === 'dark' : systemDark.value))
 
 export function followTheme() {
   system.addEventListener('change', () => (systemDark.value = system.matches))
@@ -15,7 +15,7 @@ export function followTheme() {
 }
 
 export function chooseTheme(to: 'dark' | 'light') {
-  chosen.value = to
+  chosenTheme.value = to
 }
 
 /** For a page that is printed light whatever was chosen. Returns the way to print it. */
@@ -30,6 +30,6 @@ export function useLightPrint() {
 
 /** For a page that is dark whatever was chosen. */
 export function useDark() {
-  forced.value = true
-  onScopeDispose(() => (forced.value = false))
+  forceDark.value = true
+  onScopeDispose(() => (forceDark.value = false))
 }

@@ -1,27 +1,27 @@
 import { computed, shallowReactive } from 'vue'
-import { client, Problem, quiet, take, type Schemas } from './api/client'
-import { arrived, byClass, total } from './books'
-import { heard } from './live'
+import { client, Problem, backgroundHeaders, unwrap, type Schemas } from './api/client'
+import { countsFromOrigin, byClass, totalCounts } from './reconciliation'
+import { recordResponse } from './live'
 import { i18n } from './words'
 
 export type TreeSite = Schemas['TopologySite']
-export type State = 'well' | 'behind' | 'offline' | 'none'
+export type LinkState = 'well' | 'behind' | 'offline' | 'none'
 
 /** This site, everything below it, and its line upward, as last told. */
 export const tree = shallowReactive({
   root: null as TreeSite | null,
   status: null as Schemas['Status'] | null,
-  lanes: [] as Schemas['Balance'][],
+  streams: [] as Schemas['Balance'][],
 })
 
 /** All sites of the tree, parents first. */
-export function everySite(root = tree.root): TreeSite[] {
-  return root ? [root, ...childrenOf(root).flatMap((c) => everySite(c))] : []
+export function allSites(root = tree.root): TreeSite[] {
+  return root ? [root, ...childrenOf(root).flatMap((c) => allSites(c))] : []
 }
 
 export const childrenOf = (site?: TreeSite | null) => [...(site?.children ?? [])].sort((a, b) => (a.site < b.site ? -1 : 1))
 
-const byCode = computed(() => new Map(everySite().map((s) => [s.site, s])))
+const byCode = computed(() => new Map(allSites().map((s) => [s.site, s])))
 export const siteOf = (code: string) => byCode.value.get(code)
 
 /** The sites from this one down to a site. */
@@ -43,57 +43,57 @@ export function placeOf(code: string): string {
 }
 
 /** Since when this site has had no line to its parent; nothing while it has one. */
-export const cutSince = computed(() => tree.status?.parent?.cut_since)
+export const disconnectedSince = computed(() => tree.status?.parent?.cut_since)
 
 /** A site that does not answer, or is out of sight behind one that does not. */
-export const unheard = (site?: TreeSite | null) => site?.link === 'offline' || site?.link === 'unknown'
+export const isUnreachable = (site?: TreeSite | null) => site?.link === 'offline' || site?.link === 'unknown'
 
 /** The sites below one that do not answer, without those that are only out of sight behind them. */
-export function silentBelow(site: TreeSite | null): TreeSite[] {
-  return childrenOf(site).flatMap((c) => (c.link === 'offline' ? [c] : silentBelow(c)))
+export function offlineSitesBelow(site: TreeSite | null): TreeSite[] {
+  return childrenOf(site).flatMap((c) => (c.link === 'offline' ? [c] : offlineSitesBelow(c)))
 }
 
-const lanesOf = (code: string) => tree.lanes.filter((l) => l.origin === code)
-const accounts = computed(() => new Map(everySite().map((s) => [s.site, arrived(s.counts ?? {}, lanesOf(s.site))])))
-const accountsOf = (sites: TreeSite[]) => sites.flatMap((s) => accounts.value.get(s.site) ?? [])
+const streamsOf = (code: string) => tree.streams.filter((l) => l.origin === code)
+const countsBySite = computed(() => new Map(allSites().map((s) => [s.site, countsFromOrigin(s.counts ?? {}, streamsOf(s.site))])))
+const countsOf = (sites: TreeSite[]) => sites.flatMap((s) => countsBySite.value.get(s.site) ?? [])
 
 /** The books of a site and all below it: of their way to here, or, of this site itself, of the way to its parent. */
-export const booksOf = (site: TreeSite) => byClass(site.link === 'self' && site.parent ? tree.lanes : accountsOf(everySite(site)))
+export const reconciliationOf = (site: TreeSite) => byClass(site.link === 'self' && site.parent ? tree.streams : countsOf(allSites(site)))
 
-const backlog = 1000 // records: fewer are under way on any busy line
+const backlogThreshold = 1000 // records: fewer are under way on any busy line
 
-export function stateOf(site: TreeSite): State {
+export function stateOf(site: TreeSite): LinkState {
   if (site.link !== 'online') return site.link === 'offline' ? 'offline' : site.link === 'self' ? 'well' : 'none'
-  return total(accountsOf(everySite(site).filter((s) => s.link === 'online'))).pending >= backlog ? 'behind' : 'well'
+  return totalCounts(countsOf(allSites(site).filter((s) => s.link === 'online'))).pending >= backlogThreshold ? 'behind' : 'well'
 }
 
 /** The roll call of a site's children. */
-export const rollOf = (site?: TreeSite | null) => childrenOf(site).map((s) => ({ code: s.site, name: nameOf(s.site), state: stateOf(s) }))
+export const childStatesOf = (site?: TreeSite | null) => childrenOf(site).map((s) => ({ code: s.site, name: nameOf(s.site), state: stateOf(s) }))
 
 /** Looks again every few seconds until the returned function is called. */
 export function watchTree(): () => void {
   let timer = 0
   let stopped = false
   async function refresh() {
-    const o = { headers: quiet, signal: AbortSignal.timeout(15_000) }
+    const o = { headers: backgroundHeaders, signal: AbortSignal.timeout(15_000) }
     try {
-      const [root, status, { lanes }] = await Promise.all([
-        take(client.GET('/api/v1/topology', o)),
-        take(client.GET('/api/v1/status', o)),
-        take(client.GET('/api/v1/ledger/balance', o)),
+      const [root, status, { lanes: streams }] = await Promise.all([
+        unwrap(client.GET('/api/v1/topology', o)),
+        unwrap(client.GET('/api/v1/status', o)),
+        unwrap(client.GET('/api/v1/ledger/balance', o)),
       ])
-      Object.assign(tree, { root, status, lanes })
-      if (!stopped) heard()
+      Object.assign(tree, { root, status, streams })
+      if (!stopped) recordResponse()
     } catch (e) {
-      if (!stopped && e instanceof Problem && e.code === 'locked') heard() // anything else ends in the top bar saying that the data has stopped
+      if (!stopped && e instanceof Problem && e.code === 'locked') recordResponse() // anything else ends in the top bar saying that the data has stopped
     }
     if (!stopped) timer = window.setTimeout(refresh, 3000)
   }
-  heard()
+  recordResponse()
   void refresh()
   return () => {
     stopped = true
     clearTimeout(timer)
-    heard(false)
+    recordResponse(false)
   }
 }

@@ -1,5 +1,5 @@
 import createClient from 'openapi-fetch'
-import { resending } from './resend'
+import { fetchWithRetry } from './resend'
 import type { components, paths } from './schema'
 
 export type Schemas = components['schemas']
@@ -19,7 +19,7 @@ export class Problem extends Error {
   }
 }
 
-const client = createClient<paths>({ baseUrl: '/', fetch: resending })
+const client = createClient<paths>({ baseUrl: '/', fetch: fetchWithRetry })
 
 /** For Accept-Language: the language chosen in the console, which need not be the browser's. */
 export const language = () => document.documentElement.lang
@@ -31,16 +31,16 @@ client.use({
 })
 
 /** Called when a session has ended or waits for a factor, wherever that shows first. */
-let interrupted: (code: string) => void = () => undefined
+let interruptionHandler: (code: string) => void = () => undefined
 export function onInterruption(f: (code: string) => void) {
-  interrupted = f
+  interruptionHandler = f
 }
 
-type Answer<T> = { data?: T; error?: unknown; response: Response }
+type CallResult<T> = { data?: T; error?: unknown; response: Response }
 
 /** Takes what a call answered, or throws its Problem. */
-async function take<T>(call: Promise<Answer<T>>): Promise<T> {
-  let answer: Answer<T>
+async function unwrap<T>(call: Promise<CallResult<T>>): Promise<T> {
+  let answer: CallResult<T>
   try {
     answer = await call
   } catch {
@@ -50,11 +50,11 @@ async function take<T>(call: Promise<Answer<T>>): Promise<T> {
   const e = (answer.error ?? {}) as Partial<Schemas['ErrorModel']>
   const zh = e.detail_zh ? { detail: e.detail_zh, hint: e.hint_zh } : undefined
   const problem = new Problem(e.code ?? 'unreadable', e.detail ?? answer.response.statusText, e.hint, answer.response.status, zh)
-  if (problem.code === 'login' || problem.code === 'locked') interrupted(problem.code)
+  if (problem.code === 'login' || problem.code === 'locked') interruptionHandler(problem.code)
   throw problem
 }
 
 /** Calls that a page makes by itself say so: they do not keep the session awake. */
-const quiet = { 'Fengsui-Quiet': '1' }
+const backgroundHeaders = { 'Fengsui-Quiet': '1' }
 
-export { client, quiet, take }
+export { client, backgroundHeaders, unwrap }

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { resending } from './resend'
+import { fetchWithRetry } from './resend'
 
 const problem = (status: number, code: string) => new Response(JSON.stringify({ code }), { status, headers: { 'Content-Type': 'application/problem+json' } })
 
@@ -14,7 +14,7 @@ async function post(path: string, ...answers: (Response | null)[]) {
     return answer ?? problem(503, 'no_quorum')
   })
   let status = 0
-  void resending(new Request(`https://localhost/api/v1${path}`, { method: 'POST', body: 'typed' })).then((r) => (status = r.status))
+  void fetchWithRetry(new Request(`https://localhost/api/v1${path}`, { method: 'POST', body: 'typed' })).then((r) => (status = r.status))
   while (!status) await vi.advanceTimersByTimeAsync(50)
   return { status, sent }
 }

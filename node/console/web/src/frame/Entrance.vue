@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import Mark from './Mark.vue'
-import { choose } from '../words'
+import { setLanguage } from '../words'
 
 /** Both doors, login and welcome: the picture at the left, what to do at the right. */
 const { t, locale } = useI18n()
@@ -14,7 +14,7 @@ const { t, locale } = useI18n()
       <header>
         <Mark />
         <b>{{ t('name') }}</b>
-        <button class="language" @click="choose(locale === 'zh' ? 'en' : 'zh')">{{ locale === 'zh' ? 'English' : '中文' }}</button>
+        <button class="language" @click="setLanguage(locale === 'zh' ? 'en' : 'zh')">{{ locale === 'zh' ? 'English' : '中文' }}</button>
       </header>
       <div class="work"><slot /></div>
       <footer class="note"><slot name="foot" /></footer>

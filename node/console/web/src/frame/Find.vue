@@ -6,8 +6,8 @@ import { useRouter } from 'vue-router'
 import { pagesNamed, rail } from './pages'
 import { useKeys } from '../keys'
 import { isAddress, toAddress } from '../pages/assets/assets'
-import { may } from '../session'
-import { everySite, placeOf } from '../tree'
+import { hasRight } from '../session'
+import { allSites, placeOf } from '../tree'
 
 /** Ctrl K: a case by its number, a page, a site, or a search for whatever was typed. */
 const { t } = useI18n()
@@ -20,16 +20,16 @@ const at = ref(0)
 const found = computed(() => {
   const q = text.value.trim()
   const fits = (...names: string[]) => names.some((name) => name.toLowerCase().includes(q.toLowerCase()))
-  const number = may('cases') && /^\d{6,12}-\d{4}-\d{4,}$/.exec(q.normalize('NFKC'))?.[0]
-  const sites = q && may('look') ? everySite().filter((s) => fits(s.site, s.name)) : []
-  const stores = q && may('alerts') ? ['events', 'logs', 'alerts'] : []
+  const number = hasRight('cases') && /^\d{6,12}-\d{4}-\d{4,}$/.exec(q.normalize('NFKC'))?.[0]
+  const sites = q && hasRight('look') ? allSites().filter((s) => fits(s.site, s.name)) : []
+  const stores = q && hasRight('alerts') ? ['events', 'logs', 'alerts'] : []
   const lists = rail.value.filter((w) => q && ['incidents', 'tickets'].includes(w.name))
   return [
     ...(number ? [{ icon: Hash, label: number, note: t('frame.case'), to: `/cases/${number}` }] : []),
     ...pagesNamed(q),
     ...sites.slice(0, 6).map((s) => ({ icon: Network, label: placeOf(s.site), note: s.site, to: `/sites/${s.site}` })),
     ...stores.map((store) => ({ icon: Search, label: q, note: t(`search.in.${store}`), to: { path: '/search', query: { q, in: store, span: '24h' } } })),
-    ...(isAddress(q) && may('look') ? [{ icon: Server, label: q, note: t('found.page'), to: toAddress(q) }] : []),
+    ...(isAddress(q) && hasRight('look') ? [{ icon: Server, label: q, note: t('found.page'), to: toAddress(q) }] : []),
     ...lists.map((w) => ({ icon: w.icon, label: q, note: t(`rail.${w.name}`), to: { path: w.to, query: { q } } })),
   ]
 })
@@ -47,7 +47,7 @@ function go() {
   leave()
   void router.push(chosen.to)
 }
-useKeys([{ keys: ['Ctrl K'], says: 'keys.find', does: () => input.value?.focus() }])
+useKeys([{ keys: ['Ctrl K'], labelKey: 'keys.find', handler: () => input.value?.focus() }])
 </script>
 
 <template>
@@ -62,7 +62,7 @@ useKeys([{ keys: ['Ctrl K'], says: 'keys.find', does: () => input.value?.focus()
       :aria-expanded="shown"
       :aria-activedescendant="shown ? `found-${at}` : undefined"
       :aria-label="t('keys.find')"
-      :placeholder="t(may('alerts') ? 'top.find' : 'keys.find')"
+      :placeholder="t(hasRight('alerts') ? 'top.find' : 'keys.find')"
       @focus="open = true"
       @blur="open = false"
       @keydown.down.prevent="move(1)"

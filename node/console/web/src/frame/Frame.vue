@@ -15,13 +15,13 @@ import Sound from './Sound.vue'
 import Toast from './Toast.vue'
 import { live } from '../live'
 import Menu from '../parts/Menu.vue'
-import { leave, may, session } from '../session'
+import { logOut, hasRight, session } from '../session'
 import { chooseTheme, dark } from '../theme'
 import { tree } from '../tree'
-import { useWatch } from '../watch'
-import { choose } from '../words'
-import { word } from '../words/node'
-import { clock } from '../words/say'
+import { useSharedPolling } from '../watch'
+import { setLanguage } from '../words'
+import { translateValue } from '../words/node'
+import { formatTime } from '../words/format'
 
 /** What stands around every page. When the node falls silent the bar says so and the page greys: old numbers never pass for new ones. */
 const { t, locale } = useI18n()
@@ -30,9 +30,9 @@ const main = ref<HTMLElement>()
 const keys = ref<InstanceType<typeof Keys>>()
 const me = computed(() => session.me?.full || session.me?.name || '')
 const otherTheme = computed(() => (dark.value ? 'light' : 'dark'))
-const switchLanguage = () => choose(locale.value === 'zh' ? 'en' : 'zh')
+const switchLanguage = () => setLanguage(locale.value === 'zh' ? 'en' : 'zh')
 
-useWatch()
+useSharedPolling()
 watchEffect(() => (document.title = [route.meta.rail && t(`rail.${route.meta.rail}`), session.me?.site, t('name')].filter(Boolean).join(' · ')))
 onBeforeUnmount(() => (document.title = t('name')))
 </script>
@@ -41,17 +41,17 @@ onBeforeUnmount(() => (document.title = t('name')))
   <div class="frame" :class="{ stale: live.broken }">
     <header>
       <button class="skip button" @click="main?.focus()">{{ t('top.skip') }}</button>
-      <Scope v-if="tree.root && may('look')" :root="tree.root" />
+      <Scope v-if="tree.root && hasRight('look')" :root="tree.root" />
       <b v-else class="region clip">{{ session.me?.site }}</b>
       <Find class="middle" />
       <div class="news">
         <SetupLink />
         <InForce />
-        <b class="broken bad" role="status">{{ live.broken ? t('top.broken', { at: clock(live.last) }) : '' }}</b>
+        <b class="broken bad" role="status">{{ live.broken ? t('top.broken', { at: formatTime(live.last) }) : '' }}</b>
       </div>
       <OnDuty />
       <Clock class="region time wide-only" />
-      <Sound v-if="may('triage')" />
+      <Sound v-if="hasRight('triage')" />
       <button class="tool wide-only" :lang="t('top.other_language')" :aria-label="t('top.language_to')" @click="switchLanguage">{{ t('top.language') }}</button>
       <button class="tool wide-only" :aria-label="t(`top.theme.${otherTheme}`)" :title="t(`top.theme.${otherTheme}`)" @click="chooseTheme(otherTheme)">
         <component :is="dark ? Sun : Moon" class="icon" />
@@ -62,14 +62,14 @@ onBeforeUnmount(() => (document.title = t('name')))
         </template>
         <p>
           <b>{{ me }}</b>
-          <span class="note">{{ session.me?.roles.map((r) => word('users.role', r)).join(' · ') }}</span>
+          <span class="note">{{ session.me?.roles.map((r) => translateValue('users.role', r)).join(' · ') }}</span>
         </p>
         <hr />
         <RouterLink to="/me">
           <User class="icon" />
           {{ t('top.mine') }}
         </RouterLink>
-        <RouterLink v-if="may('look')" class="phone-only" to="/duty">
+        <RouterLink v-if="hasRight('look')" class="phone-only" to="/duty">
           <CalendarClock class="icon" />
           {{ t('duty.title') }}
         </RouterLink>
@@ -85,7 +85,7 @@ onBeforeUnmount(() => (document.title = t('name')))
           <Keyboard class="icon" />
           {{ t('keys.title') }}
         </button>
-        <button @click="leave">
+        <button @click="logOut">
           <LogOut class="icon" />
           {{ t('top.leave') }}
         </button>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { onBeforeUnmount, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { bindings, lettersOn, press, useKeys, type Binding } from '../keys'
+import { bindings, singleKeyShortcutsOn, handleKey, useKeys, type Binding } from '../keys'
 
 /** Listens to the keyboard, and at `?` lists the keys of the page. */
 const { t } = useI18n()
@@ -11,12 +11,12 @@ const caps: Record<string, string> = { ArrowDown: '↓', ArrowUp: '↑', Escape:
 const cap = (key: string) => caps[key] ?? key.replace(/\b[a-z]\b/g, (c) => c.toUpperCase())
 
 function show() {
-  listed.value = [...new Map(bindings().map((b) => [b.says, b])).values()]
+  listed.value = [...new Map(bindings().map((b) => [b.labelKey, b])).values()]
   dialog.value?.showModal()
 }
-useKeys([{ keys: ['?'], says: 'keys.title', does: show }])
-window.addEventListener('keydown', press)
-onBeforeUnmount(() => window.removeEventListener('keydown', press))
+useKeys([{ keys: ['?'], labelKey: 'keys.title', handler: show }])
+window.addEventListener('keydown', handleKey)
+onBeforeUnmount(() => window.removeEventListener('keydown', handleKey))
 defineExpose({ show })
 </script>
 
@@ -25,8 +25,8 @@ defineExpose({ show })
     <form v-if="listed.length" method="dialog">
       <h2 class="region">{{ t('keys.title') }}</h2>
       <dl>
-        <div v-for="b in listed" :key="b.says" class="spread">
-          <dt>{{ t(b.says) }}</dt>
+        <div v-for="b in listed" :key="b.labelKey" class="spread">
+          <dt>{{ t(b.labelKey) }}</dt>
           <dd class="inline">
             <kbd v-for="k in b.keys" :key="k">{{ cap(k) }}</kbd>
           </dd>
@@ -34,7 +34,7 @@ defineExpose({ show })
       </dl>
       <p class="spread">
         <label class="inline">
-          <input v-model="lettersOn" type="checkbox" />
+          <input v-model="singleKeyShortcutsOn" type="checkbox" />
           {{ t('keys.letters') }}
         </label>
         <button class="button">{{ t('word.close') }}</button>

@@ -2,13 +2,13 @@
 import { BellRing, Fingerprint } from '@lucide/vue'
 import { onBeforeUnmount, onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../api/client'
-import { listen, live } from '../live'
+import { client, unwrap } from '../api/client'
+import { subscribeToAlerts, live } from '../live'
 import { useAction } from '../load'
 import { passkeysWork, showPasskey } from '../pages/people/passkey'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { leave, look, may, session } from '../session'
-import { count } from '../words/say'
+import { logOut, refreshSession, hasRight, session } from '../session'
+import { formatCount } from '../words/format'
 import Mark from './Mark.vue'
 
 /** A session that was quiet for too long waits for one factor. Nothing behind it is lost, and nothing behind it can be read: it lies above dialogs too. */
@@ -17,18 +17,19 @@ const { run, busy, error } = useAction()
 const dialog = ref<HTMLDialogElement>()
 const proof = ref('')
 const alerts = ref(0)
-const onDuty = may('triage') && !session.me?.todo.length
+const onDuty = hasRight('triage') && !session.me?.todo.length
 
 const cover = () => dialog.value?.showModal()
 const opener = document.activeElement as HTMLElement | null
 onMounted(cover)
 onUnmounted(() => opener?.focus())
-if (onDuty) onBeforeUnmount(listen((fresh) => (alerts.value += fresh.length)))
+if (onDuty) onBeforeUnmount(subscribeToAlerts((fresh) => (alerts.value += fresh.length)))
 
-const byProof = () => take(client.POST('/api/v1/me/wake', { body: { proof: proof.value } }))
-const byPasskey = async () => take(client.POST('/api/v1/me/wake/passkey', { body: await showPasskey(await take(client.POST('/api/v1/me/wake/challenge'))) }))
+const byProof = () => unwrap(client.POST('/api/v1/me/wake', { body: { proof: proof.value } }))
+const byPasskey = async () =>
+  unwrap(client.POST('/api/v1/me/wake/passkey', { body: await showPasskey(await unwrap(client.POST('/api/v1/me/wake/challenge'))) }))
 async function open(how: () => Promise<unknown>) {
-  await run(() => how().then(() => look()))
+  await run(() => how().then(() => refreshSession()))
   proof.value = ''
 }
 </script>
@@ -53,11 +54,11 @@ async function open(how: () => Promise<unknown>) {
           <Fingerprint class="icon" aria-hidden="true" />
           {{ t('login.way.passkey') }}
         </button>
-        <button type="button" class="link" @click="leave">{{ t('lock.leave') }}</button>
+        <button type="button" class="link" @click="logOut">{{ t('lock.leave') }}</button>
       </p>
       <p v-if="onDuty" class="inline bell" :class="live.broken || alerts ? 'bad' : 'second'" role="status">
         <BellRing class="icon" aria-hidden="true" />
-        {{ t(live.broken ? 'lock.deaf' : alerts ? 'lock.alerts' : 'lock.listening', { n: count(alerts) }) }}
+        {{ t(live.broken ? 'lock.deaf' : alerts ? 'lock.alerts' : 'lock.listening', { n: formatCount(alerts) }) }}
       </p>
     </form>
   </dialog>

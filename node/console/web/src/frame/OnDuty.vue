@@ -2,28 +2,30 @@
 import { Inbox } from '@lucide/vue'
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useLoad } from '../load'
-import { officerOf } from '../pages/office/office'
-import { may } from '../session'
+import { officerOf } from '../pages/dispatch/dispatch'
+import { hasRight } from '../session'
 import { lastToast } from '../toast'
 
 /** Who is on duty, and how much waits in this person's inbox: red when somebody is waiting for an answer. */
 const { t } = useI18n()
-const { data: board, refresh: refreshBoard } = useLoad(async (o) => (may('look') ? take(client.GET('/api/v1/duty', o)) : undefined), { every: 60_000 })
-const { data: inbox, refresh } = useLoad((o) => take(client.GET('/api/v1/me/inbox', o)), { every: 4000 })
-const news = computed(() => inbox.value?.items.filter((i) => i.awaited || !i.read).length)
-watch(lastToast, (done) => done && Promise.all([refresh(), refreshBoard()]))
+const { data: overview, refresh: refreshOverview } = useLoad(async (o) => (hasRight('look') ? unwrap(client.GET('/api/v1/duty', o)) : undefined), {
+  every: 60_000,
+})
+const { data: inbox, refresh } = useLoad((o) => unwrap(client.GET('/api/v1/me/inbox', o)), { every: 4000 })
+const inboxCount = computed(() => inbox.value?.items.filter((i) => i.awaited || !i.read).length)
+watch(lastToast, (done) => done && Promise.all([refresh(), refreshOverview()]))
 </script>
 
 <template>
-  <RouterLink v-if="board" class="second on-duty wide-only" to="/duty">
-    {{ t('duty.title') }} {{ board.now && (officerOf(board.now) ?? t('duty.gap')) }}
+  <RouterLink v-if="overview" class="second on-duty wide-only" to="/duty">
+    {{ t('duty.title') }} {{ overview.now && (officerOf(overview.now) ?? t('duty.gap')) }}
   </RouterLink>
   <RouterLink class="tool plain" to="/inbox" :title="t('inbox.title')">
     <Inbox class="icon" aria-hidden="true" />
     <span class="visually-hidden">{{ t('inbox.title') }}</span>
-    <b v-if="news" :class="{ awaited: inbox?.awaited }">{{ news > 99 ? '99+' : news }}</b>
+    <b v-if="inboxCount" :class="{ awaited: inbox?.awaited }">{{ inboxCount > 99 ? '99+' : inboxCount }}</b>
   </RouterLink>
 </template>
 

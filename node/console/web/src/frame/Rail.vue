@@ -5,24 +5,25 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import Mark from './Mark.vue'
 import { rail } from './pages'
-import { client, take } from '../api/client'
-import { waitingUnder } from '../cases'
+import { client, unwrap } from '../api/client'
+import { countWaitingCases } from '../cases'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
 import { home } from '../router'
-import { may, session } from '../session'
-import { waiting } from '../watch'
+import { hasRight, session } from '../session'
+import { unclaimedGroups } from '../watch'
 
 /** The pages that this person may open, and how much waits there. On a phone it is a bar at the bottom, with the first five until it is unfolded. */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const { data: requests } = useLoad(async (o) => (may('roles') ? take(client.GET('/api/v1/requests', o)) : []), { every: 10_000 })
+const { data: requests } = useLoad(async (o) => (hasRight('roles') ? unwrap(client.GET('/api/v1/requests', o)) : []), { every: 10_000 })
 const undecided = () => requests.value?.filter((r) => r.state === 'waiting' && r.asked.number !== session.me?.number).length
-const badge = (name: string) => (name === 'alerts' && may('triage') && waiting.value?.count) || (name === 'admin' && undecided()) || waitingUnder(name)
+const badge = (name: string) =>
+  (name === 'alerts' && hasRight('triage') && unclaimedGroups.value?.count) || (name === 'admin' && undecided()) || countWaitingCases(name)
 const folded = 5
 const open = ref(false)
-useKeys(rail.value.flatMap((w) => (w.key ? [{ keys: [w.key], says: `keys.${w.name}`, does: () => router.push(w.to) }] : [])))
+useKeys(rail.value.flatMap((w) => (w.key ? [{ keys: [w.key], labelKey: `keys.${w.name}`, handler: () => router.push(w.to) }] : [])))
 </script>
 
 <template>

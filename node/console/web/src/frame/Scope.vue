@@ -6,8 +6,8 @@ import { phone } from './phone'
 import { useScope } from '../address'
 import { useKeys } from '../keys'
 import Menu from '../parts/Menu.vue'
-import RollCall from '../parts/RollCall.vue'
-import { childrenOf, cutSince, nameOf, pathTo, rollOf, tierOf, type TreeSite } from '../tree'
+import SiteStatusBars from '../parts/SiteStatusBars.vue'
+import { childrenOf, disconnectedSince, nameOf, pathTo, childStatesOf, tierOf, type TreeSite } from '../tree'
 
 /** Where I am: the way from this site down to the scope, and who below it is present. A name leads up, the menu down. */
 const { root } = defineProps<{ root: TreeSite }>()
@@ -15,7 +15,7 @@ const { t } = useI18n()
 const { scope, site, alone } = useScope()
 const here = computed(() => site.value ?? root)
 const path = computed(() => pathTo(here.value.site))
-const roll = computed(() => rollOf(here.value))
+const roll = computed(() => childStatesOf(here.value))
 const online = computed(() => here.value.children.filter((s) => s.link === 'online').length)
 const go = (code: string) => (scope.value = code === root.site ? '' : code)
 
@@ -23,7 +23,7 @@ function sideways(e: KeyboardEvent) {
   const tier = childrenOf(path.value.at(-2))
   go(tier.at((tier.indexOf(here.value) + (e.key === ']' ? 1 : -1)) % tier.length)!.site)
 }
-useKeys([{ keys: ['[', ']'], says: 'keys.sibling', does: sideways, when: () => path.value.length > 1 }])
+useKeys([{ keys: ['[', ']'], labelKey: 'keys.sibling', handler: sideways, when: () => path.value.length > 1 }])
 </script>
 
 <template>
@@ -44,13 +44,13 @@ useKeys([{ keys: ['[', ']'], says: 'keys.sibling', does: sideways, when: () => p
         <button :aria-pressed="alone" @click="go(`${here.site}!`)">{{ t('top.alone') }}</button>
         <hr />
         <button v-for="s in roll" :key="s.code" @click="go(s.code)">
-          <RollCall :sites="[s]" aria-hidden="true" />
+          <SiteStatusBars :sites="[s]" aria-hidden="true" />
           {{ s.name }}
           <span class="note">{{ s.code }}</span>
         </button>
       </Menu>
       <RouterLink class="plain inline apart wide-only" :to="`/sites/${here.site}`">
-        <RollCall :sites="roll" />
+        <SiteStatusBars :sites="roll" />
         <i18n-t :keypath="`tier.online.${tierOf(here.site)}`" tag="span" scope="global">
           <template #n>
             <b>{{ online }}</b>
@@ -59,7 +59,7 @@ useKeys([{ keys: ['[', ']'], says: 'keys.sibling', does: sideways, when: () => p
         </i18n-t>
       </RouterLink>
     </template>
-    <RouterLink v-if="cutSince" class="inline apart bad" to="/sites">
+    <RouterLink v-if="disconnectedSince" class="inline apart bad" to="/sites">
       <Unplug class="icon" aria-hidden="true" />
       <b :class="{ 'visually-hidden': phone }">{{ t('top.cut') }}</b>
     </RouterLink>

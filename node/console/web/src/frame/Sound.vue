@@ -2,17 +2,17 @@
 import { Bell, BellOff } from '@lucide/vue'
 import { computed, onBeforeUnmount, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { due } from '../cases'
+import { openClocks } from '../cases'
 import { now } from '../clock'
-import { kept } from '../kept'
-import { listen, live } from '../live'
+import { storedRef } from '../stored-ref'
+import { subscribeToAlerts, live } from '../live'
 import Menu from '../parts/Menu.vue'
 import { session } from '../session'
-import { clock } from '../words/say'
+import { formatTime } from '../words/format'
 
 /** One tone for a critical alert and another for a deadline that passes, also behind the lock. They cannot be switched off, only muted for a quarter of an hour. */
 const { t } = useI18n()
-const mutedUntil = kept('muted', 0)
+const mutedUntil = storedRef('muted', 0)
 const muted = computed(() => mutedUntil.value > now.value)
 const blocked = ref(false) // browsers keep a page silent until somebody has touched it
 const pause = 5000 // a burst is one tone
@@ -33,13 +33,13 @@ function ring(tune = [880, 660, 880]) {
     tone.stop(at + 0.3)
   }
 }
-const stop = listen((fresh) => {
+const stop = subscribeToAlerts((fresh) => {
   if (muted.value || now.value - last < pause || !fresh.some((a) => a.level === 1)) return
   last = now.value
   ring()
 })
 watch(now, (at, before) => {
-  const ends = due.value.map((d) => Date.parse(d.clock.state === 'paused' ? '' : (d.clock.due ?? '')))
+  const ends = openClocks.value.map((d) => Date.parse(d.clock.state === 'paused' ? '' : (d.clock.due ?? '')))
   if (!muted.value && ends.some((end) => before < end && end <= at)) ring([660, 520, 390])
 })
 // A locked session cannot open its stream again: somebody has to come, or the night stays silent.
@@ -58,7 +58,7 @@ onBeforeUnmount(() => {
     <BellOff class="icon" />
     {{ t('top.sound.allow') }}
   </button>
-  <Menu v-else class="tool" :class="{ warn: muted }" :label="muted ? t('top.sound.muted', { until: clock(mutedUntil) }) : t('top.sound.title')">
+  <Menu v-else class="tool" :class="{ warn: muted }" :label="muted ? t('top.sound.muted', { until: formatTime(mutedUntil) }) : t('top.sound.title')">
     <template #button><component :is="muted ? BellOff : Bell" class="icon" /></template>
     <button @click="ring()">{{ t('top.sound.try') }}</button>
     <button v-if="muted" @click="mutedUntil = 0">{{ t('top.sound.on') }}</button>

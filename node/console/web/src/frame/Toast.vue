@@ -28,7 +28,7 @@ async function undo() {
   const shown = lastToast.value
   if (shown?.undo && (await run(shown.undo)) && lastToast.value === shown) toast(t('word.undone'))
 }
-useKeys([{ keys: ['z'], says: 'keys.undo', does: undo, when: () => !!lastToast.value?.undo }])
+useKeys([{ keys: ['z'], labelKey: 'keys.undo', handler: undo, when: () => !!lastToast.value?.undo }])
 </script>
 
 <template>

@@ -20,7 +20,7 @@ import {
 import { computed } from 'vue'
 import { synonyms } from './synonyms'
 import { router } from '../router'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { i18n } from '../words'
 
 const words = [
@@ -45,7 +45,7 @@ const words = [
 /** The words of the rail that have a page this person may open. Each leads to the page of its own name, or else to the first such. */
 export const rail = computed(() =>
   words.flatMap((word) => {
-    const pages = router.options.routes.filter((r) => r.meta?.rail === word.name && (!r.meta.right || may(r.meta.right)))
+    const pages = router.options.routes.filter((r) => r.meta?.rail === word.name && (!r.meta.right || hasRight(r.meta.right)))
     const page = pages.find((r) => r.name === word.name) ?? pages[0]
     return page ? [{ ...word, to: page.path.replace(/\/:.*$/, '') }] : []
   }),
@@ -73,7 +73,7 @@ export function pagesNamed(text: string) {
   const others = router.options.routes.flatMap(({ path, meta }) => {
     const to = path.replace(/\/:[^/]*\?$/, '')
     const title = meta?.tab ?? titles[to]
-    if (!title || (meta?.right && !may(meta.right)) || (meta?.staff && !may('alerts'))) return []
+    if (!title || (meta?.right && !hasRight(meta.right)) || (meta?.staff && !hasRight('alerts'))) return []
     const icon = words.find((w) => w.name === meta?.rail)?.icon ?? ArrowRight
     return { icon, label: t(title), note: meta?.rail && t(`rail.${meta.rail}`), to, name: '' }
   })

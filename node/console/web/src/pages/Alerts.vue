@@ -14,22 +14,22 @@ import type { Group, Verb } from './alerts/group'
 import Heading from './alerts/Heading.vue'
 import OpenBucket from './alerts/OpenBucket.vue'
 import Panel from './alerts/Panel.vue'
-import Question from './alerts/Question.vue'
+import DecisionDialog from './alerts/DecisionDialog.vue'
 import Refused from './alerts/Refused.vue'
 import { useRows } from './alerts/rows'
 import Table from './alerts/Table.vue'
 import { useView } from './alerts/view'
 import Opening from './cases/Opening.vue'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import type { Kind } from '../cases'
-import { whyNoAlerts } from '../blind'
+import { noAlertsText } from '../blind-spots'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
 import Empty from '../parts/Empty.vue'
 import Progress from '../parts/Progress.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
-import { count } from '../words/say'
+import { hasRight } from '../session'
+import { formatCount } from '../words/format'
 
 /** Groups of like alerts, one of them explained, and what people do about them. */
 const { t } = useI18n()
@@ -51,7 +51,7 @@ const at = computed(() => indexOf(cursor.value))
 // The address names a group, or one of its alerts.
 const opened = computed(() => String(route.params.id ?? ''))
 const loaded = useLoad(
-  async (o) => (opened.value ? take(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id: opened.value } } })) : undefined),
+  async (o) => (opened.value ? unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id: opened.value } } })) : undefined),
   { every: 2000, watch: () => opened.value },
 )
 const detail = computed(() => [loaded.data.value].find((d) => d?.group.id === opened.value || d?.alert?.id === opened.value))
@@ -139,20 +139,20 @@ function back() {
 
 const onRow = () => at.value >= 0
 useKeys([
-  { keys: ['j', 'ArrowDown'], says: 'alerts.keys.next', does: () => go(at.value + 1) },
-  { keys: ['k', 'ArrowUp'], says: 'alerts.keys.previous', does: () => go(at.value - 1) },
-  { keys: ['Enter'], says: 'alerts.keys.open', does: () => go(at.value, true) },
-  { keys: ['Escape'], says: 'alerts.keys.back', does: back },
-  { keys: ['x'], says: 'alerts.keys.select', when: onRow, does: () => select(at.value, false) },
-  { keys: ['Shift X'], says: 'alerts.keys.select_to', when: onRow, does: () => select(at.value, true) },
-  { keys: ['o'], says: 'alertlist.unfold', when: onRow, does: () => folding.toggle(cursor.value) },
-  { keys: ['.'], says: 'alerts.keys.hold', does: () => (held.value = !held.value) },
-  { keys: ['i'], says: 'cases.from_alerts.incident', when: () => may('cases') && targets.value.length > 0, does: () => openCase('incident') },
-  ...Object.entries(may('triage') ? verbKeys : {}).map(([verb, key]) => ({
+  { keys: ['j', 'ArrowDown'], labelKey: 'alerts.keys.next', handler: () => go(at.value + 1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'alerts.keys.previous', handler: () => go(at.value - 1) },
+  { keys: ['Enter'], labelKey: 'alerts.keys.open', handler: () => go(at.value, true) },
+  { keys: ['Escape'], labelKey: 'alerts.keys.back', handler: back },
+  { keys: ['x'], labelKey: 'alerts.keys.select', when: onRow, handler: () => select(at.value, false) },
+  { keys: ['Shift X'], labelKey: 'alerts.keys.select_to', when: onRow, handler: () => select(at.value, true) },
+  { keys: ['o'], labelKey: 'alertlist.unfold', when: onRow, handler: () => folding.toggle(cursor.value) },
+  { keys: ['.'], labelKey: 'alerts.keys.hold', handler: () => (held.value = !held.value) },
+  { keys: ['i'], labelKey: 'cases.from_alerts.incident', when: () => hasRight('cases') && targets.value.length > 0, handler: () => openCase('incident') },
+  ...Object.entries(hasRight('triage') ? verbKeys : {}).map(([verb, key]) => ({
     keys: [key],
-    says: `alerts.verb.${verb}`,
+    labelKey: `alerts.verb.${verb}`,
     when: () => targets.value.length > 0,
-    does: () => deciding.begin(verb as Verb, targets.value),
+    handler: () => deciding.begin(verb as Verb, targets.value),
   })),
 ])
 </script>
@@ -173,7 +173,7 @@ useKeys([
         <Empty
           v-else-if="listing && !rows.length && !buckets.length"
           :title="t(narrowed ? 'alerts.no_match' : 'alerts.none')"
-          :help="filter.q ? t('alertlist.words_help') : narrowed ? '' : whyNoAlerts(t('alerts.none_help'))"
+          :help="filter.q ? t('alertlist.words_help') : narrowed ? '' : noAlertsText(t('alerts.none_help'))"
         >
           <button v-if="narrowed" class="link" @click="clear">{{ t('alerts.clear_all') }}</button>
         </Empty>
@@ -214,7 +214,7 @@ useKeys([
       v-if="open"
       :group="open"
       :detail
-      :place="at < 0 ? '' : `${count(at + 1)} / ${count(Math.max(rows.length, total))}`"
+      :place="at < 0 ? '' : `${formatCount(at + 1)} / ${formatCount(Math.max(rows.length, total))}`"
       :error="loaded.error.value"
       :deciding
       @step="go(at + $event)"
@@ -231,9 +231,9 @@ useKeys([
       @yes="deciding.confirm"
       @no="deciding.dismiss"
     />
-    <Question
-      v-if="deciding.question"
-      v-bind="deciding.question"
+    <DecisionDialog
+      v-if="deciding.prompt"
+      v-bind="deciding.prompt"
       :progress="deciding.progress"
       :error="deciding.error"
       @answer="deciding.answer"

@@ -3,29 +3,29 @@ import { ChevronDown, ChevronUp, ListFilter } from '@lucide/vue'
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam, useScope } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
-import { useOffset, useWalk } from '../list'
+import { useOffset, useListKeys } from '../list'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Fires from '../parts/Fires.vue'
-import Silent from '../parts/Silent.vue'
-import Split from '../parts/Split.vue'
+import SeverityIcon from '../parts/SeverityIcon.vue'
+import OfflineNotice from '../parts/OfflineNotice.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
-import { nameOf, siteOf, tree, unheard } from '../tree'
-import { count } from '../words/say'
-import { minute } from '../words/time'
+import { hasRight } from '../session'
+import { nameOf, siteOf, tree, isUnreachable } from '../tree'
+import { formatCount } from '../words/format'
+import { formatMinute } from '../words/time'
 import Address from './assets/Address.vue'
 import { protocolOf, titleOf, type Row } from './assets/assets'
-import AssetForm from './office/AssetForm.vue'
-import { listOf } from './office/office'
-import Pager from './office/Pager.vue'
-import Transfer from './office/Transfer.vue'
+import AssetForm from './dispatch/AssetForm.vue'
+import { listOf } from './dispatch/dispatch'
+import Pager from './dispatch/Pager.vue'
+import Transfer from './dispatch/Transfer.vue'
 
 /** The assets of this site and of those below, registered or found, and beside them the page of any address. */
 const { t } = useI18n()
@@ -50,7 +50,7 @@ const filtered = computed(() => only.value !== 'all' || !!filter.q || groupings.
 const offset = useOffset(() => [filter, only.value])
 const size = 100
 const query = () => ({ ...filter, only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/inventory', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/inventory', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
 
 const editing = ref<Partial<Schemas['DirectoryAsset']>>()
 const rows = computed(() => data.value?.rows ?? [])
@@ -58,11 +58,11 @@ const place = computed(() => rows.value.findIndex((r) => r.ip === ip.value && r.
 const below = computed(() => (site.value?.site === tree.root?.site ? undefined : site.value?.site))
 const options = (values: readonly (typeof only.value)[]) =>
   values
-    .filter((value) => value !== 'targeted' || may('alerts'))
-    .map((value) => ({ value, label: `${t(`assets.only.${value}`)} ${count(data.value?.counts[value])}` }))
+    .filter((value) => value !== 'targeted' || hasRight('alerts'))
+    .map((value) => ({ value, label: `${t(`assets.only.${value}`)} ${formatCount(data.value?.counts[value])}` }))
 const whose = (r: Row) => [nameOf(r.site), r.asset ? r.unit : r.unit && t('found.network', { unit: r.unit }), r.asset?.owner].filter(Boolean).join(' · ')
 /** The node keeps it to the hour. */
-const seen = (last: string) => (serverTime() - Date.parse(last) < 3_600_000 ? t('found.lately') : minute(last))
+const seen = (last: string) => (serverTime() - Date.parse(last) < 3_600_000 ? t('found.lately') : formatMinute(last))
 function serves({ machine }: Row) {
   const all = machine?.services ?? []
   return all.length === 1 ? `${all[0]!.port} ${protocolOf(all[0]!)}` : listOf([...all.slice(0, 3).map((s) => String(s.port)), all.length > 3 && '…'])
@@ -75,21 +75,21 @@ function walk(by: number) {
   const next = rows.value[place.value + by]
   if (next) choose(next)
 }
-useWalk(walk, choose)
+useListKeys(walk, choose)
 const columns = computed(() => [
   t('assets.asset'),
   t('assets.whose'),
   { label: t('entry.importance'), width: '12%' },
   { label: t('found.serves'), width: '15%' },
-  may('alerts') && { label: t('found.weakest'), width: '15%' },
+  hasRight('alerts') && { label: t('found.weakest'), width: '15%' },
   { label: t('found.seen'), width: '12%', number: true },
 ])
 </script>
 
 <template>
-  <Split :side="t('assets.asset')" :width="520">
+  <SplitView :side="t('assets.asset')" :width="520">
     <Tabs>
-      <template v-if="may('triage')">
+      <template v-if="hasRight('triage')">
         <Transfer kind="assets" :below="below" @done="reload" />
         <AddButton v-if="!below" @click="editing = { importance: 'general' }">{{ t('assets.add') }}</AddButton>
       </template>
@@ -101,14 +101,14 @@ const columns = computed(() => [
         <ListFilter class="icon" aria-hidden="true" />
         {{ t('found.filter') }}
       </button>
-      <Silent />
+      <OfflineNotice />
     </div>
     <div v-if="filtering" class="bar">
       <Choice v-model="only" :label="t('found.more')" :options="options(further)" />
       <select v-for="by in groupings" :key="by" v-model="filter[by]" :aria-label="t(`assets.by.${by}`)">
         <option value="">{{ t(`assets.by.${by}`) }}</option>
         <option v-if="filter[by] && !data?.total">{{ filter[by] }}</option>
-        <option v-for="g in data?.groups[by]?.filter((g) => g.value)" :key="g.value" :value="g.value">{{ g.value }} {{ count(g.count) }}</option>
+        <option v-for="g in data?.groups[by]?.filter((g) => g.value)" :key="g.value" :value="g.value">{{ g.value }} {{ formatCount(g.count) }}</option>
       </select>
     </div>
     <p class="bar note">{{ t('assets.counted') }}</p>
@@ -135,16 +135,16 @@ const columns = computed(() => [
         {{ r.machine ? serves(r) || t('found.nothing') : '—' }}
         <p v-if="r.machine?.services?.some((s) => s.exposed)" class="note">{{ t('assets.only.exposed') }}</p>
       </td>
-      <td v-if="may('alerts')">
+      <td v-if="hasRight('alerts')">
         <template v-if="r.weak">
-          <Fires :severity="r.weak.level" word />
+          <SeverityIcon :severity="r.weak.level" word />
           <p v-if="r.weak.count > 1" class="note">{{ t('found.in_all', { n: r.weak.count }) }}</p>
         </template>
         <span v-else class="note">—</span>
       </td>
       <td class="number second">
         {{ r.machine ? seen(r.machine.last) : t('found.unseen') }}
-        <p v-if="unheard(siteOf(r.site))" class="note bad">{{ t('found.cut') }}</p>
+        <p v-if="isUnreachable(siteOf(r.site))" class="note bad">{{ t('found.cut') }}</p>
         <p v-else-if="r.machine?.offline" class="note warn">{{ t('found.turn.offline') }}</p>
       </td>
     </DataTable>
@@ -153,13 +153,13 @@ const columns = computed(() => [
     <template v-if="ip" #side>
       <Address :key="at + scope + ip" :ip :scope="at ? `${at}!` : scope" @done="reload" @close="choose()">
         <template v-if="place >= 0">
-          {{ count(offset + place + 1) }} / {{ count(data?.total) }}
+          {{ formatCount(offset + place + 1) }} / {{ formatCount(data?.total) }}
           <button class="tool" :aria-label="t('assets.previous')" @click="walk(-1)"><ChevronUp class="icon" /></button>
           <button class="tool" :aria-label="t('assets.next')" @click="walk(1)"><ChevronDown class="icon" /></button>
         </template>
       </Address>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>

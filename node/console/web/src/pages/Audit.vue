@@ -4,7 +4,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { useOneOf, useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
@@ -12,8 +12,8 @@ import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { deed } from '../words/audit'
-import { beijing, count } from '../words/say'
+import { describeAuditEntry } from '../words/audit'
+import { toBeijingTime, formatCount } from '../words/format'
 import AuditExport from './people/AuditExport.vue'
 import Chains from './people/Chains.vue'
 import { fromBeijing, rolesOf } from './people/people'
@@ -25,7 +25,7 @@ const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const topics = ['notable', 'all', 'login', 'rights', 'policy', 'data', 'export', 'refused'] as const
-const today = beijing(serverTime()).slice(0, 10)
+const today = toBeijingTime(serverTime()).slice(0, 10)
 const topic = useOneOf('topic', topics)
 const day = useParam('day', today) // cleared: all days
 const site = useParam('site')
@@ -43,18 +43,18 @@ const query = computed(() => ({ ...range.value, limit, topic: topic.value === 'a
 // The English is always there, so a change of language needs no new call.
 const chinese = { 'Accept-Language': 'zh' }
 const { data: lines, error } = useLoad(
-  (o) => take(client.GET('/api/v1/audit', { ...o, headers: { ...o.headers, ...chinese }, params: { query: query.value } })),
+  (o) => unwrap(client.GET('/api/v1/audit', { ...o, headers: { ...o.headers, ...chinese }, params: { query: query.value } })),
   {
     watch: () => query.value,
     every: 30_000,
   },
 )
-const { data: sum, refresh: recount } = useLoad((o) => take(client.GET('/api/v1/audit/summary', { ...o, params: { query: range.value } })), {
+const { data: sum, refresh: recount } = useLoad((o) => unwrap(client.GET('/api/v1/audit/summary', { ...o, params: { query: range.value } })), {
   watch: () => range.value,
   every: 30_000,
 })
 const options = computed(() =>
-  topics.map((value) => ({ value, label: `${t(`audit.topic.${value}`)} ${count(value === 'all' ? sum.value?.lines : sum.value?.topics[value])}` })),
+  topics.map((value) => ({ value, label: `${t(`audit.topic.${value}`)} ${formatCount(value === 'all' ? sum.value?.lines : sum.value?.topics[value])}` })),
 )
 
 /** A line in the reader's words. Of a site below only numbers are known: names stay where they were written down. */
@@ -62,7 +62,7 @@ function read(l: Line) {
   const [kind = '', n = ''] = l.actor.split(' ')
   const chain = sum.value?.chains.find((c) => c.site === l.site)
   const below = chain !== sum.value?.chains[0]
-  const text = deed(l)
+  const text = describeAuditEntry(l)
   const who = kind === 'user' && text.name ? text.name.replace(/^\S+ (?!by token)/, '') : t(`audit.${kind || 'part'}`, { n })
   return { ...l, ...text, who, office: kind === 'user' ? rolesOf(l.roles) : text.name, place: chain?.name ?? l.site, where: below ? chain?.name : l.from }
 }
@@ -73,7 +73,7 @@ const { data: chosen } = useLoad(
   async (o) => {
     const listed = lines.value?.find((l) => l.position === position.value)
     if (listed || !position.value) return listed
-    return (await take(client.GET('/api/v1/audit', { ...o, params: { query: { before: position.value + 1, limit: 1 } } }))).find(
+    return (await unwrap(client.GET('/api/v1/audit', { ...o, params: { query: { before: position.value + 1, limit: 1 } } }))).find(
       (l) => l.position === position.value,
     )
   },
@@ -86,10 +86,10 @@ async function walk(by: number) {
   document.querySelector<HTMLElement>('.row[aria-selected=true]')?.focus()
 }
 useKeys([
-  { keys: ['j', 'ArrowDown'], says: 'audit.next', does: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], says: 'audit.previous', does: () => walk(-1) },
-  { keys: ['/'], says: 'audit.find', does: () => finder.value?.focus() },
-  { keys: ['Escape'], says: 'word.close', does: () => choose() },
+  { keys: ['j', 'ArrowDown'], labelKey: 'audit.next', handler: () => walk(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'audit.previous', handler: () => walk(-1) },
+  { keys: ['/'], labelKey: 'audit.find', handler: () => finder.value?.focus() },
+  { keys: ['Escape'], labelKey: 'word.close', handler: () => choose() },
 ])
 const short = (hash: string) => `${hash.slice(0, 8)}…${hash.slice(-8)}`
 const columns = computed(() => [
@@ -108,7 +108,14 @@ const columns = computed(() => [
       <header class="head" @change="before = ''">
         <h1 class="lead">{{ t('audit.title') }}</h1>
         <span v-if="sum" class="second clip">
-          {{ t('audit.sum', { day: day === today ? t('audit.today') : day, n: count(sum.lines), refused: count(sum.topics['refused']), locked: sum.locked }) }}
+          {{
+            t('audit.sum', {
+              day: day === today ? t('audit.today') : day,
+              n: formatCount(sum.lines),
+              refused: formatCount(sum.topics['refused']),
+              locked: sum.locked,
+            })
+          }}
         </span>
         <select v-model="site" class="end" :aria-label="t('audit.site')">
           <option value="">{{ t('audit.all_sites') }}</option>
@@ -127,7 +134,7 @@ const columns = computed(() => [
       <DataTable v-if="rows.length" v-slot="{ row: l }" :columns :rows row-key="position" :selected="(l) => position === l.position" focusable @pick="choose">
         <td class="second">
           {{
-            beijing(l.at)
+            toBeijingTime(l.at)
               .slice(day ? 11 : 0, 19)
               .replace('T', ' ')
           }}
@@ -154,14 +161,14 @@ const columns = computed(() => [
       <section v-if="one" class="block">
         <header class="head">
           <h2 class="region">{{ t('audit.chosen') }}</h2>
-          <span class="note clip">{{ t('audit.seq', { site: one.place, n: count(one.seq) }) }}</span>
-          <RouterLink class="link end" :to="{ query: { topic: 'all', day: beijing(one.at).slice(0, 10), before: one.position + 11 } }">
+          <span class="note clip">{{ t('audit.seq', { site: one.place, n: formatCount(one.seq) }) }}</span>
+          <RouterLink class="link end" :to="{ query: { topic: 'all', day: toBeijingTime(one.at).slice(0, 10), before: one.position + 11 } }">
             {{ t('audit.around') }}
           </RouterLink>
         </header>
         <dl class="facts">
           <dt>{{ t('audit.time') }}</dt>
-          <dd>{{ beijing(one.at).replace('T', ' ') }} +08:00</dd>
+          <dd>{{ toBeijingTime(one.at).replace('T', ' ') }} +08:00</dd>
           <dt>{{ t('audit.who') }}</dt>
           <dd>
             {{ one.name || one.who }}

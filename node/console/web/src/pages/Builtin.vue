@@ -2,31 +2,31 @@
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
-import { useChosen } from '../list'
+import { client, unwrap, type Schemas } from '../api/client'
+import { useSelectedRow } from '../list'
 import { useAction, useLoad } from '../load'
-import Ask from '../parts/Ask.vue'
+import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import Choice from '../parts/Choice.vue'
-import Close from '../parts/Close.vue'
+import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Fires from '../parts/Fires.vue'
-import Opening from '../parts/Opening.vue'
-import Split from '../parts/Split.vue'
-import Topic from '../parts/Topic.vue'
+import SeverityIcon from '../parts/SeverityIcon.vue'
+import PageSummary from '../parts/PageSummary.vue'
+import SplitView from '../parts/SplitView.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { toast } from '../toast'
 import { nameOf, tree } from '../tree'
-import { word } from '../words/node'
-import { localized } from './office/office'
+import { translateValue } from '../words/node'
+import { localized } from './dispatch/dispatch'
 import Guidance from './policies/Guidance.vue'
 
 type Detection = Schemas['BuiltinDetection']
 
 /** The detections that come with the program, and their switches. */
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })))
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/builtin', { ...o, params: { query: { select: 'all' } } })))
 const all = computed(() => data.value?.detections ?? [])
 const running = (list: Detection[]) => list.filter((d) => d.on).length
 
@@ -42,7 +42,7 @@ const shown = computed(() => {
   const has = (d: Detection) => words.every((w) => [d.id, d.title.zh, d.title.en, ...d.techniques].join(' ').toLowerCase().includes(w))
   return ofPart.value.filter((d) => (!category.value || d.category === category.value) && has(d))
 })
-const id = useChosen('id', () => shown.value.map((d) => d.id))
+const id = useSelectedRow('id', () => shown.value.map((d) => d.id))
 const chosen = computed(() => all.value.find((d) => d.id === id.value))
 const offBy = (d: Detection) => (d.off_by ? t('builtin.off_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off'))
 
@@ -58,7 +58,7 @@ function ask(on: boolean, select: string[], n: number) {
 }
 const change = ({ on, select }: { on: boolean; select: string[] }) =>
   action.run(async () => {
-    const after = await take(client.POST('/api/v1/builtin', { body: { on, select, subtree: subtree.value } }))
+    const after = await unwrap(client.POST('/api/v1/builtin', { body: { on, select, subtree: subtree.value } }))
     const held = after.detections.filter((d) => d.on !== on).length
     toast(held ? t('builtin.held', { n: held }) : t(on ? 'builtin.done.on' : 'builtin.done.off', { n: after.detections.length }))
     asking.value = undefined
@@ -73,20 +73,20 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('builtin.detection')">
+  <SplitView :side="t('builtin.detection')">
     <h1 class="page-title heading">{{ t('builtin.title') }}</h1>
-    <Opening v-if="data" :says="data.state === 'offered' ? t('builtin.offered') : t('builtin.sentence', { on: running(all), all: all.length })">
+    <PageSummary v-if="data" :text="data.state === 'offered' ? t('builtin.offered') : t('builtin.sentence', { on: running(all), all: all.length })">
       {{ t('builtin.version', { version: data.version, digest: data.digest }) }}
-    </Opening>
+    </PageSummary>
     <div class="bar">
       <Choice v-model="part" :label="t('builtin.column.category')" :options="parts.map((value) => ({ value, label: t(`builtin.part.${value}`) }))" />
       <select v-if="categories.length" v-model="category" :aria-label="t('builtin.column.category')">
         <option value="">{{ t('builtin.part.all') }}</option>
-        <option v-for="c in categories" :key="c" :value="c">{{ word('builtin.category', c) }}</option>
+        <option v-for="c in categories" :key="c" :value="c">{{ translateValue('builtin.category', c) }}</option>
       </select>
       <input v-model.lazy="text" type="search" :aria-label="t('builtin.find')" :placeholder="t('builtin.find')" />
       <span class="push" />
-      <template v-if="may('issue')">
+      <template v-if="hasRight('issue')">
         <button v-if="running(shown)" class="button" @click="ask(false, selection, shown.length)">{{ t('builtin.these.off', { n: shown.length }) }}…</button>
         <button v-if="running(shown) < shown.length" class="button main" @click="ask(true, selection, shown.length)">
           {{ t('builtin.these.on', { n: shown.length }) }}…
@@ -96,14 +96,14 @@ const columns = computed(() => [
     <ErrorMessage :text="error" />
     <Empty v-if="data && !shown.length" :title="t('builtin.no_match')" :help="t('builtin.no_match_help')" />
     <DataTable v-else v-model="id" v-slot="{ row: d }" class="list" :columns :rows="shown" row-key="id">
-      <td><Fires :severity="d.level" word /></td>
+      <td><SeverityIcon :severity="d.level" word /></td>
       <td>
         <button>{{ localized(d.title) }}</button>
       </td>
-      <td class="second">{{ t(`builtin.part.${d.part}`) }} · {{ word('builtin.category', d.category) }}</td>
+      <td class="second">{{ t(`builtin.part.${d.part}`) }} · {{ translateValue('builtin.category', d.category) }}</td>
       <td :class="d.on ? 'second' : 'warn'">{{ d.on ? t('builtin.state.on') : offBy(d) }}</td>
     </DataTable>
-    <Ask
+    <ConfirmDialog
       v-if="asking"
       :title="t(asking.on ? 'builtin.these.on' : 'builtin.these.off', { n: asking.n })"
       :then="[t(asking.on ? 'builtin.then.on' : 'builtin.then.off')]"
@@ -118,30 +118,30 @@ const columns = computed(() => [
         <input v-model="subtree" type="checkbox" />
         {{ t('builtin.subtree') }}
       </label>
-    </Ask>
+    </ConfirmDialog>
     <template v-if="chosen" #side>
-      <Topic>
+      <ContentSection>
         <p class="spread">
-          <Fires :severity="chosen.level" word />
-          <Close @click="id = ''" />
+          <SeverityIcon :severity="chosen.level" word />
+          <CloseButton @click="id = ''" />
         </p>
         <h2 class="title">{{ localized(chosen.title) }}</h2>
         <p class="note mono">{{ chosen.id }}</p>
-      </Topic>
-      <Topic><Guidance :detection="chosen" /></Topic>
-      <Topic>
+      </ContentSection>
+      <ContentSection><Guidance :detection="chosen" /></ContentSection>
+      <ContentSection>
         <p class="spread">
           <span :class="{ warn: !chosen.on }">{{ chosen.on ? t('builtin.state.on') : offBy(chosen) }}</span>
-          <button v-if="may('issue')" class="button" @click="ask(!chosen.on, [chosen.id], 1)">
+          <button v-if="hasRight('issue')" class="button" @click="ask(!chosen.on, [chosen.id], 1)">
             {{ t(chosen.on ? 'builtin.verb.off' : 'builtin.verb.on') }}…
           </button>
         </p>
-      </Topic>
+      </ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 .heading {
   padding: 12px 20px 0;

@@ -2,20 +2,20 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam, useScope } from '../address'
-import { client, take } from '../api/client'
-import { useWalk } from '../list'
+import { client, unwrap } from '../api/client'
+import { useListKeys } from '../list'
 import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Opening from '../parts/Opening.vue'
-import Silent from '../parts/Silent.vue'
-import Split from '../parts/Split.vue'
+import PageSummary from '../parts/PageSummary.vue'
+import OfflineNotice from '../parts/OfflineNotice.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { nameOf } from '../tree'
-import { clock, count } from '../words/say'
-import { useQuestion } from './business/question'
+import { formatTime, formatCount } from '../words/format'
+import { useTraceQuery } from './business/trace-query'
 import SystemPanel from './business/SystemPanel.vue'
 import TracePanel from './business/TracePanel.vue'
 import Usage from './business/Usage.vue'
@@ -26,7 +26,7 @@ const { covers } = useScope()
 const span = useOneOf('days', ['7', '1', '30'])
 const days = computed(() => Number(span.value))
 const spans = computed(() => (['1', '7', '30'] as const).map((value) => ({ value, label: t(`business.days.${value}`) })))
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/business/systems', { ...o, params: { query: { days: days.value } } })), {
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/business/systems', { ...o, params: { query: { days: days.value } } })), {
   every: 30_000,
   watch: () => days.value,
 })
@@ -34,14 +34,14 @@ const { data, error } = useLoad((o) => take(client.GET('/api/v1/business/systems
 const id = useParam('system')
 const rows = computed(() => data.value?.filter((s) => covers(s.site)).map((s) => ({ ...s, key: `${s.site}/${s.name}` })) ?? [])
 const chosen = computed(() => rows.value.find((r) => r.key === id.value) ?? rows.value[0])
-const { question, ask } = useQuestion()
+const { traceQuery, setTraceQuery } = useTraceQuery()
 
 function choose(key = chosen.value?.key ?? '', about = {}) {
   id.value = key
-  ask(about)
+  setTraceQuery(about)
 }
 const walk = (by: number) => choose(rows.value[rows.value.indexOf(chosen.value!) + by]?.key)
-useWalk(walk, choose)
+useListKeys(walk, choose)
 const columns = computed(() => [
   { label: t('business.system'), width: '30%' },
   ...['acts', 'rows', 'sensitive_rows', 'alerts', 'last'].map((name) => ({ label: t(`business.${name}`), number: true })),
@@ -49,33 +49,35 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t(question ? 'business.trace.title' : 'business.system')" :width="460">
+  <SplitView :side="t(traceQuery ? 'business.trace.title' : 'business.system')" :width="460">
     <Tabs><Choice v-model="span" :label="t('business.span')" :options="spans" /></Tabs>
     <ErrorMessage :text="error" />
     <Empty v-if="data && !rows.length" :title="t('business.none')" :help="t('business.none_help')" />
     <template v-else-if="chosen">
-      <Opening :says="t('business.summary', { n: count(rows.length), troubled: count(rows.filter((r) => r.alerts).length) })"><Silent /></Opening>
+      <PageSummary :text="t('business.summary', { n: formatCount(rows.length), troubled: formatCount(rows.filter((r) => r.alerts).length) })">
+        <OfflineNotice />
+      </PageSummary>
       <div class="systems">
         <DataTable v-slot="{ row: r }" class="list" :columns :rows row-key="key" :selected="(r) => r === chosen" @pick="(r) => choose(r.key)">
           <td>
             <button>{{ r.title }}</button>
             <p class="note">{{ nameOf(r.site) }} · {{ r.name }}</p>
           </td>
-          <td v-for="(n, i) in [r.acts, r.rows, r.sensitive]" :key="i" class="number second">{{ count(n) }}</td>
-          <td class="number" :class="r.alerts ? 'bad figure' : 'second'">{{ count(r.alerts) }}</td>
-          <td class="number" :class="r.last ? 'second' : 'warn'">{{ r.last ? clock(r.last) : t('business.unheard') }}</td>
+          <td v-for="(n, i) in [r.acts, r.rows, r.sensitive]" :key="i" class="number second">{{ formatCount(n) }}</td>
+          <td class="number" :class="r.alerts ? 'bad figure' : 'second'">{{ formatCount(r.alerts) }}</td>
+          <td class="number" :class="r.last ? 'second' : 'warn'">{{ r.last ? formatTime(r.last) : t('business.unheard') }}</td>
         </DataTable>
       </div>
       <Usage :key="chosen.key" :system="chosen" :days @trace="choose(chosen.key, $event)" />
     </template>
     <template v-if="chosen" #side>
-      <TracePanel v-if="question" :key="JSON.stringify(question)" :question="{ ...question, system: chosen.name }" :days @close="choose()" />
+      <TracePanel v-if="traceQuery" :key="JSON.stringify(traceQuery)" :trace-query="{ ...traceQuery, system: chosen.name }" :days @close="choose()" />
       <SystemPanel v-else :key="chosen.key" :system="chosen" :days @trace="choose(chosen.key, $event)" />
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 .systems {
   max-height: 270px;

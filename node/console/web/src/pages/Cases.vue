@@ -6,15 +6,15 @@ import IncidentFilter from './cases/IncidentFilter.vue'
 import ListEnd from './cases/ListEnd.vue'
 import { useListing } from './cases/listing'
 import Opening from './cases/Opening.vue'
-import { addressOf, daysOf, dutyOf, heading, isStaff, joined, momentsOf, type Kind, type Row } from '../cases'
+import { casePath, daysOf, obligationOf, heading, isStaff, joinParts, deadlineTimesOf, type Kind, type Row } from '../cases'
 import { useKeys } from '../keys'
 import Choice from '../parts/Choice.vue'
 import Deadline from '../parts/Deadline.vue'
-import Flag from '../parts/Flag.vue'
+import LevelFlag from '../parts/LevelFlag.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { placeOf } from '../tree'
-import { minute } from '../words/time'
+import { formatMinute } from '../words/time'
 
 /** Incidents, warnings or periods of the scope, each with what it owes next. */
 const { kind } = defineProps<{ kind: Kind }>()
@@ -24,16 +24,16 @@ const list = useListing(() => kind)
 const opening = ref(false)
 const [filter, body] = [ref<HTMLElement>(), ref<HTMLElement>()]
 
-const endsOf = (c: Row) => kind === 'incident' && joined([c.source_ips?.[0], c.target_ips?.[0]].filter(Boolean).join(' → '), c.asset_names?.[0])
+const endsOf = (c: Row) => kind === 'incident' && joinParts([c.source_ips?.[0], c.target_ips?.[0]].filter(Boolean).join(' → '), c.asset_names?.[0])
 
 function step(by: number) {
   const links = [...(body.value?.querySelectorAll('a') ?? [])]
   links[links.findIndex((a) => a === document.activeElement) + by]?.focus()
 }
 useKeys([
-  { keys: ['j', 'ArrowDown'], says: 'keys.next', does: () => step(1) },
-  { keys: ['k', 'ArrowUp'], says: 'keys.previous', does: () => step(-1) },
-  { keys: ['/'], says: 'keys.filter', does: () => filter.value?.focus() },
+  { keys: ['j', 'ArrowDown'], labelKey: 'keys.next', handler: () => step(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'keys.previous', handler: () => step(-1) },
+  { keys: ['/'], labelKey: 'keys.filter', handler: () => filter.value?.focus() },
 ])
 </script>
 
@@ -58,14 +58,14 @@ useKeys([
           </tr>
         </thead>
         <tbody ref="body">
-          <tr v-for="c in list.rows" :key="c.number" class="row" :class="{ second: c.closed }" @click.exact="router.push(addressOf(c))">
-            <td class="second">{{ minute(c.occurred ?? c.opened) }}</td>
+          <tr v-for="c in list.rows" :key="c.number" class="row" :class="{ second: c.closed }" @click.exact="router.push(casePath(c))">
+            <td class="second">{{ formatMinute(c.occurred ?? c.opened) }}</td>
             <td class="what">
               <div class="case-item">
-                <span><Flag v-if="kind !== 'period'" :level="c.level?.rank" :warning="kind === 'warning'" /></span>
+                <span><LevelFlag v-if="kind !== 'period'" :level="c.level?.rank" :warning="kind === 'warning'" /></span>
                 <div>
-                  <RouterLink class="plain clip" :class="{ open: !c.closed }" :to="addressOf(c)" @click.stop>{{ c.title }}</RouterLink>
-                  <p class="note clip">{{ joined(c.number, heading(c.class), daysOf(c), endsOf(c)) }}</p>
+                  <RouterLink class="plain clip" :class="{ open: !c.closed }" :to="casePath(c)" @click.stop>{{ c.title }}</RouterLink>
+                  <p class="note clip">{{ joinParts(c.number, heading(c.class), daysOf(c), endsOf(c)) }}</p>
                 </div>
               </div>
             </td>
@@ -75,8 +75,8 @@ useKeys([
             </td>
             <td>
               <template v-if="c.urgent">
-                <Deadline v-bind="momentsOf(c.urgent)" small />
-                <p class="note">{{ dutyOf(c.urgent) }}</p>
+                <Deadline v-bind="deadlineTimesOf(c.urgent)" small />
+                <p class="note">{{ obligationOf(c.urgent) }}</p>
               </template>
             </td>
             <td>

@@ -2,31 +2,31 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
-import Topic from '../parts/Topic.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import ChannelForm from './office/ChannelForm.vue'
-import Edit from './office/Edit.vue'
-import NotifyRules from './office/NotifyRules.vue'
-import { failureOf, useContacts } from './office/office'
+import ChannelForm from './dispatch/ChannelForm.vue'
+import Edit from './dispatch/Edit.vue'
+import NotifyRules from './dispatch/NotifyRules.vue'
+import { failureOf, useContacts } from './dispatch/dispatch'
 
 /** The gateways through which people are reached, and the rules that use them. */
 type Channel = Schemas['NotifyChannel']
 const { t } = useI18n()
 const router = useRouter()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/notify/channels', o)), { every: 5000 })
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)), { every: 5000 })
 const { personOptions } = useContacts()
 const editing = ref<Partial<Channel>>()
 const testing = ref('')
 
 async function test({ person }: { person?: string }) {
-  const [sent] = await take(client.POST('/api/v1/notify/tests', { body: { channel: testing.value, to: person ? [{ person }] : [] } }))
+  const [sent] = await unwrap(client.POST('/api/v1/notify/tests', { body: { channel: testing.value, to: person ? [{ person }] : [] } }))
   await router.push({ path: '/duty/notices', query: { only: 'test', notice: sent?.id } })
 }
 const columns = computed(() => [
@@ -38,12 +38,12 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split side="">
+  <SplitView side="">
     <Tabs>
       <RouterLink to="/duty/notices">{{ t('notices.title') }}</RouterLink>
     </Tabs>
     <ErrorMessage :text="error" />
-    <Topic :title="t('channels.title')" :note="t('channels.day')">
+    <ContentSection :title="t('channels.title')" :note="t('channels.day')">
       <template #end>
         <AddButton @click="editing = { kind: 'sms' }">{{ t('channels.add') }}</AddButton>
       </template>
@@ -68,7 +68,7 @@ const columns = computed(() => [
           </span>
         </td>
       </DataTable>
-    </Topic>
+    </ContentSection>
     <NotifyRules v-if="data" :present="data.filter((s) => !s.channel.off).map((s) => s.channel.kind)" />
     <ChannelForm v-if="editing" :channel="editing" @done="reload" @close="editing = undefined" />
     <Edit
@@ -81,7 +81,7 @@ const columns = computed(() => [
       :save="test"
       @close="testing = ''"
     />
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>

@@ -3,42 +3,42 @@ import { X } from '@lucide/vue'
 import { computed, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam, useScope } from '../address'
-import { client, take, type Schemas } from '../api/client'
-import { tones } from '../figures'
+import { client, unwrap, type Schemas } from '../api/client'
+import { tones } from '../alert-stats'
 import { useLoad } from '../load'
-import Bars from '../parts/Bars.vue'
+import BarChart from '../parts/BarChart.vue'
 import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Fires from '../parts/Fires.vue'
-import Silent from '../parts/Silent.vue'
-import Split from '../parts/Split.vue'
+import SeverityIcon from '../parts/SeverityIcon.vue'
+import OfflineNotice from '../parts/OfflineNotice.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
-import Topic from '../parts/Topic.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
-import { bytes, count } from '../words/say'
+import { hasRight } from '../session'
+import { formatBytes, formatCount } from '../words/format'
 import CloudSide from './assets/CloudSide.vue'
-import { hourOf, optionsOf } from './office/office'
+import { hourOf, optionsOf } from './dispatch/dispatch'
 import { translateServerText } from '../words/node'
 
 /** The last 24 hours in clouds: four views, by platform, tenant or VPC. A unit's people get their own tenants only. */
-type Figures = Schemas['CloudFigures']
+type Stats = Schemas['CloudFigures']
 const { t } = useI18n()
 const pivots = ['tenants', 'vpcs', 'platforms'] as const
 const by = useOneOf('by', pivots)
 const filter = reactive({ scope: useScope().scope, within: useParam('within'), view: useOneOf('view', ['', 'boundary', 'in-vpc', 'inter-vpc', 'management']) })
 const query = () => ({ ...filter, view: filter.view || undefined })
-const path = may('alerts') ? '/api/v1/clouds' : '/api/v1/clouds/mine'
-const { data, error } = useLoad((o) => take(client.GET(path, { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const path = hasRight('alerts') ? '/api/v1/clouds' : '/api/v1/clouds/mine'
+const { data, error } = useLoad((o) => unwrap(client.GET(path, { ...o, params: { query: query() } })), { every: 10_000, watch: query })
 
-const total = (f: Figures) => f.alerts.reduce((a, b) => a + b)
-const worst = (f: Figures) => f.alerts.findIndex(Boolean) + 1
+const total = (f: Stats) => f.alerts.reduce((a, b) => a + b)
+const worst = (f: Stats) => f.alerts.findIndex(Boolean) + 1
 const chosen = computed(() => pivots.flatMap((p) => data.value?.[p] ?? []).find((f) => f.key === filter.within))
 const series = computed(() => tones.map((tone, i) => ({ tone, name: t(`severity.${i + 1}`) })))
 const bars = computed(() => data.value?.hours.map((h) => ({ label: hourOf(h.at), values: [...h.levels].reverse() })) ?? [])
 const toggle = (view: string) => (filter.view = view === filter.view ? '' : (view as typeof filter.view))
-function narrow(to: Figures) {
+function narrow(to: Stats) {
   filter.within = to.key
   by.value = by.value === 'platforms' ? 'tenants' : 'vpcs'
 }
@@ -50,8 +50,8 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('rail.alerts')">
-    <Tabs v-if="may('look')"><Silent /></Tabs>
+  <SplitView :side="t('rail.alerts')">
+    <Tabs v-if="hasRight('look')"><OfflineNotice /></Tabs>
     <header v-else class="bar">
       <h1 class="page-title">{{ t('clouds.mine') }}</h1>
     </header>
@@ -65,14 +65,16 @@ const columns = computed(() => [
             <span class="note">{{ t(v.key.endsWith('vpc') ? 'clouds.east_west' : 'clouds.north_south') }}</span>
           </span>
           <span class="inline">
-            <span class="title">{{ count(total(v)) }}</span>
+            <span class="title">{{ formatCount(total(v)) }}</span>
             <span class="second">{{ t('clouds.alerts') }}</span>
-            <Fires v-if="worst(v)" :severity="worst(v)" />
+            <SeverityIcon v-if="worst(v)" :severity="worst(v)" />
           </span>
-          <span class="note">{{ t('clouds.sum', { machines: count(v.instances), flows: count(v.flows), bytes: bytes(v.bytes) }) }}</span>
+          <span class="note">{{ t('clouds.sum', { machines: formatCount(v.instances), flows: formatCount(v.flows), bytes: formatBytes(v.bytes) }) }}</span>
         </button>
       </div>
-      <Topic><Bars :title="t('clouds.hours')" :note="data.rough ? t('clouds.rough') : ''" :series="[...series].reverse()" :bars :height="90" axis /></Topic>
+      <ContentSection>
+        <BarChart :title="t('clouds.hours')" :note="data.rough ? t('clouds.rough') : ''" :series="[...series].reverse()" :bars :height="90" axis />
+      </ContentSection>
       <div class="bar">
         <Choice
           v-model="by"
@@ -92,23 +94,25 @@ const columns = computed(() => [
             <b v-if="f.unread" class="bad">{{ t('clouds.unread') }}</b>
           </p>
         </td>
-        <td v-for="(n, i) in [count(f.instances), count(f.public), count(f.flows), bytes(f.bytes)]" :key="i" class="number second">{{ n }}</td>
-        <td v-for="(n, i) in f.alerts" :key="tones[i]" class="number" :class="n ? { figure: true, bad: !i } : 'note'">{{ n ? count(n) : '—' }}</td>
+        <td v-for="(n, i) in [formatCount(f.instances), formatCount(f.public), formatCount(f.flows), formatBytes(f.bytes)]" :key="i" class="number second">
+          {{ n }}
+        </td>
+        <td v-for="(n, i) in f.alerts" :key="tones[i]" class="number" :class="n ? { figure: true, bad: !i } : 'note'">{{ n ? formatCount(n) : '—' }}</td>
       </DataTable>
-      <Topic v-if="data.instances.length" :title="t('clouds.machines')" :note="t('clouds.first', { n: data.instances.length })">
+      <ContentSection v-if="data.instances.length" :title="t('clouds.machines')" :note="t('clouds.first', { n: data.instances.length })">
         <DataTable v-slot="{ row: m }" class="list" :rows="data.instances">
           <td>{{ m.name || m.id }}</td>
           <td class="second">{{ [...(m.private ?? []), ...(m.public ?? [])].join(' · ') }}</td>
           <td class="second">{{ m.os }}</td>
           <td class="number second">{{ t(m.running ? 'clouds.running' : 'clouds.stopped') }}</td>
         </DataTable>
-      </Topic>
+      </ContentSection>
     </template>
     <template v-if="data?.tenants.length" #side><CloudSide :posture="data" /></template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped src="../styles/tiles.css"></style>
 <style scoped>
 .views button {

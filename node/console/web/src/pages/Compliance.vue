@@ -3,23 +3,23 @@ import { ChevronDown, ChevronUp, FileDown } from '@lucide/vue'
 import { computed, nextTick, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useKeys } from '../keys'
 import { download, useAction, useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import Progress from '../parts/Progress.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
-import Topic from '../parts/Topic.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import Verdict from '../parts/Verdict.vue'
+import ComplianceIcon from '../parts/ComplianceIcon.vue'
 import { i18n } from '../words'
-import { beijing } from '../words/say'
-import { worded } from '../words/wording'
+import { toBeijingTime } from '../words/format'
+import { localizedWording } from '../words/wording'
 
 /** The clauses of three standards, each with the live value that proves it, or with what is missing. */
 const { t } = useI18n()
-const { data, error, busy } = useLoad((o) => take(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
+const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
 const filters = ['all', 'missing', 'unknown'] as const
 const show = useOneOf('show', filters)
 const clause = useParam('clause')
@@ -41,17 +41,17 @@ async function open(id?: string) {
 }
 const walk = (by: number) => open(shown.value[shown.value.indexOf(chosen.value!) + by]?.id)
 useKeys([
-  { keys: ['j', 'ArrowDown'], says: 'compliance.next', does: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], says: 'compliance.previous', does: () => walk(-1) },
+  { keys: ['j', 'ArrowDown'], labelKey: 'compliance.next', handler: () => walk(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'compliance.previous', handler: () => walk(-1) },
 ])
 
 type Request = Required<Schemas['ComplianceRequest']>
 const standard = ref<Request['standard']>('')
 const format = ref<Request['format']>('html')
 const options = <T extends string>(...values: T[]) => values.map((value) => ({ value, label: t(`compliance.short.${value || 'all'}`) }))
-const { run, error: unsaved } = useAction()
+const { run, error: saveError } = useAction()
 async function save() {
-  const file = await take(
+  const file = await unwrap(
     client.POST('/api/v1/compliance/export', { body: { standard: standard.value, format: format.value, language: i18n.global.locale.value } }),
   )
   download(file.name, new Blob([file.text]))
@@ -59,7 +59,7 @@ async function save() {
 </script>
 
 <template>
-  <Split :side="t('compliance.clause')" :width="420">
+  <SplitView :side="t('compliance.clause')" :width="420">
     <Tabs>
       <Choice
         v-model="show"
@@ -68,8 +68,8 @@ async function save() {
       />
     </Tabs>
     <ErrorMessage :text="error" />
-    <Topic v-if="busy"><Progress :title="t('compliance.checking')" /></Topic>
-    <Topic v-if="data">
+    <ContentSection v-if="busy"><Progress :title="t('compliance.checking')" /></ContentSection>
+    <ContentSection v-if="data">
       <div>
         <i18n-t keypath="compliance.sentence" tag="h2" class="title" scope="global">
           <template #all>{{ all.length }}</template>
@@ -94,7 +94,7 @@ async function save() {
           <tr class="standard">
             <td colspan="3">
               <span class="inline">
-                <b class="region">{{ worded(s.title) }}</b>
+                <b class="region">{{ localizedWording(s.title) }}</b>
                 <span class="note">{{ s.number }}</span>
               </span>
             </td>
@@ -107,42 +107,42 @@ async function save() {
             <td class="second">
               <button :tabindex="c === chosen ? 0 : -1">{{ c.number }}</button>
             </td>
-            <td class="demand clip">{{ worded(c.demand) }}</td>
-            <td class="evidence clip">{{ worded(c.first.evidence) }}</td>
-            <td class="second">{{ beijing(c.first.at).slice(11, 16) }}</td>
+            <td class="demand clip">{{ localizedWording(c.demand) }}</td>
+            <td class="evidence clip">{{ localizedWording(c.first.evidence) }}</td>
+            <td class="second">{{ toBeijingTime(c.first.at).slice(11, 16) }}</td>
             <td class="number">
               <b v-if="c.state === 'missing'" class="bad">{{ t('compliance.state.missing') }}</b>
-              <Verdict v-else :state="c.state" />
+              <ComplianceIcon v-else :state="c.state" />
             </td>
           </tr>
         </tbody>
       </table>
-    </Topic>
+    </ContentSection>
     <template v-if="chosen" #side>
-      <Topic>
+      <ContentSection>
         <p class="spread second">
-          {{ worded(chosen.standard.title) }} {{ chosen.number }}
+          {{ localizedWording(chosen.standard.title) }} {{ chosen.number }}
           <span class="inline">
             <button class="button small quiet" :aria-label="t('compliance.previous')" @click="walk(-1)"><ChevronUp class="icon" /></button>
             <button class="button small quiet" :aria-label="t('compliance.next')" @click="walk(1)"><ChevronDown class="icon" /></button>
           </span>
         </p>
-        <h2 class="title">{{ worded(chosen.demand) }}</h2>
+        <h2 class="title">{{ localizedWording(chosen.demand) }}</h2>
         <p class="second">{{ t(`compliance.means.${chosen.state}`) }}</p>
-      </Topic>
-      <Topic :title="t('compliance.looked')">
+      </ContentSection>
+      <ContentSection :title="t('compliance.looked')">
         <div v-for="f in chosen.findings" :key="f.id">
           <p class="inline">
-            <Verdict :state="f.state" />
-            {{ worded(f.title) }}
+            <ComplianceIcon :state="f.state" />
+            {{ localizedWording(f.title) }}
           </p>
-          <p class="note found" :class="{ bad: f.state === 'missing' }">{{ worded(f.evidence) }}</p>
+          <p class="note found" :class="{ bad: f.state === 'missing' }">{{ localizedWording(f.evidence) }}</p>
         </div>
-      </Topic>
-      <Topic v-if="chosen.state !== 'met'" :title="t('compliance.advice')">
-        <p v-for="f in chosen.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">{{ worded(f.advice) }}</p>
-      </Topic>
-      <Topic :title="t('compliance.inspector')">
+      </ContentSection>
+      <ContentSection v-if="chosen.state !== 'met'" :title="t('compliance.advice')">
+        <p v-for="f in chosen.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">{{ localizedWording(f.advice) }}</p>
+      </ContentSection>
+      <ContentSection :title="t('compliance.inspector')">
         <p class="choices">
           <Choice v-model="standard" :label="t('compliance.standard')" :options="options('', 'mlps', 'crypto', 'dsag')" />
           <Choice v-model="format" :label="t('compliance.format')" :options="options('html', 'csv')" />
@@ -156,16 +156,16 @@ async function save() {
             {{ t('compliance.export', { n: all.filter((c) => !standard || c.standard.id === standard).length }) }}
           </button>
         </p>
-        <ErrorMessage :text="unsaved" />
-      </Topic>
-      <Topic v-if="hardware.length" class="hardware" :title="t('compliance.hardware')" :note="hardware[0]!.standard.number">
+        <ErrorMessage :text="saveError" />
+      </ContentSection>
+      <ContentSection v-if="hardware.length" class="hardware" :title="t('compliance.hardware')" :note="hardware[0]!.standard.number">
         <p class="choices">
           <button v-for="c in hardware" :key="c.id" class="button small" @click="open(c.id)">{{ c.number }}</button>
         </p>
         <p class="second">{{ t('compliance.hardware_help') }}</p>
-      </Topic>
+      </ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
 <style scoped>

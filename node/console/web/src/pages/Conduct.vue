@@ -3,17 +3,17 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import './cases/cases.css'
 import { useOneOf, useScope } from '../address'
-import { client, take } from '../api/client'
-import { heading, joined } from '../cases'
+import { client, unwrap } from '../api/client'
+import { heading, joinParts } from '../cases'
 import { serverTime } from '../clock'
-import { sum } from '../figures'
+import { sum } from '../alert-stats'
 import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { nameOf, placeOf, silentBelow } from '../tree'
-import { some } from '../words/say'
+import { nameOf, placeOf, offlineSitesBelow } from '../tree'
+import { formatNames } from '../words/format'
 
 /** How offices and units have reported: late, missing, false and withheld reports, each leading to its incidents. */
 const { t } = useI18n()
@@ -22,7 +22,7 @@ const spans = ['30', '90', '365'] as const
 const days = useOneOf('days', spans)
 const options = computed(() => spans.map((n) => ({ value: n, label: t('word.ago_d', { n }) })))
 const query = () => ({ scope: scope.value || undefined, from: new Date(serverTime() - Number(days.value) * 86_400_000).toJSON() })
-const { data: rows, error } = useLoad((o) => take(client.GET('/api/v1/cases/conduct', { ...o, params: { query: query() } })), {
+const { data: rows, error } = useLoad((o) => unwrap(client.GET('/api/v1/cases/conduct', { ...o, params: { query: query() } })), {
   every: 15_000,
   watch: () => [scope.value, days.value],
 })
@@ -30,7 +30,7 @@ const { data: rows, error } = useLoad((o) => take(client.GET('/api/v1/cases/cond
 const sound = ['on_time', 'delayed'] as const
 const faults = ['late', 'missing', 'false', 'withheld'] as const
 const total = (names: typeof sound | typeof faults) => sum((rows.value ?? []).flatMap((r) => names.map((name) => r[name] ?? 0)))
-const silent = computed(() => silentBelow(site.value).map((s) => nameOf(s.site)))
+const silent = computed(() => offlineSitesBelow(site.value).map((s) => nameOf(s.site)))
 const columns = computed(() => [
   t('cases.ask.site'),
   t('cases.ask.unit'),
@@ -45,7 +45,7 @@ const columns = computed(() => [
     <ErrorMessage :text="error" />
     <div v-if="rows" class="opening">
       <h2 class="title">{{ rows.length ? t('conduct.sentence', { sound: total(sound) }, total(faults)) : t('conduct.none') }}</h2>
-      <p class="second">{{ joined(t('conduct.help'), silent.length && t('conduct.silent', { sites: some(silent) })) }}</p>
+      <p class="second">{{ joinParts(t('conduct.help'), silent.length && t('conduct.silent', { sites: formatNames(silent) })) }}</p>
     </div>
     <DataTable v-if="rows?.length" v-slot="{ row: r }" :columns :rows :row-key="(r) => r.site + r.who.en">
       <td class="second">{{ placeOf(r.site) }}</td>

@@ -2,22 +2,22 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import AddButton from '../parts/AddButton.vue'
 import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
-import Topic from '../parts/Topic.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { nameOf, tree } from '../tree'
-import Edit, { type Field } from './office/Edit.vue'
-import { dayOf, listOf, optionsOf, localized, useContacts } from './office/office'
-import Pager from './office/Pager.vue'
-import Transfer from './office/Transfer.vue'
+import Edit, { type Field } from './dispatch/Edit.vue'
+import { dayOf, listOf, optionsOf, localized, useContacts } from './dispatch/dispatch'
+import Pager from './dispatch/Pager.vue'
+import Transfer from './dispatch/Transfer.vue'
 
 /** Units and persons, and beside them who holds which role of the plan. */
 type Unit = Schemas['DirectoryUnit']
@@ -28,7 +28,7 @@ const kind = useOneOf('show', kinds)
 const below = useParam('site')
 const q = useParam('q')
 const { data, error, reload, person, unitName, unitOptions, personOptions } = useContacts(() => below.value)
-const editable = computed(() => may('users') && !below.value)
+const editable = computed(() => hasRight('users') && !below.value)
 const editing = ref<Partial<Unit & Person>>()
 
 const roles = computed(() => data.value?.roles.map((r) => ({ ...r, value: r.role, label: localized({ zh: r.zh, en: r.role }) })) ?? [])
@@ -71,15 +71,15 @@ const fields = computed((): Record<typeof kind.value, Field[]> => {
   }
 })
 const save = (e: Unit & Person) =>
-  take(client.POST(`/api/v1/directory/${kind.value}`, { body: { ...e, back: e.back ? `${e.back}T00:00:00+08:00` : undefined } }))
-const remove = () => take(client.DELETE(`/api/v1/directory/${kind.value}/{id}`, { params: { path: { id: editing.value!.id! } } }))
+  unwrap(client.POST(`/api/v1/directory/${kind.value}`, { body: { ...e, back: e.back ? `${e.back}T00:00:00+08:00` : undefined } }))
+const remove = () => unwrap(client.DELETE(`/api/v1/directory/${kind.value}/{id}`, { params: { path: { id: editing.value!.id! } } }))
 const head = computed(() => [...columns[kind.value].map((c) => t(`entry.${c}`)), { label: t('entry.version'), number: true }])
 </script>
 
 <template>
-  <Split :side="t('contacts.roles')" :width="340">
+  <SplitView :side="t('contacts.roles')" :width="340">
     <Tabs>
-      <Transfer v-if="may('users')" :kind="kind" :below="below || undefined" @done="reload" />
+      <Transfer v-if="hasRight('users')" :kind="kind" :below="below || undefined" @done="reload" />
       <AddButton v-if="editable" @click="editing = {}">{{ t(`contacts.add.${kind}`) }}</AddButton>
     </Tabs>
     <div class="bar">
@@ -148,7 +148,7 @@ const head = computed(() => [...columns[kind.value].map((c) => t(`entry.${c}`)),
       @close="editing = undefined"
     />
     <template #side>
-      <Topic :title="t('contacts.roles')">
+      <ContentSection :title="t('contacts.roles')">
         <p v-if="data" class="second" :class="{ bad: vacant }">
           {{ t(below ? 'contacts.below' : vacant ? 'contacts.vacant' : 'contacts.filled', { n: vacant }) }}
         </p>
@@ -160,9 +160,9 @@ const head = computed(() => [...columns[kind.value].map((c) => t(`entry.${c}`)),
             <b v-if="r.lack" :class="r.lack === 'nobody' ? 'bad' : 'warn'">{{ t(`contacts.lack.${r.lack}`) }}</b>
           </p>
         </div>
-      </Topic>
+      </ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>

@@ -2,12 +2,12 @@
 import { useI18n } from 'vue-i18n'
 import Items from './reports/Items.vue'
 import { useOneOf, useParam, useScope } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useLoad } from '../load'
 import Heading from '../parts/Heading.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { count } from '../words/say'
-import { dated } from '../words/time'
+import { formatCount } from '../words/format'
+import { formatDateTime } from '../words/time'
 
 /** The cases behind one number of the statistics. */
 const { t } = useI18n()
@@ -16,16 +16,16 @@ const measure = useOneOf('measure', ['incidents', 'major', 'faulty', ...levels, 
 const [from, to, unit] = [useParam('from'), useParam('to'), useParam('unit')]
 const { scope, site } = useScope()
 const query = () => ({ measure: measure.value, from: from.value, to: to.value, unit: unit.value, scope: scope.value })
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/statistics/cases', { ...o, params: { query: query() } })), { watch: query })
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/cases', { ...o, params: { query: query() } })), { watch: query })
 </script>
 
 <template>
   <div>
     <Heading
-      :title="`${t(`periodic.measure.${measure}`)} ${data ? count(data.count) : ''}`"
+      :title="`${t(`periodic.measure.${measure}`)} ${data ? formatCount(data.count) : ''}`"
       :crumbs="[{ text: t('rail.reports'), to: '/reports' }, { text: unit || site?.name || scope }]"
     >
-      {{ t('periodic.opened', { from: dated(from), to: dated(to) }) }}
+      {{ t('periodic.opened', { from: formatDateTime(from), to: formatDateTime(to) }) }}
     </Heading>
     <div class="sheet">
       <ErrorMessage :text="error" />

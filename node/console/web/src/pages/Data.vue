@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useScope } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import Tabs from '../parts/Tabs.vue'
@@ -11,7 +11,7 @@ import Catalog from './data/Catalog.vue'
 import Classes from './data/Classes.vue'
 import Posture from './data/Posture.vue'
 import Sources from './data/Sources.vue'
-import { optionsOf } from './office/office'
+import { optionsOf } from './dispatch/dispatch'
 
 /** Government data: how it stands, what there is, where it lies, and by what it is classed. */
 const { t } = useI18n()
@@ -24,8 +24,8 @@ const {
   data: posture,
   error,
   reload,
-} = useLoad((o) => take(client.GET('/api/v1/data/posture', { ...o, params: { query: query() } })), { every: 3000, watch: query })
-const { data: classes, error: unread } = useLoad((o) => take(client.GET('/api/v1/data/classes', o)), { every: 30_000 })
+} = useLoad((o) => unwrap(client.GET('/api/v1/data/posture', { ...o, params: { query: query() } })), { every: 3000, watch: query })
+const { data: classes, error: loadError } = useLoad((o) => unwrap(client.GET('/api/v1/data/classes', o)), { every: 30_000 })
 </script>
 
 <template>
@@ -35,7 +35,7 @@ const { data: classes, error: unread } = useLoad((o) => take(client.GET('/api/v1
       <Choice v-model="view" :label="t('office.show')" :options="optionsOf('data.view', views)" />
       <Choice v-if="view === 'posture'" v-model="span" class="push" :label="t('word.time')" :options="optionsOf('data.span', ['24h', '7d', '30d'])" />
     </div>
-    <ErrorMessage :text="error || unread" />
+    <ErrorMessage :text="error || loadError" />
     <div v-if="posture && classes" class="view">
       <Posture v-if="view === 'posture'" :posture="posture" :classes="classes" :span="span" />
       <Catalog v-else-if="view === 'assets'" :classes="classes" />
@@ -45,7 +45,7 @@ const { data: classes, error: unread } = useLoad((o) => take(client.GET('/api/v1
   </div>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 .data {
   display: flex;

@@ -3,33 +3,37 @@ import { ArrowLeftRight, CalendarCog, Phone } from '@lucide/vue'
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { now } from '../clock'
 import { useLoad } from '../load'
 import Empty from '../parts/Empty.vue'
 import PickFile from '../parts/PickFile.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import TemplateMenu from '../parts/TemplateMenu.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may, session } from '../session'
-import { dated, span } from '../words/time'
-import Calls from './office/Calls.vue'
-import DutyLog from './office/DutyLog.vue'
-import Edit, { type Field } from './office/Edit.vue'
-import Modes from './office/Modes.vue'
-import { hourOf, optionsOf, useContacts, type Watch } from './office/office'
-import RosterForm from './office/RosterForm.vue'
-import RosterImport from './office/RosterImport.vue'
-import Week from './office/Week.vue'
+import { hasRight, session } from '../session'
+import { formatDateTime, formatDuration } from '../words/time'
+import Calls from './dispatch/Calls.vue'
+import DutyLog from './dispatch/DutyLog.vue'
+import Edit, { type Field } from './dispatch/Edit.vue'
+import Modes from './dispatch/Modes.vue'
+import { hourOf, optionsOf, useContacts, type Watch } from './dispatch/dispatch'
+import RosterForm from './dispatch/RosterForm.vue'
+import RosterImport from './dispatch/RosterImport.vue'
+import Week from './dispatch/Week.vue'
 
 /** Who is on now and this week, what one shift tells the next, and who is being called. */
 const { t } = useI18n()
 const week = useParam('week')
 const query = () => ({ week: week.value ? `${week.value}T12:00:00+08:00` : undefined })
-const { data: board, error, reload } = useLoad((o) => take(client.GET('/api/v1/duty', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const {
+  data: overview,
+  error,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/duty', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
 const { person, unitName, personOptions } = useContacts()
-const seats = computed(() => board.value?.now?.seats.map((s) => ({ ...s, who: person(s.person) })))
-const left = (w: Watch) => span(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
+const staffedPosts = computed(() => overview.value?.now?.seats.map((s) => ({ ...s, who: person(s.person) })))
+const left = (w: Watch) => formatDuration(Math.max(0, Math.ceil((Date.parse(w.end) - now.value) / 60_000)) * 60_000)
 
 const planning = ref(false)
 const table = shallowRef<File>()
@@ -45,18 +49,25 @@ const swapFields = (): Field[] => [
   },
   { name: 'person', options: personOptions.value },
 ]
-const swap = (body: Schemas['DutySwap']) => take(client.POST('/api/v1/duty/swaps', { body }))
+const swap = (body: Schemas['DutySwap']) => unwrap(client.POST('/api/v1/duty/swaps', { body }))
 </script>
 
 <template>
-  <Split :side="t('notices.calling')" :width="380">
+  <SplitView :side="t('notices.calling')" :width="380">
     <header class="spread">
       <h1 class="page-title">{{ t('duty.title') }}</h1>
       <p class="second">
-        {{ board?.now && t('duty.now', { shift: board.now.shift, from: hourOf(board.now.start), to: hourOf(board.now.end), left: left(board.now) }) }}
+        {{
+          overview?.now &&
+          t('duty.now', { shift: overview.now.shift, from: hourOf(overview.now.start), to: hourOf(overview.now.end), left: left(overview.now) })
+        }}
       </p>
-      <template v-if="board && may('triage')">
-        <button v-if="board.now" class="button small" @click="swapping = { watch: board.now, seat: board.now.seats.find((s) => s.post === 'officer') }">
+      <template v-if="overview && hasRight('triage')">
+        <button
+          v-if="overview.now"
+          class="button small"
+          @click="swapping = { watch: overview.now, seat: overview.now.seats.find((s) => s.post === 'officer') }"
+        >
           <ArrowLeftRight class="icon" aria-hidden="true" />
           {{ t('duty.swap') }}…
         </button>
@@ -69,12 +80,12 @@ const swap = (body: Schemas['DutySwap']) => take(client.POST('/api/v1/duty/swaps
       </template>
     </header>
     <ErrorMessage :text="error" />
-    <template v-if="board">
-      <Empty v-if="!seats" :title="t('duty.none')" :help="t('duty.none_help')">
+    <template v-if="overview">
+      <Empty v-if="!staffedPosts" :title="t('duty.none')" :help="t('duty.none_help')">
         <RouterLink class="figure" to="/assets/contacts">{{ t('contacts.title') }}</RouterLink>
       </Empty>
       <ul v-else class="seats">
-        <li v-for="s in seats" :key="s.post">
+        <li v-for="s in staffedPosts" :key="s.post">
           <p class="note">{{ t(`duty.post.${s.post}`) }}</p>
           <p class="inline">
             <b class="page-title" :class="{ bad: !s.name }">{{ s.name ?? t('duty.gap') }}</b>
@@ -88,14 +99,14 @@ const swap = (body: Schemas['DutySwap']) => take(client.POST('/api/v1/duty/swaps
           </a>
         </li>
       </ul>
-      <Week v-if="board.roster" v-model="week" :board="board" @swap="(watch, seat) => (swapping = { watch, seat })" />
-      <DutyLog v-if="may('alerts')" :board="board" :present="!week" @done="reload" />
-      <RosterForm v-if="planning" :roster="board.roster" :people="personOptions" @done="reload" @close="planning = false" />
+      <Week v-if="overview.roster" v-model="week" :overview="overview" @swap="(watch, seat) => (swapping = { watch, seat })" />
+      <DutyLog v-if="hasRight('alerts')" :overview="overview" :present="!week" @done="reload" />
+      <RosterForm v-if="planning" :roster="overview.roster" :people="personOptions" @done="reload" @close="planning = false" />
       <RosterImport v-if="table" :file="table" @done="reload" @close="table = undefined" />
     </template>
     <Edit
       v-if="swapping"
-      :title="`${t('duty.swap')} · ${dated(swapping.watch.start)} ${swapping.watch.shift}`"
+      :title="`${t('duty.swap')} · ${formatDateTime(swapping.watch.start)} ${swapping.watch.shift}`"
       words="duty.field"
       :value="{ start: swapping.watch.start, post: swapping.seat?.post, person: swapping.seat?.person }"
       :fields="swapFields"
@@ -105,9 +116,9 @@ const swap = (body: Schemas['DutySwap']) => take(client.POST('/api/v1/duty/swaps
     />
     <template #side>
       <Calls />
-      <Modes v-if="may('cases')" />
+      <Modes v-if="hasRight('cases')" />
     </template>
-  </Split>
+  </SplitView>
 </template>
 
 <style scoped>

@@ -3,14 +3,14 @@ import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf } from '../address'
 import Choice from '../parts/Choice.vue'
-import Fires from '../parts/Fires.vue'
-import Flag from '../parts/Flag.vue'
-import Lead from '../parts/Lead.vue'
-import Road from '../parts/Road.vue'
-import RollCall from '../parts/RollCall.vue'
-import Site from '../parts/Site.vue'
-import Spot from '../parts/Spot.vue'
-import { may } from '../session'
+import SeverityIcon from '../parts/SeverityIcon.vue'
+import LevelFlag from '../parts/LevelFlag.vue'
+import OptionalLink from '../parts/OptionalLink.vue'
+import DeliveryDots from '../parts/DeliveryDots.vue'
+import SiteStatusBars from '../parts/SiteStatusBars.vue'
+import SiteIcon from '../parts/SiteIcon.vue'
+import PlaceMarker from '../parts/PlaceMarker.vue'
+import { hasRight } from '../session'
 import { tree } from '../tree'
 
 const Manual = defineAsyncComponent(() => import('./help/Manual.vue'))
@@ -62,25 +62,25 @@ const queries = {
     <p v-if="topic !== 'manual'" class="second">{{ t(`help.about.${topic}`) }}</p>
     <Manual v-if="topic === 'manual'" />
     <dl v-else-if="topic === 'signs'">
-      <dt><Fires v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" word /></dt>
+      <dt><SeverityIcon v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" word /></dt>
       <dd>{{ t('help.signs.fires') }}</dd>
-      <dt><Flag v-for="level in [4, 3, 2, 1]" :key="level" :level /></dt>
+      <dt><LevelFlag v-for="level in [4, 3, 2, 1]" :key="level" :level /></dt>
       <dd>{{ t('help.signs.flag') }}</dd>
       <dt>
-        <Road :tiers="3" :reached="3" took="19 ms" />
-        <Road :tiers="3" :reached="2" :took="t('books.pending')" />
+        <DeliveryDots :tiers="3" :reached="3" took="19 ms" />
+        <DeliveryDots :tiers="3" :reached="2" :took="t('books.pending')" />
       </dt>
       <dd>{{ t('help.signs.road') }}</dd>
-      <dt><RollCall :sites="roll" tall aria-hidden="true" /></dt>
+      <dt><SiteStatusBars :sites="roll" tall aria-hidden="true" /></dt>
       <dd>{{ t('help.signs.roll') }}</dd>
       <dt>
-        <Site :nodes="3" :size="30" />
-        <Site :nodes="1" :size="30" />
-        <Site :nodes="3" state="behind" :size="30" />
-        <Site :nodes="3" state="offline" :size="30" />
+        <SiteIcon :nodes="3" :size="30" />
+        <SiteIcon :nodes="1" :size="30" />
+        <SiteIcon :nodes="3" state="behind" :size="30" />
+        <SiteIcon :nodes="3" state="offline" :size="30" />
       </dt>
       <dd>{{ t('help.signs.site') }}</dd>
-      <dt><Spot state="well" :critical="2" :size="9" /></dt>
+      <dt><PlaceMarker state="well" :critical="2" :size="9" /></dt>
       <dd>{{ t('help.signs.ring') }}</dd>
       <dt>{{ t('books.produced') }} = {{ t('books.delivered') }} + {{ t('books.shed') }} + {{ t('books.pending') }}</dt>
       <dd>{{ t('help.signs.books') }}</dd>
@@ -94,18 +94,18 @@ const queries = {
       </template>
     </dl>
     <dl v-else-if="topic === 'keys'">
-      <template v-for="(key, says) in keys" :key="says">
+      <template v-for="(key, name) in keys" :key="name">
         <dt>
           <kbd>{{ key }}</kbd>
         </dt>
-        <dd>{{ t(`keys.${says}`) }}</dd>
+        <dd>{{ t(`keys.${name}`) }}</dd>
       </template>
     </dl>
     <dl v-else>
-      <template v-for="(q, says) in queries" :key="says">
-        <dt>{{ t(`help.search.${says}`) }}</dt>
+      <template v-for="(q, name) in queries" :key="name">
+        <dt>{{ t(`help.search.${name}`) }}</dt>
         <dd>
-          <Lead class="mono" :to="may('alerts') ? { path: '/search', query: { q } } : undefined">{{ q }}</Lead>
+          <OptionalLink class="mono" :to="hasRight('alerts') ? { path: '/search', query: { q } } : undefined">{{ q }}</OptionalLink>
         </dd>
       </template>
     </dl>

@@ -2,17 +2,17 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import AsTable from '../parts/AsTable.vue'
+import TableToggle from '../parts/TableToggle.vue'
 import Choice from '../parts/Choice.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import Baseline from './hosts/Baseline.vue'
-import FleetsBelow from './hosts/FleetsBelow.vue'
+import HostsBelow from './hosts/HostsBelow.vue'
 import HostList from './hosts/HostList.vue'
 import HostPanel from './hosts/HostPanel.vue'
 import { scoreTone } from './hosts/hosts'
@@ -27,14 +27,14 @@ const names = ['hosts', 'updates', 'baseline'] as const
 const view = useOneOf('view', names)
 const host = useParam('host')
 const inviting = ref(false)
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/fleet', o)), { every: 2000 })
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/fleet', o)), { every: 2000 })
 const here = computed(() => data.value?.here)
 </script>
 
 <template>
-  <Split :side="t('hosts.column.host')" :width="460">
+  <SplitView :side="t('hosts.column.host')" :width="460">
     <Tabs>
-      <AddButton v-if="may('issue')" @click="inviting = true">{{ t('hosts.invite') }}</AddButton>
+      <AddButton v-if="hasRight('issue')" @click="inviting = true">{{ t('hosts.invite') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
     <div v-if="here && here.sound + here.fair + here.poor" class="fleet">
@@ -45,19 +45,19 @@ const here = computed(() => data.value?.here)
       <div>
         <h2 class="title">{{ t(here.in_use ? 'hosts.lead_in_use' : 'hosts.lead', { ...here }) }}</h2>
         <p class="second">{{ t('hosts.tally', { ...here }) }}</p>
-        <p class="note"><AsTable /></p>
+        <p class="note"><TableToggle /></p>
       </div>
       <Trend :points="here.trend" />
     </div>
     <component :is="views[view]">
       <Choice v-model="view" :label="t('hosts.title')" :options="names.map((value) => ({ value, label: t(`hosts.view.${value}`) }))" />
     </component>
-    <FleetsBelow v-if="data?.below && view === 'hosts'" :fleets="data.below" />
+    <HostsBelow v-if="data?.below && view === 'hosts'" :fleets="data.below" />
     <Invite v-if="inviting" @close="inviting = false" />
     <template v-if="host && data" #side>
       <HostPanel :key="host" :name="host" :fleet="data" @close="host = ''" />
     </template>
-  </Split>
+  </SplitView>
 </template>
 
 <style scoped>

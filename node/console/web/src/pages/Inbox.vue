@@ -1,21 +1,21 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import Empty from '../parts/Empty.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { toast } from '../toast'
-import { word } from '../words/node'
-import { minute } from '../words/time'
-import { localized } from './office/office'
+import { translateValue } from '../words/node'
+import { formatMinute } from '../words/time'
+import { localized } from './dispatch/dispatch'
 
 /** What this person has been told. Nothing counts as read because a screen was left on. */
 type Item = Schemas['NotifyItem']
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/me/inbox', o)), { every: 3000 })
-const { run, error: failed } = useAction()
-const markRead = (items: Item[]) => take(client.POST('/api/v1/me/inbox/read', { body: { ids: items.map((i) => i.id) } }))
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/inbox', o)), { every: 3000 })
+const { run, error: actionError } = useAction()
+const markRead = (items: Item[]) => unwrap(client.POST('/api/v1/me/inbox/read', { body: { ids: items.map((i) => i.id) } }))
 
 async function readAll() {
   await markRead(data.value!.items)
@@ -23,41 +23,41 @@ async function readAll() {
   await reload()
 }
 async function confirm({ id }: Item) {
-  await take(client.POST('/api/v1/me/inbox/{id}/confirm', { params: { path: { id } } }))
+  await unwrap(client.POST('/api/v1/me/inbox/{id}/confirm', { params: { path: { id } } }))
   toast(t('inbox.confirmed'))
   await reload()
 }
 </script>
 
 <template>
-  <Split side="">
+  <SplitView side="">
     <header class="bar">
       <h1 class="page-title">{{ t('inbox.title') }}</h1>
       <span v-if="data" class="second">{{ t('inbox.unread', { n: data.unread }) }}</span>
       <b v-if="data?.awaited" class="bad">{{ t('inbox.awaited', { n: data.awaited }) }}</b>
       <button class="button small push" :disabled="!data?.unread" @click="run(readAll)">{{ t('inbox.read_all') }}</button>
     </header>
-    <ErrorMessage :text="error || failed" />
+    <ErrorMessage :text="error || actionError" />
     <Empty v-if="data && !data.items.length" :title="t('inbox.none')" :help="t('inbox.none_help')" />
     <ul class="inbox">
       <li v-for="i in data?.items" :key="i.id" class="spread" :class="{ unread: !i.read }">
         <span class="note when">
-          <span>{{ minute(i.at) }}</span>
-          <span>{{ word('notices.kind', i.kind) }}</span>
+          <span>{{ formatMinute(i.at) }}</span>
+          <span>{{ translateValue('notices.kind', i.kind) }}</span>
         </span>
         <div>
           <span :class="{ figure: !i.read }">{{ localized(i.title) }}</span>
           <p class="note body">{{ localized(i.body) }}</p>
         </div>
-        <span v-if="i.answer" class="note">{{ t('notices.answer', { by: i.answer.by, at: minute(i.answer.at) }) }}</span>
+        <span v-if="i.answer" class="note">{{ t('notices.answer', { by: i.answer.by, at: formatMinute(i.answer.at) }) }}</span>
         <button v-if="i.awaited" class="button small main" @click="run(() => confirm(i))">{{ t('inbox.confirm') }}</button>
         <RouterLink v-if="i.link" class="button small" :to="i.link" @click="run(() => markRead([i]))">{{ t('inbox.open') }}</RouterLink>
       </li>
     </ul>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 li {
   padding: 9px 20px;

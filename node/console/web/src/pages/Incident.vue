@@ -5,70 +5,71 @@ import { useI18n } from 'vue-i18n'
 import CasePage from './cases/CasePage.vue'
 import Chains from './cases/Chains.vue'
 import Clocks from './cases/Clocks.vue'
-import { locked, nextStep, provideDossier, stagesOf, verbOf, type View } from './cases/dossier'
+import { isBlocked, nextStep, provideCaseDetails, stagesOf, verbOf, type View } from './cases/case-details'
 import Files from './cases/Files.vue'
 import Members from './cases/Members.vue'
 import More from './cases/More.vue'
-import Papers from './cases/Papers.vue'
+import Documents from './cases/Documents.vue'
 import Path from './cases/Path.vue'
 import Seal from './cases/Seal.vue'
 import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
 import Vulnerabilities from './cases/Vulnerabilities.vue'
-import { addressOf, heading, isStaff, joined, levelOf, partiesOf, presses, reasons } from '../cases'
+import { casePath, heading, isStaff, joinParts, levelOf, partiesOf, isUrgent, reasons } from '../cases'
 import { useKeys } from '../keys'
-import Flag from '../parts/Flag.vue'
+import LevelFlag from '../parts/LevelFlag.vue'
 import Heading from '../parts/Heading.vue'
 import Stages from '../parts/Stages.vue'
-import Topic from '../parts/Topic.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import { placeOf, tree } from '../tree'
-import { word } from '../words/node'
-import { dated } from '../words/time'
+import { translateValue } from '../words/node'
+import { formatDateTime } from '../words/time'
 
 /** One incident: what is owed at the left, what has happened in the middle, who does what at the right. */
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
-const dossier = provideDossier(() => number)
-const own = computed(() => dossier.view?.site === tree.root?.site)
-const regrade = computed(() => dossier.offered('regraded'))
+const caseDetails = provideCaseDetails(() => number)
+const own = computed(() => caseDetails.view?.site === tree.root?.site)
+const regrade = computed(() => caseDetails.offered('regraded'))
 
 /** The one filled button: to verify, then what runs out first, then one's own step of a chain, then the way to the archive. */
 const next = computed(() => {
-  const verify = dossier.offered('verified', 'graded')
-  const clock = dossier.view?.clocks?.find((c) => own.value && !c.done && c.offer && !locked(c.offer) && presses(c))
-  const step = nextStep(dossier.view!)
+  const verify = caseDetails.offered('verified', 'graded')
+  const clock = caseDetails.view?.clocks?.find((c) => own.value && !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c))
+  const step = nextStep(caseDetails.view!)
   if (verify) return { offer: verify }
   if (clock?.offer) return { offer: clock.offer, about: partiesOf(clock) }
   if (step?.offer && !step.offer.foreign) {
-    const subject = dossier.view?.chains?.find((c) => c.steps.includes(step))?.subject
-    return { offer: step.offer, about: joined(heading(subject), heading(step.role)) }
+    const subject = caseDetails.view?.chains?.find((c) => c.steps.includes(step))?.subject
+    return { offer: step.offer, about: joinParts(heading(subject), heading(step.role)) }
   }
-  const rest = own.value && dossier.offered('disposal finished', 'review finished', 'closed', ...(dossier.view?.stage.en === 'archive' ? ['retested'] : []))
+  const rest =
+    own.value && caseDetails.offered('disposal finished', 'review finished', 'closed', ...(caseDetails.view?.stage.en === 'archive' ? ['retested'] : []))
   return rest && { offer: rest }
 })
 
 const crumbs = (v: View) => [
   { text: t('class.incident'), to: '/incidents' },
-  { text: joined(v.number, placeOf(v.site), [v.family, v.class].map(heading).filter(Boolean).join(' / ')) },
+  { text: joinParts(v.number, placeOf(v.site), [v.family, v.class].map(heading).filter(Boolean).join(' / ')) },
 ]
 const facts = (v: View) =>
   Object.entries({
     unit: v.unit?.name,
-    asset: joined(v.asset?.name, v.address),
-    origin: v.source && word('cases.source', v.source),
+    asset: joinParts(v.asset?.name, v.address),
+    origin: v.source && translateValue('cases.source', v.source),
     informant: v.informant,
-    because: v.level && v.advice?.level && joined(levelOf(v.advice.level), reasons(v.advice.because), v.advice.clause),
+    because: v.level && v.advice?.level && joinParts(levelOf(v.advice.level), reasons(v.advice.because), v.advice.clause),
   }).filter(([, value]) => value)
 
-const warnUsers = () => dossier.beginOwn('users warned', ['text'])
-const note = () => dossier.beginOwn('noted', ['text'])
-useKeys([{ keys: ['n'], says: 'cases.verb.noted', when: () => !!dossier.view && !dossier.view.closed, does: note }])
+const warnUsers = () => caseDetails.beginOwn('users warned', ['text'])
+const note = () => caseDetails.beginOwn('noted', ['text'])
+useKeys([{ keys: ['n'], labelKey: 'cases.verb.noted', when: () => !!caseDetails.view && !caseDetails.view.closed, handler: note }])
 </script>
 
 <template>
   <CasePage v-slot="{ view }">
     <Heading :title="view.title" :crumbs="crumbs(view)">
-      <template #sign><Flag :level="view.level?.rank" /></template>
+      <template #sign><LevelFlag :level="view.level?.rank" /></template>
       <template #tags>
         <span class="tag">{{ view.outcome ? heading(view.stage) : levelOf(view.level) }}</span>
         <b v-if="view.drill" class="tag">{{ t('cases.drill') }}</b>
@@ -76,28 +77,28 @@ useKeys([{ keys: ['n'], says: 'cases.verb.noted', when: () => !!dossier.view && 
       <template #end>
         <span v-if="view.closed" class="inline second">
           <Archive class="icon" aria-hidden="true" />
-          {{ t('cases.archived', { at: dated(view.closed) }) }}
+          {{ t('cases.archived', { at: formatDateTime(view.closed) }) }}
         </span>
         <button v-else class="button" @click="note">
           <MessageSquarePlus class="icon" aria-hidden="true" />
           {{ t('cases.verb.noted') }}
           <kbd>N</kbd>
         </button>
-        <button v-if="regrade" class="button" @click="dossier.begin(regrade, t('cases.regrade_help'))">
+        <button v-if="regrade" class="button" @click="caseDetails.begin(regrade, t('cases.regrade_help'))">
           <ArrowUpNarrowWide class="icon" aria-hidden="true" />
           {{ verbOf(regrade) }}…
         </button>
         <button v-if="!isStaff() && !view.closed" class="button" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
         <More :view>
           <button v-if="own && view.unit" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
-          <button @click="dossier.beginOwn('called', ['text', 'answered'])">{{ t('cases.other_call') }}…</button>
-          <button @click="dossier.beginOwn('decided', ['text'])">{{ t('cases.verb.decided') }}…</button>
-          <button @click="dossier.beginOwn('hop added', ['text', 'source', 'target'])">{{ t('cases.verb.hop added') }}…</button>
+          <button @click="caseDetails.beginOwn('called', ['text', 'answered'])">{{ t('cases.other_call') }}…</button>
+          <button @click="caseDetails.beginOwn('decided', ['text'])">{{ t('cases.verb.decided') }}…</button>
+          <button @click="caseDetails.beginOwn('hop added', ['text', 'source', 'target'])">{{ t('cases.verb.hop added') }}…</button>
           <template #also-when-closed>
-            <button v-if="!own" @click="dossier.beginOwn('faulted', ['finding', 'reason'])">{{ t('cases.verb.faulted') }}…</button>
+            <button v-if="!own" @click="caseDetails.beginOwn('faulted', ['finding', 'reason'])">{{ t('cases.verb.faulted') }}…</button>
           </template>
         </More>
-        <button v-if="next" class="button main" @click="dossier.begin(next.offer, next.about)">{{ verbOf(next.offer) }}…</button>
+        <button v-if="next" class="button main" @click="caseDetails.begin(next.offer, next.about)">{{ verbOf(next.offer) }}…</button>
       </template>
       <template #below><Stages :stages="stagesOf(view)" /></template>
     </Heading>
@@ -108,13 +109,13 @@ useKeys([{ keys: ['n'], says: 'cases.verb.noted', when: () => !!dossier.view && 
       </div>
       <div tabindex="0">
         <Tasks :view />
-        <Papers :view />
+        <Documents :view />
         <Chains :view />
         <Members :view />
         <Vulnerabilities v-if="isStaff()" :view />
         <Seal v-if="view.seal" :seal="view.seal" />
         <Files :view :title="t('cases.file.evidence')" />
-        <Topic :title="t('cases.facts')">
+        <ContentSection :title="t('cases.facts')">
           <p v-if="view.text" class="prose">{{ view.text }}</p>
           <dl>
             <template v-for="[name, value] in facts(view)" :key="name">
@@ -122,14 +123,14 @@ useKeys([{ keys: ['n'], says: 'cases.verb.noted', when: () => !!dossier.view && 
               <dd>{{ value }}</dd>
             </template>
           </dl>
-        </Topic>
-        <Topic v-if="view.like?.length" :title="t('cases.like')" :note="t('cases.like_help')">
-          <RouterLink v-for="c in view.like" :key="c.number" class="case-item like" :to="addressOf(c)">
-            <Flag :level="c.level?.rank" />
+        </ContentSection>
+        <ContentSection v-if="view.like?.length" :title="t('cases.like')" :note="t('cases.like_help')">
+          <RouterLink v-for="c in view.like" :key="c.number" class="case-item like" :to="casePath(c)">
+            <LevelFlag :level="c.level?.rank" />
             {{ c.title }}
-            <span class="note">{{ dated(c.opened).slice(0, 10) }}</span>
+            <span class="note">{{ formatDateTime(c.opened).slice(0, 10) }}</span>
           </RouterLink>
-        </Topic>
+        </ContentSection>
       </div>
     </div>
   </CasePage>

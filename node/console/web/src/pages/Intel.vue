@@ -3,26 +3,26 @@ import { ListFilter, RefreshCw } from '@lucide/vue'
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam, useScope } from '../address'
-import { client, take } from '../api/client'
-import { useOffset, useWalk } from '../list'
+import { client, unwrap } from '../api/client'
+import { useOffset, useListKeys } from '../list'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Meter from '../parts/Meter.vue'
-import Silent from '../parts/Silent.vue'
-import Split from '../parts/Split.vue'
+import OfflineNotice from '../parts/OfflineNotice.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { nameOf } from '../tree'
-import { count, some } from '../words/say'
-import { minute } from '../words/time'
+import { formatCount, formatNames } from '../words/format'
+import { formatMinute } from '../words/time'
 import Add from './intel/Add.vue'
 import Cloud from './intel/Cloud.vue'
 import Import from './intel/Import.vue'
-import { daysLeft, expiry, gist, kindOf, sourceName } from './intel/intel'
+import { daysLeft, expiry, summaryOf, kindOf, sourceName } from './intel/intel'
 import Issued from './intel/Issued.vue'
 import Panel from './intel/Panel.vue'
 
@@ -35,10 +35,10 @@ const key = useParam('key')
 const skip = useOffset(() => filter)
 const size = 100
 const query = () => ({ ...filter, view: filter.view === 'issued' ? 'all' : filter.view, skip: skip.value, limit: size })
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/intel', { ...o, params: { query: query() } })), { every: 5000, watch: query })
-const { data: sources } = useLoad((o) => take(client.GET('/api/v1/intel/sources', o)), { every: 30_000, watch: () => data.value?.in_force })
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const { data: sources } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sources', o)), { every: 30_000, watch: () => data.value?.in_force })
 const issuedQuery = () => ({ q: filter.q, skip: skip.value, limit: size })
-const { data: issued, error: unissued } = useLoad((o) => take(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })), {
+const { data: issued, error: issuedError } = useLoad((o) => unwrap(client.GET('/api/v1/intel/issued', { ...o, params: { query: issuedQuery() } })), {
   every: 30_000,
   watch: issuedQuery,
 })
@@ -48,7 +48,7 @@ const narrowing = ref(false)
 const narrowed = computed(() => !!(filter.type || filter.tag || filter.source))
 const rows = computed(() => data.value?.rows ?? [])
 const at = computed(() => rows.value.findIndex((r) => r.key === key.value))
-const countOf = (view: (typeof views)[number]) => (view === 'all' ? '' : count(view === 'issued' ? issued.value?.total : data.value?.[view]))
+const countOf = (view: (typeof views)[number]) => (view === 'all' ? '' : formatCount(view === 'issued' ? issued.value?.total : data.value?.[view]))
 const options = computed(() => views.map((value) => ({ value, label: `${t(`intel.view.${value}`)} ${countOf(value)}` })))
 /** Where the library has nothing to show, the indicators of policies take its place. */
 const showsIssued = computed(
@@ -58,7 +58,7 @@ const more = computed(() => (showsIssued.value ? skip.value + size < (issued.val
 const feeding = computed(() => sources.value?.filter((s) => s.claims && s.heard) ?? [])
 const ailing = computed(() => sources.value?.filter((s) => s.silent || s.error).map((s) => s.name) ?? [])
 const walk = (by: number) => (key.value = rows.value[at.value + by]?.key ?? key.value)
-useWalk(walk, () => (key.value = ''))
+useListKeys(walk, () => (key.value = ''))
 const columns = computed(() => [
   t('intel.indicator'),
   { label: t('intel.last_seen'), width: '140px' },
@@ -70,20 +70,20 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('intel.indicator')" :width="540">
+  <SplitView :side="t('intel.indicator')" :width="540">
     <Tabs>
       <i18n-t v-if="data" keypath="intel.sum" tag="span" class="second sum" scope="global">
         <template #n>
-          <b>{{ count(data.in_force) }}</b>
+          <b>{{ formatCount(data.in_force) }}</b>
         </template>
         <template #issued>
-          <b>{{ count(issued?.total) }}</b>
+          <b>{{ formatCount(issued?.total) }}</b>
         </template>
         <template #today>
-          <b>{{ count(data.today) }}</b>
+          <b>{{ formatCount(data.today) }}</b>
         </template>
       </i18n-t>
-      <template v-if="may('triage')">
+      <template v-if="hasRight('triage')">
         <Import @done="reload" />
         <AddButton @click="adding = true">{{ t('intel.add') }}</AddButton>
       </template>
@@ -95,12 +95,12 @@ const columns = computed(() => [
         <ListFilter class="icon" aria-hidden="true" />
         {{ t('intel.narrow') }}
       </button>
-      <Silent />
+      <OfflineNotice />
     </div>
     <div v-if="narrowing || narrowed" class="bar">
       <select v-model="filter.type" :aria-label="t('intel.field.type')">
         <option value="">{{ t('intel.field.type') }}</option>
-        <option v-for="x in data?.types" :key="x.type" :value="x.type">{{ t(`intel.type.${x.type}`) }} {{ count(x.count) }}</option>
+        <option v-for="x in data?.types" :key="x.type" :value="x.type">{{ t(`intel.type.${x.type}`) }} {{ formatCount(x.count) }}</option>
       </select>
       <select v-model="filter.source" :aria-label="t('intel.source')">
         <option value="">{{ t('intel.source') }}</option>
@@ -108,7 +108,7 @@ const columns = computed(() => [
       </select>
       <input v-model.lazy.trim="filter.tag" type="search" :aria-label="t('intel.field.tags')" :placeholder="t('intel.field.tags')" />
     </div>
-    <ErrorMessage :text="error || unissued" />
+    <ErrorMessage :text="error || issuedError" />
     <template v-if="showsIssued">
       <p class="bar note">{{ t('intel.issued.help') }}</p>
       <Issued v-if="issued?.rows.length" :rows="issued.rows" />
@@ -126,16 +126,16 @@ const columns = computed(() => [
           <button class="clip" :title="r.value">{{ r.value }}</button>
           <span class="note">{{ kindOf(r) }}</span>
         </p>
-        <p class="note clip" :title="gist(r)">{{ gist(r) }}</p>
+        <p class="note clip" :title="summaryOf(r)">{{ summaryOf(r) }}</p>
       </td>
-      <td class="second">{{ r.seen ? `${nameOf(r.seen.site!)} ${minute(r.seen.last)}` : '—' }}</td>
+      <td class="second">{{ r.seen ? `${nameOf(r.seen.site!)} ${formatMinute(r.seen.last)}` : '—' }}</td>
       <td>
         <span class="gauge">
           {{ r.confidence ?? 0 }}
           <Meter :part="(r.confidence ?? 0) / 100" />
         </span>
       </td>
-      <td class="number">{{ r.seen?.today ? count(r.seen.today) : '—' }}</td>
+      <td class="number">{{ r.seen?.today ? formatCount(r.seen.today) : '—' }}</td>
       <td class="number second" :class="{ warn: daysLeft(r) < 7 }">{{ expiry(r) }}</td>
       <td class="number" :class="r.blocked ? 'figure' : 'second'">{{ t(`intel.state.${r.blocked ? 'blocked' : r.state}`) }}</td>
     </DataTable>
@@ -145,24 +145,24 @@ const columns = computed(() => [
         <button class="button small" :disabled="!more" @click="skip += size">{{ t('office.next') }}</button>
       </p>
       <p v-if="filter.q && !showsIssued && issued?.matched">
-        <button class="link" @click="filter.view = 'issued'">{{ t('intel.issued.also', { n: count(issued.matched) }) }}</button>
+        <button class="link" @click="filter.view = 'issued'">{{ t('intel.issued.also', { n: formatCount(issued.matched) }) }}</button>
       </p>
       <p v-if="data?.cut" class="warn">{{ t('intel.cut') }}</p>
       <p v-if="data?.unevaluated" class="warn">{{ t('intel.unevaluated', { n: data.unevaluated }) }}</p>
-      <RouterLink v-if="ailing.length" class="bad" to="/intel/sources">{{ t('intel.ailing', { names: some(ailing) }) }}</RouterLink>
+      <RouterLink v-if="ailing.length" class="bad" to="/intel/sources">{{ t('intel.ailing', { names: formatNames(ailing) }) }}</RouterLink>
       <RouterLink v-else-if="feeding.length" class="plain inline" to="/intel/sources">
         <RefreshCw class="icon" aria-hidden="true" />
-        {{ t('intel.feeding', { names: some(feeding.map((s) => `${sourceName(s.site, s.name)} ${minute(s.heard!)}`)) }) }}
+        {{ t('intel.feeding', { names: formatNames(feeding.map((s) => `${sourceName(s.site, s.name)} ${formatMinute(s.heard!)}`)) }) }}
       </RouterLink>
     </footer>
     <Add v-if="adding" @added="key = $event" @done="reload" @close="adding = false" />
     <template v-if="key" #side>
       <Panel :id="key" :key :place="at < 0 ? '' : `${at + 1} / ${rows.length}`" @walk="walk" @done="reload" @close="key = ''" />
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 .sum {
   margin-right: 8px;

@@ -2,24 +2,24 @@
 import { computed, reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useOffset } from '../list'
 import { useAction, useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
-import Close from '../parts/Close.vue'
+import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
-import Topic from '../parts/Topic.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { nameOf } from '../tree'
-import { count, some } from '../words/say'
-import { minute } from '../words/time'
+import { formatCount, formatNames } from '../words/format'
+import { formatMinute } from '../words/time'
 import { toEntry, trimmed } from './intel/intel'
 import Shared from './intel/Shared.vue'
-import Edit, { type Field } from './office/Edit.vue'
+import Edit, { type Field } from './dispatch/Edit.vue'
 
 /** What the sites below have reported; beside it one candidate, or the rules and what this site reports. */
 interface Draft {
@@ -30,21 +30,21 @@ interface Draft {
   file: boolean
 }
 const { t, locale } = useI18n()
-const { run, busy, error: refused } = useAction()
+const { run, busy, error: actionError } = useAction()
 const views = ['all', 'new', 'adopted', 'rejected', 'held'] as const
 const filter = reactive({ view: useOneOf('state', views), q: useParam('q') })
 const key = useParam('key')
 const skip = useOffset(() => filter)
 const size = 100
 const query = () => ({ q: filter.q, state: filter.view === 'all' ? undefined : filter.view, skip: skip.value, limit: size })
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })), {
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })), {
   every: 2000,
   watch: query,
 })
-const { data: rules, reload: reloadRules } = useLoad((o) => take(client.GET('/api/v1/intel/sharing', o)), { every: 30_000 })
+const { data: rules, reload: reloadRules } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sharing', o)), { every: 30_000 })
 const chosen = computed(() => data.value?.rows.find((c) => c.key === key.value))
 const options = computed(() => views.map((value) => ({ value, label: `${t(`sharing.state.${value}`)} ${data.value?.states[value] ?? ''}` })))
-const decide = (act: 'adopt' | 'reject') => run(() => take(client.POST('/api/v1/intel/candidates', { body: { key: key.value, act } })).then(reload))
+const decide = (act: 'adopt' | 'reject') => run(() => unwrap(client.POST('/api/v1/intel/candidates', { body: { key: key.value, act } })).then(reload))
 const evidence = (r: Schemas['IntelReport']) => (locale.value === 'zh' && r.title_zh) || r.title || r.description || r.source
 
 const findings = ['alert', 'honeypot', 'file'] as const
@@ -57,7 +57,7 @@ const fields: Field[] = [
 const automatic = computed(() => findings.filter((name) => !rules.value?.withhold?.includes(name)))
 const edit = () => (editing.value = { ...rules.value, ...Object.fromEntries(automatic.value.map((name) => [name, true])) })
 const save = (d: Draft) =>
-  take(client.PUT('/api/v1/intel/sharing', { body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findings.filter((name) => !d[name]) } }))
+  unwrap(client.PUT('/api/v1/intel/sharing', { body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findings.filter((name) => !d[name]) } }))
 const columns = computed(() => [
   { label: t('intel.indicator'), width: '42%' },
   t('sharing.origin'),
@@ -67,7 +67,7 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('sharing.candidates')" :width="460">
+  <SplitView :side="t('sharing.candidates')" :width="460">
     <Tabs />
     <div class="bar">
       <Choice v-model="filter.view" :label="t('office.show')" :options />
@@ -81,7 +81,7 @@ const columns = computed(() => [
         <button class="clip" :title="c.value">{{ c.value }}</button>
         <p class="note clip">{{ c.name || c.family || t(`sharing.basis.${c.reports[0]!.basis}`) }}</p>
       </td>
-      <td class="second">{{ some(c.reports.map((r) => nameOf(r.origin))) }}</td>
+      <td class="second">{{ formatNames(c.reports.map((r) => nameOf(r.origin))) }}</td>
       <td class="number">{{ c.independent }}</td>
       <td class="number" :class="{ second: c.state !== 'new' }">{{ t(`sharing.state.${c.state}`) }}</td>
     </DataTable>
@@ -101,16 +101,16 @@ const columns = computed(() => [
       @close="editing = undefined"
     />
     <template v-if="chosen" #side>
-      <Topic>
+      <ContentSection>
         <p class="spread second">
           {{ t(`sharing.state.${chosen.state}`) }} {{ chosen.rule ? t(`sharing.rule.${chosen.rule}`) : chosen.by }}
-          <Close @click="key = ''" />
+          <CloseButton @click="key = ''" />
         </p>
         <h2 class="title">{{ chosen.value }}</h2>
         <p v-if="chosen.why" class="warn">{{ t('intel.means.held', { why: chosen.why }) }}</p>
         <p v-else-if="chosen.state !== 'rejected'" class="second">{{ t(chosen.alert_only ? 'sharing.alert_only' : 'sharing.adopt_help') }}</p>
         <p class="inline">
-          <template v-if="may('triage')">
+          <template v-if="hasRight('triage')">
             <button v-if="!chosen.why && (chosen.state !== 'adopted' || chosen.rule)" class="button main" :disabled="busy" @click="decide('adopt')">
               {{ t('sharing.adopt') }}
             </button>
@@ -118,39 +118,39 @@ const columns = computed(() => [
           </template>
           <RouterLink v-if="chosen.state === 'adopted'" class="button" :to="toEntry(chosen.key)">{{ t('sharing.in_library') }}</RouterLink>
         </p>
-        <ErrorMessage :text="refused" />
-      </Topic>
-      <Topic :title="t('sharing.reports')" :note="t('sharing.signed')">
+        <ErrorMessage :text="actionError" />
+      </ContentSection>
+      <ContentSection :title="t('sharing.reports')" :note="t('sharing.signed')">
         <div v-for="r in chosen.reports" :key="r.origin">
           <p class="spread">
             {{ nameOf(r.origin) }} · {{ t(`sharing.basis.${r.basis}`) }} · {{ t('intel.field.confidence') }} {{ r.confidence }}
-            <span class="note">{{ minute(r.last ?? r.received) }}</span>
+            <span class="note">{{ formatMinute(r.last ?? r.received) }}</span>
           </p>
           <RouterLink v-if="r.alert" :to="`/alerts/${encodeURIComponent(r.alert)}`">{{ evidence(r) || r.alert }}</RouterLink>
           <p v-else class="note">{{ evidence(r) }}</p>
         </div>
-      </Topic>
-      <Topic :title="t('intel.trail')">
+      </ContentSection>
+      <ContentSection :title="t('intel.trail')">
         <p v-for="s in chosen.sightings" :key="s.site" class="spread">
-          {{ nameOf(s.site!) }} ×{{ count(s.hits + s.stored) }}
-          <span class="note">{{ minute(s.first) }} – {{ minute(s.last) }}</span>
+          {{ nameOf(s.site!) }} ×{{ formatCount(s.hits + s.stored) }}
+          <span class="note">{{ formatMinute(s.first) }} – {{ formatMinute(s.last) }}</span>
         </p>
         <p v-if="!chosen.sightings" class="note">{{ t('sharing.unseen') }}</p>
-      </Topic>
+      </ContentSection>
     </template>
     <template v-else #side>
-      <Topic v-if="rules" :title="t('sharing.rules')">
-        <template v-if="may('issue')" #end>
+      <ContentSection v-if="rules" :title="t('sharing.rules')">
+        <template v-if="hasRight('issue')" #end>
           <button class="link" @click="edit">{{ t('assets.edit') }}</button>
         </template>
         <p v-if="rules.sites">{{ t('sharing.by_sites', { n: rules.sites }) }}</p>
-        <p v-if="rules.trusted">{{ t('sharing.by_trusted', { sites: some(rules.trusted.map((code) => nameOf(code))) }) }}</p>
+        <p v-if="rules.trusted">{{ t('sharing.by_trusted', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}</p>
         <p v-if="!rules.sites && !rules.trusted" class="second">{{ t('sharing.no_rule') }}</p>
-        <p v-if="automatic.length" class="second">{{ t('sharing.automatic', { list: some(automatic.map((name) => t(`sharing.basis.${name}`))) }) }}</p>
-      </Topic>
+        <p v-if="automatic.length" class="second">{{ t('sharing.automatic', { list: formatNames(automatic.map((name) => t(`sharing.basis.${name}`))) }) }}</p>
+      </ContentSection>
       <Shared />
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>

@@ -2,28 +2,28 @@
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import Close from '../parts/Close.vue'
+import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
-import Topic from '../parts/Topic.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { nameOf } from '../tree'
-import { minute } from '../words/time'
-import Edit, { type Field } from './office/Edit.vue'
+import { formatMinute } from '../words/time'
+import Edit, { type Field } from './dispatch/Edit.vue'
 
 /** Lessons from closed incidents: this site's own, those from below, and those from above. */
 type Lesson = Schemas['Lesson']
 const { t } = useI18n()
-const { run, busy, error: refused } = useAction()
+const { run, busy, error: actionError } = useAction()
 const q = useParam('q')
 const key = useParam('case')
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/lessons', { ...o, params: { query: { q: q.value, limit: 200 } } })), {
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/lessons', { ...o, params: { query: { q: q.value, limit: 200 } } })), {
   every: 5000,
   watch: () => q.value,
 })
@@ -36,9 +36,9 @@ const fields: Field[] = [
   ...texts.map((name): Field => ({ name, type: 'long', required: name === 'advice' })),
 ]
 const edit = (l: Lesson) => (editing.value = { case: l.case, title: l.title, class: l.class, ...Object.fromEntries(texts.map((name) => [name, l[name]])) })
-const save = (body: Lesson) => take(client.POST('/api/v1/lessons', { body }))
-const remove = () => take(client.DELETE('/api/v1/lessons/{case}', { params: { path: { case: editing.value!.case! } } }))
-const decide = (act: 'adopt' | 'reject') => run(() => take(client.POST('/api/v1/lessons/decisions', { body: { key: key.value, act } })).then(reload))
+const save = (body: Lesson) => unwrap(client.POST('/api/v1/lessons', { body }))
+const remove = () => unwrap(client.DELETE('/api/v1/lessons/{case}', { params: { path: { case: editing.value!.case! } } }))
+const decide = (act: 'adopt' | 'reject') => run(() => unwrap(client.POST('/api/v1/lessons/decisions', { body: { key: key.value, act } })).then(reload))
 const columns = computed(() => [
   { label: t('sharing.lesson.title'), width: '46%' },
   t('sharing.origin'),
@@ -48,9 +48,9 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('sharing.lessons')" :width="520">
+  <SplitView :side="t('sharing.lessons')" :width="520">
     <Tabs>
-      <AddButton v-if="may('triage')" @click="editing = {}">{{ t('sharing.write') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" @click="editing = {}">{{ t('sharing.write') }}</AddButton>
     </Tabs>
     <div class="bar">
       <input v-model.lazy.trim="q" type="search" :aria-label="t('sharing.find_lesson')" :placeholder="t('sharing.find_lesson')" />
@@ -64,7 +64,7 @@ const columns = computed(() => [
         <p class="note clip">{{ l.case }} {{ l.class }}</p>
       </td>
       <td class="second">{{ nameOf(l.origin) }}</td>
-      <td class="number second">{{ minute(l.added) }}</td>
+      <td class="number second">{{ formatMinute(l.added) }}</td>
       <td class="number" :class="{ second: l.state !== 'new' }">{{ t(`sharing.state.${l.state}`) }}</td>
     </DataTable>
     <Edit
@@ -80,14 +80,14 @@ const columns = computed(() => [
       @close="editing = undefined"
     />
     <template v-if="chosen" #side>
-      <Topic>
+      <ContentSection>
         <p class="spread second">
           {{ nameOf(chosen.origin) }} · {{ chosen.case }} · {{ t(`sharing.state.${chosen.state}`) }}
-          <Close @click="key = ''" />
+          <CloseButton @click="key = ''" />
         </p>
         <h2 class="title">{{ chosen.title }}</h2>
         <p v-if="chosen.revised" class="warn">{{ t('sharing.revised') }}</p>
-        <p v-if="may('triage') && chosen.state !== 'received'" class="inline">
+        <p v-if="hasRight('triage') && chosen.state !== 'received'" class="inline">
           <button v-if="chosen.state === 'own'" class="button" @click="edit(chosen)">{{ t('assets.edit') }}</button>
           <template v-else>
             <button v-if="chosen.state !== 'adopted' || chosen.revised" class="button main" :disabled="busy" @click="decide('adopt')">
@@ -96,16 +96,16 @@ const columns = computed(() => [
             <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">{{ t('sharing.reject') }}</button>
           </template>
         </p>
-        <ErrorMessage :text="refused" />
-      </Topic>
-      <Topic v-for="name in texts" :key="name" :title="t(`sharing.lesson.${name}`)">
+        <ErrorMessage :text="actionError" />
+      </ContentSection>
+      <ContentSection v-for="name in texts" :key="name" :title="t(`sharing.lesson.${name}`)">
         <p class="text">{{ chosen[name] || '—' }}</p>
-      </Topic>
+      </ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 .text {
   overflow-wrap: anywhere;

@@ -2,33 +2,33 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { download, useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import Close from '../parts/Close.vue'
+import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
-import Topic from '../parts/Topic.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
-import { bytes, count, some } from '../words/say'
-import { minute } from '../words/time'
+import { formatBytes, formatCount, formatNames } from '../words/format'
+import { formatMinute } from '../words/time'
 import Import from './intel/Import.vue'
 import { share, sourceName, trimmed, type Source } from './intel/intel'
 import Outcome from './intel/Outcome.vue'
-import Edit, { type Field } from './office/Edit.vue'
+import Edit, { type Field } from './dispatch/Edit.vue'
 import { translateServerText } from '../words/node'
 
 /** Where intelligence comes from and how each source fares; beside that, the nine libraries or one source. */
 type Draft = Schemas['IntelSource']
 const { t } = useI18n()
-const { run, busy, error: refused } = useAction()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/intel/sources', o)), { every: 5000 })
-const { data: census } = useLoad((o) => take(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })), { watch: () => data.value })
+const { run, busy, error: actionError } = useAction()
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sources', o)), { every: 5000 })
+const { data: census } = useLoad((o) => unwrap(client.GET('/api/v1/intel', { ...o, params: { query: { limit: 1 } } })), { watch: () => data.value })
 const id = useParam('source')
 const idOf = (s: Source) => `${s.site}/${s.name}`
 const chosen = computed(() => data.value?.find((s) => idOf(s) === id.value))
@@ -55,24 +55,24 @@ function fields({ kind = '' }: Draft): Field[] {
 }
 const edit = (s: Source) => (editing.value = { name: s.name, kind: s.kind, trust: s.trust, hours: s.hours ?? 6, own: s.own, private: s.private })
 const save = (d: Draft) =>
-  take(client.POST('/api/v1/intel/sources', { body: { ...d, own: d.kind === 'own' ? trimmed(String(d.own).split(/[\s,，、]/)) : undefined } }))
+  unwrap(client.POST('/api/v1/intel/sources', { body: { ...d, own: d.kind === 'own' ? trimmed(String(d.own).split(/[\s,，、]/)) : undefined } }))
 const named = () => ({ params: { path: { name: chosen.value!.name } } })
-const remove = () => take(client.DELETE('/api/v1/intel/sources/{name}', named()))
-const pull = () => take(client.POST('/api/v1/intel/sources/{name}/pull', named())).finally(reload)
+const remove = () => unwrap(client.DELETE('/api/v1/intel/sources/{name}', named()))
+const pull = () => unwrap(client.POST('/api/v1/intel/sources/{name}/pull', named())).finally(reload)
 
 const toggleSharing = (s: Source) => share({ source: s.name, withdraw: s.shared }).then(reload)
 
 async function undo() {
   const which = named()
-  const flip = () => take(client.POST('/api/v1/intel/sources/{name}/undo', which)).then(reload)
+  const flip = () => unwrap(client.POST('/api/v1/intel/sources/{name}/undo', which)).then(reload)
   await flip()
   toast(t('intel.undone'), flip)
 }
 async function give(format: keyof typeof formats) {
   const source = chosen.value!.name
-  const { content, indicators, losses } = await take(client.POST('/api/v1/intel/export', { body: { format, source } }))
+  const { content, indicators, losses } = await unwrap(client.POST('/api/v1/intel/export', { body: { format, source } }))
   download(`${source}.${format}${format === 'csv' ? '' : '.json'}`, new Blob([Uint8Array.from(atob(content), (c) => c.charCodeAt(0))]))
-  toast(t(losses ? 'intel.exported_less' : 'intel.exported', { n: count(indicators), lost: some(losses?.map((l) => l.what) ?? []) }))
+  toast(t(losses ? 'intel.exported_less' : 'intel.exported', { n: formatCount(indicators), lost: formatNames(losses?.map((l) => l.what) ?? []) }))
 }
 const columns = computed(() => [
   { label: t('intel.source'), width: '42%' },
@@ -82,10 +82,10 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('intel.source')" :width="440">
+  <SplitView :side="t('intel.source')" :width="440">
     <Tabs>
-      <Import v-if="may('triage')" @done="reload" />
-      <AddButton v-if="may('issue')" @click="editing = { kind: 'taxii', trust: 90, hours: 6 }">{{ t('intel.add_source') }}</AddButton>
+      <Import v-if="hasRight('triage')" @done="reload" />
+      <AddButton v-if="hasRight('issue')" @click="editing = { kind: 'taxii', trust: 90, hours: 6 }">{{ t('intel.add_source') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
     <Empty v-if="data?.length === 0" :title="t('intel.none')" :help="t('intel.none_help')" />
@@ -93,7 +93,7 @@ const columns = computed(() => [
       <td>
         <button>{{ sourceName(s.site, s.name) }}</button>
         <p class="note clip" :class="{ bad: s.error }">
-          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }} {{ translateServerText(s.error) || s.url || some(s.own ?? []) }}
+          {{ s.name.startsWith('@') ? '' : t(`intel.sort.${s.kind}`) }} {{ translateServerText(s.error) || s.url || formatNames(s.own ?? []) }}
         </p>
       </td>
       <td class="second">
@@ -102,9 +102,9 @@ const columns = computed(() => [
         <span v-if="s.shared" class="tag">{{ t('sharing.shared') }}</span>
       </td>
       <td class="number">{{ s.claims ? `${s.trust}%` : '—' }}</td>
-      <td class="number">{{ s.claims ? count(s.claims) : '—' }}</td>
+      <td class="number">{{ s.claims ? formatCount(s.claims) : '—' }}</td>
       <td class="number second">
-        {{ s.heard ? minute(s.heard) : '—' }}
+        {{ s.heard ? formatMinute(s.heard) : '—' }}
         <b v-if="s.silent" class="bad">{{ t('intel.silent') }}</b>
       </td>
     </DataTable>
@@ -120,16 +120,16 @@ const columns = computed(() => [
       @close="editing = undefined"
     />
     <template v-if="chosen" #side>
-      <Topic>
+      <ContentSection>
         <p class="spread second">
           {{ t(`intel.sort.${chosen.kind}`) }}
-          <Close @click="id = ''" />
+          <CloseButton @click="id = ''" />
         </p>
         <h2 class="title">{{ sourceName(chosen.site, chosen.name) }}</h2>
-        <p class="second">{{ chosen.parts ? t('intel.parts', { n: chosen.parts, size: bytes(chosen.bytes) }) : chosen.own?.join(', ') }}</p>
+        <p class="second">{{ chosen.parts ? t('intel.parts', { n: chosen.parts, size: formatBytes(chosen.bytes) }) : chosen.own?.join(', ') }}</p>
         <p class="inline wrap">
           <RouterLink v-if="chosen.claims" class="button main" :to="{ path: '/intel', query: { source: chosen.name } }">{{ t('intel.its') }}</RouterLink>
-          <template v-if="chosen.mine && chosen.kind !== 'hand' && may('issue')">
+          <template v-if="chosen.mine && chosen.kind !== 'hand' && hasRight('issue')">
             <button v-if="chosen.url && feeds.includes(chosen.kind!)" class="button" :disabled="busy" @click="run(pull)">
               {{ t(busy ? 'intel.reading' : 'intel.pull') }}
             </button>
@@ -140,32 +140,34 @@ const columns = computed(() => [
             <button class="button" @click="edit(chosen)">{{ t('assets.edit') }}</button>
           </template>
         </p>
-        <ErrorMessage :text="refused || translateServerText(chosen.error)" />
-      </Topic>
-      <Topic v-if="chosen.last" :title="t('intel.heard')" :note="minute(chosen.heard!)"><Outcome :update="chosen.last" /></Topic>
-      <Topic v-if="chosen.claims" :title="t('intel.export')">
+        <ErrorMessage :text="actionError || translateServerText(chosen.error)" />
+      </ContentSection>
+      <ContentSection v-if="chosen.last" :title="t('intel.heard')" :note="formatMinute(chosen.heard!)"><Outcome :update="chosen.last" /></ContentSection>
+      <ContentSection v-if="chosen.claims" :title="t('intel.export')">
         <p class="inline">
           <button v-for="(label, format) in formats" :key="format" class="button small" @click="run(() => give(format))">{{ label }}</button>
         </p>
-      </Topic>
+      </ContentSection>
     </template>
     <template v-else #side>
-      <Topic :title="t('intel.libraries')">
+      <ContentSection :title="t('intel.libraries')">
         <RouterLink v-for="x in census?.types" :key="x.type" class="plain library" :to="{ path: '/intel', query: { type: x.type } }">
           {{ t(`intel.type.${x.type}`) }}
-          <span class="note clip">{{ x.sources ? some(x.sources.map((name) => (name === 'hand' ? t('intel.sort.hand') : name))) : t('intel.no_source') }}</span>
-          {{ count(x.count) }}
+          <span class="note clip">
+            {{ x.sources ? formatNames(x.sources.map((name) => (name === 'hand' ? t('intel.sort.hand') : name))) : t('intel.no_source') }}
+          </span>
+          {{ formatCount(x.count) }}
         </RouterLink>
-      </Topic>
-      <Topic :title="t('intel.sharing')">
+      </ContentSection>
+      <ContentSection :title="t('intel.sharing')">
         <p class="second">{{ t('intel.sharing_help') }}</p>
         <code>{{ discovery }}</code>
-      </Topic>
+      </ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 .wrap {
   flex-wrap: wrap;

@@ -3,17 +3,17 @@ import { RefreshCw, ShieldCheck, ShieldOff } from '@lucide/vue'
 import { computed, nextTick, onMounted, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { client, Problem, take, type Schemas } from '../api/client'
+import { client, Problem, unwrap, type Schemas } from '../api/client'
 import { now } from '../clock'
 import Entrance from '../frame/Entrance.vue'
 import { useAction, useLoad } from '../load'
-import Beacons from '../parts/Beacons.vue'
-import Digits from '../parts/Digits.vue'
+import BeaconArtwork from '../parts/BeaconArtwork.vue'
+import CodeInput from '../parts/CodeInput.vue'
 import Meter from '../parts/Meter.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { home } from '../router'
-import { look } from '../session'
-import { clock } from '../words/say'
+import { refreshSession } from '../session'
+import { formatTime } from '../words/format'
 import FactorTabs, { type Way } from './people/FactorTabs.vue'
 import { passkeysWork, showPasskey } from './people/passkey'
 
@@ -23,8 +23,8 @@ const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const { run, busy, error } = useAction()
-const { data: ways } = useLoad((o) => take(client.GET('/api/v1/login/ways', o)))
-const { data: picture, error: noPicture, reload: draw } = useLoad((o) => take(client.GET('/api/v1/login/picture', o)))
+const { data: ways } = useLoad((o) => unwrap(client.GET('/api/v1/login/ways', o)))
+const { data: captcha, error: captchaError, reload: reloadCaptcha } = useLoad((o) => unwrap(client.GET('/api/v1/login/picture', o)))
 
 const typed = reactive({ name: '', password: '', letters: '', code: '', pass: '' })
 const second = ref<Step>()
@@ -49,7 +49,7 @@ function startOver(keepPassword = false) {
   Object.assign(typed, { letters: '', password: keepPassword ? typed.password : '' })
   second.value = undefined
   recovery.value = false
-  void draw()
+  void reloadCaptcha()
 }
 function refused(e: Problem): never {
   left.value = /(\d+) tries left/.exec(e.message)?.[1] ?? ''
@@ -65,7 +65,7 @@ async function step(call: () => Promise<Step>) {
       way.value = wayOf(next.kinds?.[0])
       return
     }
-    await look()
+    await refreshSession()
     const back = String(route.query.back ?? '')
     await router.replace(/^\/[^/\\]/.test(back) ? back : home())
   })
@@ -74,15 +74,15 @@ async function step(call: () => Promise<Step>) {
 
 function first() {
   const { name, password, letters, pass } = typed
-  if (visiting.value) return take(client.POST('/api/v1/login/pass', { body: { pass } }))
-  return take(client.POST('/api/v1/login', { body: { name, password, letters, picture: picture.value?.id ?? '' } }))
+  if (visiting.value) return unwrap(client.POST('/api/v1/login/pass', { body: { pass } }))
+  return unwrap(client.POST('/api/v1/login', { body: { name, password, letters, picture: captcha.value?.id ?? '' } }))
 }
 async function factor() {
   const body = { ticket: second.value?.ticket ?? '' }
-  if (recovery.value || way.value === 'code') return take(client.POST('/api/v1/login/code', { body: { ...body, code: typed.code } }))
-  if (way.value === 'certificate') return take(client.POST('/api/v1/login/certificate', { body }))
-  const signed = await showPasskey(await take(client.POST('/api/v1/login/challenge', { body })))
-  return take(client.POST('/api/v1/login/passkey', { body: { ...body, ...signed } }))
+  if (recovery.value || way.value === 'code') return unwrap(client.POST('/api/v1/login/code', { body: { ...body, code: typed.code } }))
+  if (way.value === 'certificate') return unwrap(client.POST('/api/v1/login/certificate', { body }))
+  const signed = await showPasskey(await unwrap(client.POST('/api/v1/login/challenge', { body })))
+  return unwrap(client.POST('/api/v1/login/passkey', { body: { ...body, ...signed } }))
 }
 function choose(byRecovery: boolean) {
   recovery.value = byRecovery
@@ -92,7 +92,7 @@ function choose(byRecovery: boolean) {
 
 // The ticket stays in this tab: an answer of the provider that somebody else has fetched logs nobody in here.
 async function toProvider() {
-  const { ticket, url = '' } = await take(client.POST('/api/v1/login/provider'))
+  const { ticket, url = '' } = await unwrap(client.POST('/api/v1/login/provider'))
   sessionStorage.setItem(atProvider, ticket)
   location.assign(url)
 }
@@ -101,13 +101,13 @@ onMounted(async () => {
   sessionStorage.removeItem(atProvider)
   if (!body.ticket || !body.state) return focus()
   await router.replace('/login')
-  await step(() => take(client.POST('/api/v1/login/provider/return', { body })))
+  await step(() => unwrap(client.POST('/api/v1/login/provider/return', { body })))
 })
 </script>
 
 <template>
   <Entrance>
-    <template #picture><Beacons :title="t('motto')" :help="ways ? t('purpose', { site: ways.site }) : ''" /></template>
+    <template #picture><BeaconArtwork :title="t('motto')" :help="ways ? t('purpose', { site: ways.site }) : ''" /></template>
     <form v-if="!second" ref="form" @submit.prevent="step(first)">
       <header>
         <p v-if="!visiting" class="note">{{ t('login.step', { n: 1 }) }}</p>
@@ -130,12 +130,14 @@ onMounted(async () => {
           <label for="letters">{{ t('login.letters') }}</label>
           <span class="picture">
             <input id="letters" v-model="typed.letters" inputmode="numeric" autocomplete="off" required />
-            <img v-if="picture" :src="'data:image/png;base64,' + picture.png" :alt="t('login.picture')" width="160" height="56" />
-            <button type="button" class="button" :aria-label="t('login.another')" :title="t('login.another')" @click="draw"><RefreshCw class="icon" /></button>
+            <img v-if="captcha" :src="'data:image/png;base64,' + captcha.png" :alt="t('login.picture')" width="160" height="56" />
+            <button type="button" class="button" :aria-label="t('login.another')" :title="t('login.another')" @click="reloadCaptcha">
+              <RefreshCw class="icon" />
+            </button>
           </span>
         </p>
       </template>
-      <ErrorMessage :text="error || noPicture" />
+      <ErrorMessage :text="error || captchaError" />
       <button class="button main large" :disabled="busy">{{ t(visiting ? 'login.in' : 'login.next') }}</button>
       <button v-if="ways?.provider" type="button" class="button large" @click="run(toProvider)">{{ t('login.provider', { name: ways.provider }) }}</button>
       <p class="spread">
@@ -168,7 +170,7 @@ onMounted(async () => {
         <p v-if="!usable" class="second">{{ t('login.not_bound') }}</p>
         <p v-else-if="way === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
         <div v-else class="proof">
-          <Digits v-if="way === 'code'" v-model="typed.code" :label="t('login.second.code')" :invalid="!!error" @whole="step(factor)" />
+          <CodeInput v-if="way === 'code'" v-model="typed.code" :label="t('login.second.code')" :invalid="!!error" @whole="step(factor)" />
           <button v-else class="button main large" :disabled="busy">{{ t(`login.second.${way}`) }}</button>
           <p class="second">{{ t(`login.help.${way}`) }}</p>
           <div v-if="way === 'code'" class="note seconds">
@@ -188,7 +190,7 @@ onMounted(async () => {
         <component :is="safe ? ShieldCheck : ShieldOff" class="icon" aria-hidden="true" />
         {{ t(safe ? 'login.safe' : 'login.plain') }}
       </p>
-      <p v-if="second?.last_login" class="second">{{ t('login.last', { at: clock(second.last_login), from: second.last_from }) }}</p>
+      <p v-if="second?.last_login" class="second">{{ t('login.last', { at: formatTime(second.last_login), from: second.last_from }) }}</p>
     </template>
   </Entrance>
 </template>

@@ -8,49 +8,54 @@ import PickPeriod from './reports/PickPeriod.vue'
 import Ranking from './reports/Ranking.vue'
 import { behind, daily } from './reports/report'
 import { useParam, useScope } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useLoad } from '../load'
-import Bars from '../parts/Bars.vue'
-import Lead from '../parts/Lead.vue'
+import BarChart from '../parts/BarChart.vue'
+import OptionalLink from '../parts/OptionalLink.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { useLightPrint } from '../theme'
 import { nameOf } from '../tree'
-import { beijing, count } from '../words/say'
-import { dated, span } from '../words/time'
+import { toBeijingTime, formatCount } from '../words/format'
+import { formatDateTime, formatDuration } from '../words/time'
 
 /** For leaders: a period against the one before, and the regions ranked. It can be printed. */
 const { t } = useI18n()
-const period = useParam('period', beijing(serverTime()).slice(0, 7))
+const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
 const { scope, site, alone } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
-const { data, error, busy } = useLoad((o) => take(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })), { watch: query })
+const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })), { watch: query })
 const print = useLightPrint()
 
 const place = computed(() => {
   const name = nameOf(site.value?.site ?? '')
   return alone.value && site.value?.children.length ? t('management.alone', { site: name }) : name
 })
-const last = (until: string) => dated(Date.parse(until) - 1)
+const last = (until: string) => formatDateTime(Date.parse(until) - 1)
 const covers = computed(() => {
   const { now, before } = data.value!
-  return t('management.covers', { from: dated(now.period.from), until: last(now.until), earlier: dated(before.period.from), then: last(before.until) })
+  return t('management.covers', {
+    from: formatDateTime(now.period.from),
+    until: last(now.until),
+    earlier: formatDateTime(before.period.from),
+    then: last(before.until),
+  })
 })
 
 const trends = computed(() =>
   ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map((name) => {
     const { now, before } = data.value!
-    const [value, say, measure] = name === 'wait' ? [waitOf, span, 'taken'] : [(c: Counts) => c[name] ?? 0, count, name]
+    const [value, format, measure] = name === 'wait' ? [waitOf, formatDuration, 'taken'] : [(c: Counts) => c[name] ?? 0, formatCount, name]
     const expired = !!before.kept && name !== 'incidents' && name !== 'late' // what has expired would look like a rise
     const [is, was] = [value(now.total), expired ? undefined : value(before.total)]
     const change = is === undefined || was === undefined ? undefined : changeOf(is, was)
     return {
       name,
       expired,
-      is: { text: is === undefined ? '–' : say(is), to: is ? behind(now, measure) : undefined },
-      was: { text: was === undefined ? '–' : say(was), to: was ? behind(before, measure) : undefined },
-      change: change && t(`management.change.${change.way}`, { by: change.share === undefined ? say(is!) : percent(change.share) }),
+      is: { text: is === undefined ? '–' : format(is), to: is ? behind(now, measure) : undefined },
+      was: { text: was === undefined ? '–' : format(was), to: was ? behind(before, measure) : undefined },
+      change: change && t(`management.change.${change.way}`, { by: change.share === undefined ? format(is!) : percent(change.share) }),
     }
   }),
 )
@@ -73,25 +78,25 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
         <div>
           <h2 class="title">{{ t('management.heading', { site: place }) }}</h2>
           <p class="second">{{ covers }}</p>
-          <Gaps :figures="data.now" />
+          <Gaps :stats="data.now" />
           <p v-if="data.partial" class="bad">{{ t('management.partial') }}</p>
         </div>
         <dl>
           <div v-for="f in trends" :key="f.name" :data-trend="f.name">
             <dt class="second">{{ t(`management.figure.${f.name}`) }}</dt>
             <dd class="large">
-              <Lead class="counted" :to="f.is.to">{{ f.is.text }}</Lead>
+              <OptionalLink class="counted" :to="f.is.to">{{ f.is.text }}</OptionalLink>
             </dd>
             <dd v-if="f.expired" class="note">{{ t('management.expired') }}</dd>
             <dd v-else class="note">
               {{ t('management.was') }}
-              <Lead class="counted" :to="f.was.to">{{ f.was.text }}</Lead>
+              <OptionalLink class="counted" :to="f.was.to">{{ f.was.text }}</OptionalLink>
               {{ f.change && `· ${f.change}` }}
             </dd>
           </div>
         </dl>
         <div class="charts">
-          <Bars v-for="when in charts" :key="when" axis :height="88" :title="t(`management.daily.${when}`)" v-bind="daily(data[when])" />
+          <BarChart v-for="when in charts" :key="when" axis :height="88" :title="t(`management.daily.${when}`)" v-bind="daily(data[when])" />
         </div>
         <section>
           <h2 class="region">

@@ -2,21 +2,21 @@
 import { Lock } from '@lucide/vue'
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useAction, useLoad } from '../load'
-import Ask from '../parts/Ask.vue'
+import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import DataTable from '../parts/DataTable.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { lock, look, may, session } from '../session'
+import { lock, refreshSession, hasRight, session } from '../session'
 import { toast } from '../toast'
-import { everySite, tree } from '../tree'
-import { proofs } from '../words/audit'
-import { word } from '../words/node'
-import { clock } from '../words/say'
+import { allSites, tree } from '../tree'
+import { describeFactors } from '../words/audit'
+import { translateValue } from '../words/node'
+import { formatTime } from '../words/format'
 import BindFactor from './people/BindFactor.vue'
 import NewPassword from './people/NewPassword.vue'
 import OwnAlerts from './people/OwnAlerts.vue'
-import { called, listOf, rolesOf } from './people/people'
+import { displayName, listOf, rolesOf } from './people/people'
 import Requests from './people/Requests.vue'
 import Secret from './people/Secret.vue'
 import Tokens from './people/Tokens.vue'
@@ -25,7 +25,7 @@ import Tokens from './people/Tokens.vue'
 const { t } = useI18n()
 const { run, error } = useAction()
 const changes = ref(0) // of the password, which end sessions and tokens
-const { data: sessions, reload } = useLoad((o) => take(client.GET('/api/v1/me/sessions', o)), { every: 10_000, watch: () => changes.value })
+const { data: sessions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/sessions', o)), { every: 10_000, watch: () => changes.value })
 const doing = ref<'password' | 'factor'>()
 const dropping = ref('')
 const renewing = ref(false)
@@ -39,16 +39,17 @@ function done(codes: string[] = []) {
   doing.value = undefined
   changes.value++
 }
-const end = (id: string) => run(() => take(client.DELETE('/api/v1/me/sessions/{id}', { params: { path: { id } } })).then(reload))
-const pass = () => run(async () => show('me.pass_made', [(await take(client.POST('/api/v1/me/passes', { body: { site: site.value } }))).pass]))
+const end = (id: string) => run(() => unwrap(client.DELETE('/api/v1/me/sessions/{id}', { params: { path: { id } } })).then(reload))
+const pass = () => run(async () => show('me.pass_made', [(await unwrap(client.POST('/api/v1/me/passes', { body: { site: site.value } }))).pass]))
 async function drop() {
-  if (await run(() => take(client.DELETE('/api/v1/me/factors/{id}', { params: { path: { id: dropping.value } } })).then(() => look()))) dropping.value = ''
+  if (await run(() => unwrap(client.DELETE('/api/v1/me/factors/{id}', { params: { path: { id: dropping.value } } })).then(() => refreshSession())))
+    dropping.value = ''
 }
 const renew = () =>
   run(async () => {
-    show('welcome.recovery_help', (await take(client.POST('/api/v1/me/recovery'))).codes)
+    show('welcome.recovery_help', (await unwrap(client.POST('/api/v1/me/recovery'))).codes)
     renewing.value = false
-    await look()
+    await refreshSession()
   })
 </script>
 
@@ -56,7 +57,7 @@ const renew = () =>
   <div v-if="session.me" class="people mine">
     <div class="list">
       <header class="head top">
-        <h1 class="lead">{{ called(session.me) }}</h1>
+        <h1 class="lead">{{ displayName(session.me) }}</h1>
         <span class="second clip">{{ [session.me.name, rolesOf(session.me.roles), session.me.unit].filter(Boolean).join(' · ') }}</span>
         <button class="button small end" @click="run(lock)">
           <Lock class="icon" aria-hidden="true" />
@@ -65,7 +66,7 @@ const renew = () =>
         <button v-if="!session.me.source" class="button small" @click="doing = 'password'">{{ t('me.password') }}…</button>
       </header>
       <ErrorMessage v-if="!dropping && !renewing" :text="error" />
-      <OwnAlerts v-if="may('own')" />
+      <OwnAlerts v-if="hasRight('own')" />
       <header class="head">
         <h2 class="region">{{ t('me.factors') }}</h2>
         <span class="note clip">{{ t('me.factors_help') }}</span>
@@ -74,8 +75,8 @@ const renew = () =>
       <table>
         <tbody>
           <tr v-for="f in session.me.factors" :key="f.id">
-            <td>{{ word('factor', f.kind) }}</td>
-            <td class="second">{{ t('me.bound', { at: clock(f.added) }) }}</td>
+            <td>{{ translateValue('factor', f.kind) }}</td>
+            <td class="second">{{ t('me.bound', { at: formatTime(f.added) }) }}</td>
             <td class="second">{{ f.name }}</td>
             <td class="number">
               <button v-if="session.me.factors.length > 1" class="button small" @click="dropping = f.id">{{ t('me.drop') }}…</button>
@@ -96,8 +97,8 @@ const renew = () =>
       </header>
       <DataTable v-slot="{ row: s }" :rows="sessions" row-key="id">
         <td>{{ s.from }}</td>
-        <td class="second">{{ proofs(s.factors) }}</td>
-        <td class="second">{{ clock(s.began) }} – {{ clock(s.until) }}</td>
+        <td class="second">{{ describeFactors(s.factors) }}</td>
+        <td class="second">{{ formatTime(s.began) }} – {{ formatTime(s.until) }}</td>
         <td class="number">
           <span v-if="s.this" class="second">{{ t('me.this') }}</span>
           <button v-else class="button small" @click="end(s.id)">{{ t('me.end') }}</button>
@@ -118,9 +119,9 @@ const renew = () =>
       <Requests>
         <section class="block">
           <h2 class="region">{{ t('me.rights') }}</h2>
-          <p class="second">{{ listOf(session.me.rights.map((r) => word('users.right', r))) || t('word.none') }}</p>
+          <p class="second">{{ listOf(session.me.rights.map((r) => translateValue('users.right', r))) || t('word.none') }}</p>
         </section>
-        <form v-if="session.me.source !== 'above' && (tree.root?.children.length || may('audit'))" class="block" @submit.prevent="pass">
+        <form v-if="session.me.source !== 'above' && (tree.root?.children.length || hasRight('audit'))" class="block" @submit.prevent="pass">
           <h2 class="region">{{ t('me.visit') }}</h2>
           <p class="second">{{ t('me.visit_help') }}</p>
           <p class="head">
@@ -128,13 +129,13 @@ const renew = () =>
             <button class="button">{{ t('me.pass') }}</button>
           </p>
           <datalist id="below">
-            <option v-for="s in everySite().slice(1)" :key="s.site" :value="s.site">{{ s.name }}</option>
+            <option v-for="s in allSites().slice(1)" :key="s.site" :value="s.site">{{ s.name }}</option>
           </datalist>
         </form>
       </Requests>
     </div>
-    <Ask v-if="dropping" :title="t('me.drop_ask')" :verb="t('me.drop')" :error="error" danger @yes="drop" @no="dropping = ''" />
-    <Ask v-if="renewing" :title="t('me.renew_ask')" :verb="t('me.renew')" :error="error" @yes="renew" @no="renewing = false" />
+    <ConfirmDialog v-if="dropping" :title="t('me.drop_ask')" :verb="t('me.drop')" :error="error" danger @yes="drop" @no="dropping = ''" />
+    <ConfirmDialog v-if="renewing" :title="t('me.renew_ask')" :verb="t('me.renew')" :error="error" @yes="renew" @no="renewing = false" />
   </div>
 </template>
 

@@ -2,21 +2,21 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useOffset } from '../list'
 import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
-import Close from '../parts/Close.vue'
+import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Split from '../parts/Split.vue'
-import Topic from '../parts/Topic.vue'
+import SplitView from '../parts/SplitView.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { word } from '../words/node'
-import { dated, minute } from '../words/time'
-import { listOf, localized, type Notice } from './office/office'
-import Pager from './office/Pager.vue'
-import Rounds from './office/Rounds.vue'
+import { translateValue } from '../words/node'
+import { formatDateTime, formatMinute } from '../words/time'
+import { listOf, localized, type Notice } from './dispatch/dispatch'
+import Pager from './dispatch/Pager.vue'
+import Rounds from './dispatch/Rounds.vue'
 
 /** What became of every message to people. */
 const { t } = useI18n()
@@ -26,9 +26,9 @@ const id = useParam('notice')
 const size = 100
 const offset = useOffset(() => only.value)
 const query = () => ({ only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/notify/notices', { ...o, params: { query: query() } })), { every: 2000, watch: query })
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: query() } })), { every: 2000, watch: query })
 const chosen = computed(() => data.value?.notices.find((n) => n.id === id.value))
-const told = (n: Notice) => listOf(n.rounds.flatMap((r) => (r.at && r.people) || []).map((p) => p.name))
+const notifiedNames = (n: Notice) => listOf(n.rounds.flatMap((r) => (r.at && r.people) || []).map((p) => p.name))
 const channels = (n: Notice, failing: boolean) =>
   listOf([
     ...new Set(
@@ -47,7 +47,7 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('notices.receipt')" :width="420">
+  <SplitView :side="t('notices.receipt')" :width="420">
     <header class="bar">
       <h1 class="page-title">{{ t('notices.title') }}</h1>
       <RouterLink to="/duty">{{ t('duty.title') }}</RouterLink>
@@ -58,10 +58,10 @@ const columns = computed(() => [
     <DataTable v-else v-slot="{ row: n }" class="list" :columns :rows="data?.notices" row-key="id" :selected="(n) => n === chosen" @pick="(n) => (id = n.id!)">
       <td>
         <button>{{ localized(n.title) }}</button>
-        <p class="note">{{ minute(n.at) }} · {{ word('notices.kind', n.kind) }}</p>
+        <p class="note">{{ formatMinute(n.at) }} · {{ translateValue('notices.kind', n.kind) }}</p>
       </td>
       <td>
-        {{ told(n) }}
+        {{ notifiedNames(n) }}
         <p class="note">{{ n.for.post ? t(`duty.post.${n.for.post}`) : (n.for.unit ?? n.for.role) }}</p>
       </td>
       <td class="second">
@@ -75,23 +75,23 @@ const columns = computed(() => [
     </DataTable>
     <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
     <template v-if="chosen" #side>
-      <Topic>
+      <ContentSection>
         <p class="spread second">
-          {{ dated(chosen.at) }}
-          <Close @click="id = ''" />
+          {{ formatDateTime(chosen.at) }}
+          <CloseButton @click="id = ''" />
         </p>
         <h2 class="page-title">{{ localized(chosen.title) }}</h2>
         <p class="second">{{ localized(chosen.body) }}</p>
         <p v-if="chosen.link">
           <RouterLink class="button" :to="chosen.link">{{ t('inbox.open') }}</RouterLink>
         </p>
-      </Topic>
-      <Topic :title="t('notices.receipt')">
+      </ContentSection>
+      <ContentSection :title="t('notices.receipt')">
         <Rounds :notice="chosen" />
         <p class="note">{{ t('notices.proof') }}</p>
-      </Topic>
+      </ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>

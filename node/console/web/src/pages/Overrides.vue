@@ -3,24 +3,24 @@ import { Plus } from '@lucide/vue'
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useAction, useLoad } from '../load'
-import Ask from '../parts/Ask.vue'
+import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import Empty from '../parts/Empty.vue'
 import PickFile from '../parts/PickFile.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
-import { count } from '../words/say'
+import { formatCount } from '../words/format'
 import Override from './policies/Override.vue'
 import { change, effectOf, takeBack } from './policies/overrides'
 import { filesOf, mayChange } from './policies/policy'
 
 /** The local changes to rules that are in force at this site, in the order in which they apply. */
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/rule-overrides', o)))
-const { run, busy, error: refused } = useAction()
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/rule-overrides', o)))
+const { run, busy, error: actionError } = useAction()
 const q = useParam('q')
 const shownMax = 500
 const found = computed(() => data.value?.filter((o) => o.text.toLowerCase().includes(q.value.toLowerCase())) ?? [])
@@ -30,7 +30,7 @@ const files = shallowRef<File[]>([])
 async function importFiles() {
   const { added } = await change({ files: await filesOf(files.value) })
   files.value = []
-  toast(t('overrides.imported', { n: count(added.length) }))
+  toast(t('overrides.imported', { n: formatCount(added.length) }))
   await reload()
 }
 </script>
@@ -42,7 +42,7 @@ async function importFiles() {
       <h1 class="page-title">{{ t('overrides.title') }}</h1>
       <p class="second">{{ t('overrides.order') }}</p>
       <input v-model="q" class="push" type="search" :aria-label="t('overrides.find')" :placeholder="t('overrides.find')" />
-      <template v-if="may('issue')">
+      <template v-if="hasRight('issue')">
         <PickFile multiple @picked="files = [...files, $event]">{{ t('overrides.import') }}</PickFile>
         <button class="button main" @click="adding = true">
           <Plus class="icon" aria-hidden="true" />
@@ -50,7 +50,7 @@ async function importFiles() {
         </button>
       </template>
     </header>
-    <ErrorMessage :text="error || (files.length ? '' : refused)" />
+    <ErrorMessage :text="error || (files.length ? '' : actionError)" />
     <Empty v-if="data?.length === 0" :title="t('overrides.none')" :help="t('overrides.none_help')" />
     <table v-else-if="data" class="list">
       <thead>
@@ -66,9 +66,9 @@ async function importFiles() {
           </td>
           <td>{{ effectOf(o) }}</td>
           <td>
-            <span :class="{ warn: !o.matched }">{{ o.matched ? count(o.matched) : t('overrides.no_match') }}</span>
-            <p v-if="o.kept" class="note">{{ t('overrides.kept', { n: count(o.kept) }) }}</p>
-            <p v-if="o.failed" class="note bad">{{ t('overrides.failed', { n: count(o.failed), why: o.reason }) }}</p>
+            <span :class="{ warn: !o.matched }">{{ o.matched ? formatCount(o.matched) : t('overrides.no_match') }}</span>
+            <p v-if="o.kept" class="note">{{ t('overrides.kept', { n: formatCount(o.kept) }) }}</p>
+            <p v-if="o.failed" class="note bad">{{ t('overrides.failed', { n: formatCount(o.failed), why: o.reason }) }}</p>
           </td>
           <td class="second">{{ o.note }}</td>
           <td>
@@ -79,25 +79,25 @@ async function importFiles() {
           </td>
         </tr>
         <tr v-if="found.length > shownMax">
-          <td colspan="5" class="note">{{ t('rules.more', { n: count(found.length - shownMax) }) }}</td>
+          <td colspan="5" class="note">{{ t('rules.more', { n: formatCount(found.length - shownMax) }) }}</td>
         </tr>
       </tbody>
     </table>
     <Override v-if="adding" action="disable" @done="reload" @close="adding = false" />
-    <Ask
+    <ConfirmDialog
       v-if="files.length"
       :title="t('overrides.import_ask')"
       :then="[files.map((f) => f.name).join(t('word.comma')), t('overrides.reach')]"
       :verb="t('overrides.import_verb')"
       :ready="!busy"
-      :error="refused"
+      :error="actionError"
       @yes="run(importFiles)"
-      @no="((files = []), (refused = ''))"
+      @no="((files = []), (actionError = ''))"
     />
   </div>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 .page {
   height: 100%;

@@ -7,23 +7,23 @@ import Differences from './plan/Differences.vue'
 import Example from './plan/Example.vue'
 import { addressOf, base64 } from './policies/policy'
 import { useOneOf, useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import { decodeText } from '../decode'
 import { download, useAction, useLoad } from '../load'
-import Ask from '../parts/Ask.vue'
+import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import Choice from '../parts/Choice.vue'
 import Heading from '../parts/Heading.vue'
-import Mistake from '../parts/Mistake.vue'
+import SourceError from '../parts/SourceError.vue'
 import PickFile from '../parts/PickFile.vue'
-import Region from '../parts/Region.vue'
-import Split from '../parts/Split.vue'
+import SideSection from '../parts/SideSection.vue'
+import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may, session } from '../session'
+import { hasRight, session } from '../session'
 import { toast } from '../toast'
 import { nameOf, tree } from '../tree'
-import { dated } from '../words/time'
-import { worded } from '../words/wording'
+import { formatDateTime } from '../words/time'
+import { localizedWording } from '../words/wording'
 
 /** The emergency plan in force, an earlier version of it, or a draft: each as tables, tried on an example, and beside the one before. */
 const { t } = useI18n()
@@ -48,12 +48,12 @@ watch(
     onCleanup(() => clearTimeout(timer))
   },
 )
-const question = () => ({ draft: read.value, version: Number(version.value) || 0, example: example.value })
+const studyRequest = () => ({ draft: read.value, version: Number(version.value) || 0, example: example.value })
 const {
   data: plan,
   error,
   busy: reading,
-} = useLoad((o) => take(client.POST('/api/v1/plan/study', { ...o, body: question() })), { every: 10_000, watch: question })
+} = useLoad((o) => unwrap(client.POST('/api/v1/plan/study', { ...o, body: studyRequest() })), { every: 10_000, watch: studyRequest })
 const sound = computed(() => !!read.value && read.value === draft.value?.text && !reading.value && !error.value && !plan.value?.mistakes)
 
 function begin() {
@@ -78,10 +78,10 @@ function abandon() {
 }
 
 const asking = ref(false)
-const { run, busy, error: refused } = useAction()
+const { run, busy, error: actionError } = useAction()
 async function issue() {
   const { text, ...document } = draft.value!
-  await take(client.POST('/api/v1/policies', { body: { ...document, kind: 'plan', body: await base64(new Blob([text])), shrink: true } }))
+  await unwrap(client.POST('/api/v1/policies', { body: { ...document, kind: 'plan', body: await base64(new Blob([text])), shrink: true } }))
   draft.value = null
   asking.value = false
   view.value = 'table'
@@ -94,8 +94,8 @@ async function issue() {
     <ErrorMessage :text="error" />
     <template v-if="plan">
       <Heading
-        :title="worded(plan.outline.name)"
-        :crumbs="[{ text: t('rail.incidents'), to: may('cases') ? '/incidents' : undefined }, { text: t('plan.title') }]"
+        :title="localizedWording(plan.outline.name)"
+        :crumbs="[{ text: t('rail.incidents'), to: hasRight('cases') ? '/incidents' : undefined }, { text: t('plan.title') }]"
       >
         <template #tags>
           <span class="tag">
@@ -113,13 +113,13 @@ async function issue() {
           </button>
           <template v-else>
             <button class="button" @click="abandon">{{ t('plan.abandon') }}</button>
-            <button v-if="may('issue')" class="button main" :disabled="!sound" @click="asking = true">{{ t('plan.issue') }}…</button>
+            <button v-if="hasRight('issue')" class="button main" :disabled="!sound" @click="asking = true">{{ t('plan.issue') }}…</button>
             <span v-if="plan.mistakes" class="bad">{{ t('plan.mistakes', { n: plan.mistakes.length }) }}</span>
-            <span v-else-if="!may('issue')" class="second">{{ t('plan.who_issues') }}</span>
+            <span v-else-if="!hasRight('issue')" class="second">{{ t('plan.who_issues') }}</span>
           </template>
         </template>
       </Heading>
-      <Split class="body" :side="t('plan.try')" :width="364">
+      <SplitView class="body" :side="t('plan.try')" :width="364">
         <Decisions v-if="view === 'table' && !plan.mistakes" :outline="plan.outline" :trial="plan.trial" />
         <div v-else-if="draft" class="source">
           <p class="inline">
@@ -128,35 +128,35 @@ async function issue() {
           </p>
           <ErrorMessage :text="unreadable" />
           <textarea v-model="draft.text" class="mono" rows="22" wrap="off" spellcheck="false" :aria-label="t('plan.view.text')" />
-          <Mistake v-for="(m, i) in plan.mistakes" :key="i" :source="read ?? ''" :line="m.line" :column="m.column" :text="m.text" />
+          <SourceError v-for="(m, i) in plan.mistakes" :key="i" :source="read ?? ''" :line="m.line" :column="m.column" :text="m.text" />
         </div>
         <pre v-else class="source mono">{{ plan.outline.text }}</pre>
         <Differences v-if="plan.changes" :title="t('plan.since', { n: plan.before })" :changes="plan.changes" />
         <template #side>
           <Example v-model="example" :outline="plan.outline" :trial="plan.trial" />
-          <Region :title="t('plan.versions')">
+          <SideSection :title="t('plan.versions')">
             <template #note>
-              <RouterLink v-if="plan.issuer && may('policies')" :to="addressOf({ issuer: plan.issuer, kind: 'plan', name: plan.name! })">
+              <RouterLink v-if="plan.issuer && hasRight('policies')" :to="addressOf({ issuer: plan.issuer, kind: 'plan', name: plan.name! })">
                 {{ t('plan.reach') }}
               </RouterLink>
             </template>
             <p v-for="v in plan.versions" :key="v.version" class="spread version">
               <RouterLink :to="{ query: { version: v.version } }">{{ t('plan.nth', { n: v.version }) }}</RouterLink>
-              <span class="note">{{ dated(v.at) }}</span>
+              <span class="note">{{ formatDateTime(v.at) }}</span>
             </p>
             <p v-if="!plan.versions" class="second">{{ t('plan.never') }}</p>
-          </Region>
-          <Region v-if="plan.vacant" :title="t('plan.vacant')">
-            <p class="warn">{{ plan.vacant.map(worded).join(t('word.comma')) }}</p>
-          </Region>
+          </SideSection>
+          <SideSection v-if="plan.vacant" :title="t('plan.vacant')">
+            <p class="warn">{{ plan.vacant.map(localizedWording).join(t('word.comma')) }}</p>
+          </SideSection>
         </template>
-      </Split>
-      <Ask
+      </SplitView>
+      <ConfirmDialog
         v-if="asking"
         :title="t('plan.ask', { n: plan.outline.version })"
         :then="[t('plan.then.reach', { n: plan.changes?.length ?? 0 }), t('plan.then.cases')]"
         :verb="t('plan.issue')"
-        :error="refused"
+        :error="actionError"
         :ready="!busy"
         @yes="run(issue)"
         @no="asking = false"

@@ -3,15 +3,15 @@ import { Plus, Search } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Meter from '../parts/Meter.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { nameOf, tree } from '../tree'
-import { bytes, clock, some } from '../words/say'
+import { formatBytes, formatTime, formatNames } from '../words/format'
 import Cell from './policies/Cell.vue'
 import Drift from './policies/Drift.vue'
 import Issue from './policies/Issue.vue'
@@ -19,7 +19,7 @@ import { addressOf, labelOf, noticeOf, states, termsOf, type Policy } from './po
 
 /** Every document that this site holds, its own and those from above. */
 const { t } = useI18n()
-const { data: policies, error } = useLoad((o) => take(client.GET('/api/v1/policies', { ...o })), { every: 3000 })
+const { data: policies, error } = useLoad((o) => unwrap(client.GET('/api/v1/policies', { ...o })), { every: 3000 })
 const drift = useParam('drift')
 const issuing = ref(false)
 const applied = (p: Policy) => p.sites?.applied ?? 0
@@ -45,7 +45,7 @@ const columns = computed(() => [
         <Search class="icon" aria-hidden="true" />
         {{ t('policies.find') }}
       </RouterLink>
-      <button v-if="may('issue')" class="button main" @click="issuing = true">
+      <button v-if="hasRight('issue')" class="button main" @click="issuing = true">
         <Plus class="icon" aria-hidden="true" />
         {{ t('policies.fresh') }}…
       </button>
@@ -61,7 +61,7 @@ const columns = computed(() => [
       :row-key="(p) => `${p.issuer}/${p.kind}/${p.name}`"
       @pick="(p) => $router.push(addressOf(p))"
     >
-      <td class="second">{{ clock(p.created) }}</td>
+      <td class="second">{{ formatTime(p.created) }}</td>
       <td>
         <RouterLink :to="addressOf(p)" @click.stop>{{ labelOf(p) }}</RouterLink>
       </td>
@@ -70,8 +70,8 @@ const columns = computed(() => [
         <span class="note" :class="noticeOf(p)?.tone">{{ noticeOf(p)?.text }}</span>
       </td>
       <td class="second">{{ nameOf(p.issuer) }}</td>
-      <td class="second">{{ [some(p.targets.map(nameOf)) || t('policies.everywhere'), ...termsOf(p.terms)].join(' · ') }}</td>
-      <td class="number second">{{ bytes(p.bytes) }}</td>
+      <td class="second">{{ [formatNames(p.targets.map(nameOf)) || t('policies.everywhere'), ...termsOf(p.terms)].join(' · ') }}</td>
+      <td class="number second">{{ formatBytes(p.bytes) }}</td>
       <td>
         <span class="reach">
           <span v-for="s in lagging(p)" :key="s" class="inline" :class="{ bad: s === 'refused' }">

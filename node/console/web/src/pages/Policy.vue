@@ -3,15 +3,15 @@ import { ChevronRight, Download, Undo2 } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam, useScope } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { download, useAction, useLoad } from '../load'
 import Meter from '../parts/Meter.vue'
-import Split from '../parts/Split.vue'
-import Topic from '../parts/Topic.vue'
+import SplitView from '../parts/SplitView.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { nameOf } from '../tree'
-import { word } from '../words/node'
-import { bytes, clock, count, latency } from '../words/say'
+import { translateValue } from '../words/node'
+import { formatBytes, formatTime, formatCount, formatLatency } from '../words/format'
 import Changes from './policies/Changes.vue'
 import Gate from './policies/Gate.vue'
 import Issue from './policies/Issue.vue'
@@ -33,11 +33,11 @@ const named = computed(() => ({ issuer: issuer.value, kind, name }))
 const { data: status, error, reload } = useLoad((o) => statusOf(named.value, o), { every: 1000, watch: () => named.value })
 const policy = computed(() => status.value?.policy)
 const rollout = computed(() => (policy.value?.rollout?.version === policy.value?.version ? policy.value?.rollout : undefined))
-const { data: changes, error: uncompared } = useLoad(
+const { data: changes, error: changesError } = useLoad(
   async (o) => {
     if (!policy.value) return undefined
     const { path, query } = paramsOf(policy.value)
-    return take(
+    return unwrap(
       client.GET('/api/v1/policies/{kind}/{name}/changes', {
         ...o,
         params: { path, query: { ...query, from: Number(from.value) || rollout.value?.base, to: policy.value.version } },
@@ -51,7 +51,7 @@ const sites = computed(() => status.value?.sites.filter((s) => covers(s.site)) ?
 const applied = computed(() => those(sites.value, 'applied'))
 const received = computed(() => sites.value.filter((s) => s.received).sort((a, b) => Date.parse(a.received!) - Date.parse(b.received!)))
 function took(i: number) {
-  const time = latency(policy.value!.created, received.value.at(i)?.received ?? '')
+  const time = formatLatency(policy.value!.created, received.value.at(i)?.received ?? '')
   return time ? t('policies.received_in', { time }) : '—'
 }
 const notice = computed(() => policy.value && noticeOf(policy.value))
@@ -63,7 +63,7 @@ function answered() {
   asking.value = undefined
   void reload()
 }
-const { run, error: unsaved } = useAction()
+const { run, error: downloadError } = useAction()
 const save = () => run(async () => download(`${name}-v${policy.value!.version}.txt`, new Blob([await contentOf(named.value)])))
 </script>
 
@@ -73,7 +73,7 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
       <p class="inline note">
         <RouterLink class="plain" to="/policies">{{ t('policies.title') }}</RouterLink>
         <ChevronRight class="icon" aria-hidden="true" />
-        {{ word('policies.kind', kind) }}
+        {{ translateValue('policies.kind', kind) }}
       </p>
       <div class="spread">
         <h1 class="title clip">{{ labelOf(named) }} {{ policy && `v${policy.version}` }}{{ changes?.title && t('policies.titled', changes) }}</h1>
@@ -90,11 +90,11 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
           </button>
         </div>
       </div>
-      <ErrorMessage :text="error || unsaved || status?.notice || ''" />
+      <ErrorMessage :text="error || downloadError || status?.notice || ''" />
       <template v-if="policy">
         <p class="second">
-          {{ t('policies.issued', { by: nameOf(policy.issuer), at: clock(policy.created) }) }} ·
-          {{ changes && t('policies.sum', { ...changes, n: count(changes.entries_after) }) }}
+          {{ t('policies.issued', { by: nameOf(policy.issuer), at: formatTime(policy.created) }) }} ·
+          {{ changes && t('policies.sum', { ...changes, n: formatCount(changes.entries_after) }) }}
           {{ ['', ...termsOf(policy.terms)].join(' · ') }}
           <b v-if="notice" class="notice" :class="notice.tone">{{ notice.text }}</b>
         </p>
@@ -106,21 +106,21 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
         <Meter v-if="!rollout" :part="applied.length / sites.length" tone="accent" />
       </template>
     </header>
-    <Split v-if="status && policy" :side="t('policies.lagging')" :width="360">
+    <SplitView v-if="status && policy" :side="t('policies.lagging')" :width="360">
       <Reach :sites="sites" :nodes="status.nodes" />
-      <Topic :title="t('policies.changes')" :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')">
+      <ContentSection :title="t('policies.changes')" :note="changes?.from ? `v${changes.from} → v${changes.to}` : t('policies.first')">
         <template #end>
           <button v-if="changes && changes.changes.length > 12" class="link" @click="all = all ? '' : '1'">
             {{ t(all ? 'word.less' : 'policies.all_changes') }}
           </button>
         </template>
-        <ErrorMessage :text="uncompared" />
-        <Changes v-if="changes" :changes="changes" :most="all ? Infinity : 12" />
-      </Topic>
+        <ErrorMessage :text="changesError" />
+        <Changes v-if="changes" :changes="changes" :limit="all ? Infinity : 12" />
+      </ContentSection>
       <template #side>
         <Lagging :sites="sites" />
         <Gate v-if="policy.rollout" :policy="policy" :rollout="policy.rollout" />
-        <Topic :title="t('policies.speed')">
+        <ContentSection :title="t('policies.speed')">
           <dl>
             <dt>{{ t('policies.half') }}</dt>
             <dd>{{ took(Math.ceil(sites.length / 2) - 1) }}</dd>
@@ -131,18 +131,18 @@ const save = () => run(async () => download(`${name}-v${policy.value!.version}.t
             <dt>SM3</dt>
             <dd class="mono" :title="policy.digest">{{ policy.digest.slice(0, 16) }}…</dd>
           </dl>
-        </Topic>
-        <Topic :title="t('policies.versions')">
+        </ContentSection>
+        <ContentSection :title="t('policies.versions')">
           <p v-for="v in status.versions" :key="v.version" class="version">
             <b>v{{ v.version }}</b>
-            <span class="second">{{ clock(v.created) }} · {{ bytes(v.bytes) }}</span>
+            <span class="second">{{ formatTime(v.created) }} · {{ formatBytes(v.bytes) }}</span>
             <span v-if="v.version === policy.version" class="note">{{ t('policies.newest') }}</span>
             <span v-else-if="v.version === changes?.from" class="note">{{ t('policies.compared') }}</span>
             <button v-else class="link" @click="from = String(v.version)">{{ t('policies.compare', v) }}</button>
           </p>
-        </Topic>
+        </ContentSection>
       </template>
-    </Split>
+    </SplitView>
     <Issue v-if="asking === 'issue'" :after="policy" @done="answered" />
     <Rollback v-if="asking === 'back' && policy && changes" :policy="policy" :to="changes.from" @done="answered" />
   </div>

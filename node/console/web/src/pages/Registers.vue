@@ -2,24 +2,24 @@
 import { Plus, Table } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { inWordsOfPlan } from './cases/dossier'
-import { listOf } from './office/office'
+import { rethrowLocalized } from './cases/case-details'
+import { listOf } from './dispatch/dispatch'
 import RecordForm from './reports/RecordForm.vue'
 import RecordSums from './reports/RecordSums.vue'
 import { useScope } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
-import Ask from '../parts/Ask.vue'
+import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may, session } from '../session'
+import { hasRight, session } from '../session'
 import { toast } from '../toast'
 import { tree } from '../tree'
-import { dated } from '../words/time'
-import { worded } from '../words/wording'
-import { called } from '../words/node'
+import { formatDateTime } from '../words/time'
+import { localizedWording } from '../words/wording'
+import { displayName } from '../words/node'
 
 /** The lists that the plan has a site keep. The page knows none of them: names, columns and cycles are the plan's. */
 const props = defineProps<{ id?: string }>()
@@ -27,36 +27,39 @@ const { t } = useI18n()
 const { scope } = useScope()
 const site = computed(() => scope.value.replace('!', ''))
 const own = computed(() => !site.value || site.value === tree.root?.site)
-const all = useLoad((o) => take(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })), { every: 60_000, watch: () => site.value })
+const all = useLoad((o) => unwrap(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })), {
+  every: 60_000,
+  watch: () => site.value,
+})
 const soonest = (r: Schemas['CaseRegister']) => Date.parse(r.clocks?.[0]?.due ?? '9999')
 const list = computed(() => [...(all.data.value ?? [])].sort((a, b) => soonest(a) - soonest(b)))
 const chosen = computed(() => props.id || all.data.value?.[0]?.id)
 const { data: register, error } = useLoad(
   async (o) =>
-    chosen.value ? take(client.GET('/api/v1/registers/{id}', { ...o, params: { path: { id: chosen.value }, query: { site: site.value } } })) : undefined,
+    chosen.value ? unwrap(client.GET('/api/v1/registers/{id}', { ...o, params: { path: { id: chosen.value }, query: { site: site.value } } })) : undefined,
   { watch: () => [chosen.value, site.value] },
 )
 const due = (c: Schemas['CaseClock']) =>
-  c.due ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', { at: dated(c.due).replace(' 23:59', '') }) : ''
+  c.due ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', { at: formatDateTime(c.due).replace(' 23:59', '') }) : ''
 
 const entry = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
-const { run, busy, error: refused } = useAction()
+const { run, busy, error: actionError } = useAction()
 const add = (c?: Schemas['CaseClock']) =>
   (entry.value = { said: c?.offer?.entry.said, fields: { ...c?.offer?.entry.fields }, text: c?.offer?.entry.text ?? '' })
 const correct = (r: Schemas['CaseRecord']) => (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
 const filled = computed(() => [entry.value?.text, ...Object.values(entry.value?.fields ?? {})].some((v) => v?.trim()))
 async function save() {
-  register.value = await take(
+  register.value = await unwrap(
     client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body: { what: 'register entry', ...entry.value } }),
-  ).catch(inWordsOfPlan)
+  ).catch(rethrowLocalized)
   entry.value = undefined
   toast(t('register.added'))
   await all.refresh()
 }
-const { run: decide, busy: deciding, error: declined } = useAction()
+const { run: decide, busy: deciding, error: decisionError } = useAction()
 async function approve(r: Schemas['CaseRecord']) {
   const body = { what: 'register entry', said: { replaces: r.id, approves: 'true' } }
-  register.value = await take(client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body })).catch(inWordsOfPlan)
+  register.value = await unwrap(client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body })).catch(rethrowLocalized)
 }
 const stated = computed(() => !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan))
 const columns = computed(() => [
@@ -71,22 +74,24 @@ const columns = computed(() => [
 <template>
   <div class="registers">
     <Tabs />
-    <ErrorMessage :text="all.error.value || error || declined" />
+    <ErrorMessage :text="all.error.value || error || decisionError" />
     <div class="columns">
       <nav :aria-label="t('register.title')">
         <RouterLink v-for="r in list" :key="r.id" class="plain spread" :class="{ chosen: r.id === chosen }" :to="`/reports/registers/${r.id}`">
           <span>
-            {{ worded(r.what) }}
+            {{ localizedWording(r.what) }}
             <span class="note">{{ r.count || '' }}</span>
           </span>
-          <span class="note" :class="{ bad: r.clocks?.[0]?.state === 'overdue' }">{{ r.clocks?.[0] ? due(r.clocks[0]) : r.cycle && worded(r.cycle) }}</span>
+          <span class="note" :class="{ bad: r.clocks?.[0]?.state === 'overdue' }">
+            {{ r.clocks?.[0] ? due(r.clocks[0]) : r.cycle && localizedWording(r.cycle) }}
+          </span>
         </RouterLink>
       </nav>
-      <section v-if="register" :aria-label="worded(register.what)">
+      <section v-if="register" :aria-label="localizedWording(register.what)">
         <div class="spread top">
           <div>
-            <h2 class="title">{{ worded(register.what) }}</h2>
-            <p class="second">{{ register.cycle ? worded(register.cycle) : t('register.on_change') }} · {{ register.clause }}</p>
+            <h2 class="title">{{ localizedWording(register.what) }}</h2>
+            <p class="second">{{ register.cycle ? localizedWording(register.cycle) : t('register.on_change') }} · {{ register.clause }}</p>
           </div>
           <p class="inline">
             <a v-for="f in ['xlsx', 'csv']" :key="f" class="button" :href="`/api/v1/registers/${register.id}/print?format=${f}&site=${site}`" download>
@@ -102,7 +107,7 @@ const columns = computed(() => [
         <p v-if="register.unfiled" class="owed warn">{{ t('register.unfiled') }}</p>
         <p v-for="(c, i) in register.clocks" :key="i" class="spread owed">
           <span>
-            {{ c.period ?? t('register.next') }} {{ c.from && worded(c.from) }}
+            {{ c.period ?? t('register.next') }} {{ c.from && localizedWording(c.from) }}
             <b :class="{ bad: c.state === 'overdue' }">{{ due(c) }}</b>
           </span>
           <button v-if="own && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">{{ t('register.for_this') }}</button>
@@ -112,7 +117,7 @@ const columns = computed(() => [
         </template>
         <DataTable v-if="register.records" v-slot="{ row: r }" :columns :rows="register.records" row-key="id">
           <td>
-            {{ dated(r.at) }}
+            {{ formatDateTime(r.at) }}
             <span v-if="r.late" class="bad">{{ t('register.late') }}</span>
           </td>
           <td v-for="f in register.fields" :key="f" class="words">
@@ -123,10 +128,10 @@ const columns = computed(() => [
           <td v-if="stated" class="words">
             <p v-if="r.expired" class="bad">{{ t('register.expired') }}</p>
             <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: listOf(r.missing) }) }}</p>
-            <p v-else-if="r.approved">{{ t('register.approved', { who: called(r.approver) }) }}</p>
+            <p v-else-if="r.approved">{{ t('register.approved', { who: displayName(r.approver) }) }}</p>
             <p v-else-if="register.approval" class="inline">
               <span class="warn">{{ t('register.waiting') }}</span>
-              <button v-if="own && may('alerts') && r.who?.name !== session.me?.name" class="link" :disabled="deciding" @click="decide(() => approve(r))">
+              <button v-if="own && hasRight('alerts') && r.who?.name !== session.me?.name" class="link" :disabled="deciding" @click="decide(() => approve(r))">
                 {{ t('register.approve') }}
               </button>
             </p>
@@ -134,13 +139,13 @@ const columns = computed(() => [
             <details v-if="r.changes">
               <summary>{{ t('register.version', { n: r.version }) }}</summary>
               <p v-for="(c, i) in r.changes" :key="i" class="note">
-                {{ dated(c.at) }} {{ called(c.who) }} · {{ c.field }}: {{ c.old ?? '–' }} → {{ c.new ?? '–' }}
+                {{ formatDateTime(c.at) }} {{ displayName(c.who) }} · {{ c.field }}: {{ c.old ?? '–' }} → {{ c.new ?? '–' }}
               </p>
             </details>
           </td>
           <td>
             <span class="spread">
-              {{ r.by && worded(r.by) }} {{ called(r.who) }}
+              {{ r.by && localizedWording(r.by) }} {{ displayName(r.who) }}
               <button v-if="own" class="link" @click="correct(r)">{{ t('register.correct') }}</button>
             </span>
           </td>
@@ -148,11 +153,11 @@ const columns = computed(() => [
         <Empty v-else :title="t('register.none')" :help="register.cycle && t('register.none_help')" />
       </section>
     </div>
-    <Ask
+    <ConfirmDialog
       v-if="entry && register"
-      :title="worded(register.what)"
+      :title="localizedWording(register.what)"
       :verb="t('register.add')"
-      :error="refused"
+      :error="actionError"
       :ready="filled && !busy"
       @yes="run(save)"
       @no="entry = undefined"
@@ -162,7 +167,7 @@ const columns = computed(() => [
         {{ t('register.text') }}
         <textarea v-model="entry.text" rows="2" maxlength="4000" />
       </label>
-    </Ask>
+    </ConfirmDialog>
   </div>
 </template>
 

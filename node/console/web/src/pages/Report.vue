@@ -11,16 +11,16 @@ import Passage from './reports/Passage.vue'
 import Risk from './reports/Risk.vue'
 import Side from './reports/Side.vue'
 import { act, printed, type Report, type Request } from './reports/report'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useAction, useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
 import Heading from '../parts/Heading.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { tree } from '../tree'
-import { count } from '../words/say'
-import { dated } from '../words/time'
-import { worded } from '../words/wording'
+import { formatCount } from '../words/format'
+import { formatDateTime } from '../words/time'
+import { localizedWording } from '../words/wording'
 
 const { id } = defineProps<{ id: string }>()
 const { t, locale } = useI18n()
@@ -29,9 +29,9 @@ const {
   data: report,
   error,
   refresh,
-} = useLoad((o) => take(client.GET('/api/v1/reports/{id}', { ...o, params: { path: { id } } })), { every: 10_000, watch: () => id })
-const { data: all } = useLoad((o) => take(client.GET('/api/v1/reports', o)), { watch: () => id })
-const { run, busy, error: refused } = useAction()
+} = useLoad((o) => unwrap(client.GET('/api/v1/reports/{id}', { ...o, params: { path: { id } } })), { every: 10_000, watch: () => id })
+const { data: all } = useLoad((o) => unwrap(client.GET('/api/v1/reports', o)), { watch: () => id })
+const { run, busy, error: actionError } = useAction()
 const passages = useTemplateRef<InstanceType<typeof Passage>[]>('passages')
 const asking = ref<Request['action']>()
 const current = ref('overview')
@@ -43,7 +43,11 @@ const others = computed(() => all.value?.filter((r) => r.id !== id && r.site ===
 const numeral = (i: number) => (locale.value === 'zh' ? '一二三四五六七八九十'[i] : i + 1)
 const sentence = computed(() => {
   const { period, until } = report.value!.figures
-  const days = { from: dated(period.from).slice(5, 10), to: dated(Date.parse(period.to) - 1).slice(5, 10), until: dated(until).slice(5) }
+  const days = {
+    from: formatDateTime(period.from).slice(5, 10),
+    to: formatDateTime(Date.parse(period.to) - 1).slice(5, 10),
+    until: formatDateTime(until).slice(5),
+  }
   return t(Date.parse(until) < Date.parse(period.to) ? 'periodic.running' : 'periodic.ended', days)
 })
 const sizes = computed<Record<string, string | number | undefined>>(() => {
@@ -51,8 +55,8 @@ const sizes = computed<Record<string, string | number | undefined>>(() => {
   return {
     regions: regions.length,
     units: units?.filter((u) => u.name).length,
-    incidents: count(total['incidents']),
-    fixes: `${count(total['closed'])} / ${count(total['tickets'])}`,
+    incidents: formatCount(total['incidents']),
+    fixes: `${formatCount(total['closed'])} / ${formatCount(total['tickets'])}`,
   }
 })
 
@@ -75,9 +79,9 @@ async function begin(action: Request['action']) {
 
 <template>
   <div class="report">
-    <ErrorMessage :text="error || refused" />
+    <ErrorMessage :text="error || actionError" />
     <template v-if="report">
-      <Heading :title="worded(report.title)" :crumbs="[{ text: t('rail.reports'), to: '/reports' }, { text: report.issuer }]">
+      <Heading :title="localizedWording(report.title)" :crumbs="[{ text: t('rail.reports'), to: '/reports' }, { text: report.issuer }]">
         <template #tags>
           <span v-if="report.period.number" class="tag">{{ t('periodic.number', { n: report.period.number }) }}</span>
           <span v-if="report.version > 1" class="tag">{{ t('periodic.version', { n: report.version }) }}</span>
@@ -107,7 +111,7 @@ async function begin(action: Request['action']) {
           <h2 class="region">{{ t('periodic.contents') }}</h2>
           <button v-for="(s, i) in report.sections" :key="s.id" :aria-current="current === s.id" @click="show(s.id)">
             <span class="second">{{ numeral(i) }}</span>
-            {{ worded(s.title) }}
+            {{ localizedWording(s.title) }}
             <b v-if="s.gap" class="note link">{{ t('periodic.open') }}</b>
             <span v-else class="note inline">
               {{ sizes[s.id] }}
@@ -122,17 +126,17 @@ async function begin(action: Request['action']) {
             </span>
           </RouterLink>
         </nav>
-        <Split :side="t('periodic.check')" :width="364">
+        <SplitView :side="t('periodic.check')" :width="364">
           <section v-for="(s, i) in report.sections" :id="`section-${s.id}`" :key="s.id" class="part" @focusin="current = s.id">
             <Passage
               ref="passages"
               :report
               :section="s"
               :linked="own"
-              :heading="t('periodic.heading', { n: numeral(i), title: worded(s.title) })"
+              :heading="t('periodic.heading', { n: numeral(i), title: localizedWording(s.title) })"
               @saved="follow"
             />
-            <Counts v-if="s.id === 'regions' || s.id === 'units'" :figures="report.figures" :of="s.id" :linked="own" />
+            <Counts v-if="s.id === 'regions' || s.id === 'units'" :stats="report.figures" :of="s.id" :linked="own" />
             <Items v-else-if="s.id === 'incidents'" :items="report.figures.incidents" :all="report.figures.total['incidents']" :linked="own" />
             <Items
               v-else-if="s.id === 'fixes'"
@@ -140,11 +144,11 @@ async function begin(action: Request['action']) {
               :all="(report.figures.total['tickets'] ?? 0) - (report.figures.total['closed'] ?? 0)"
               :linked="own"
             />
-            <p v-else-if="s.id === 'risks'" class="note">{{ report.figures.kinds?.map((k) => `${k.name} ${count(k.count)}`).join(' · ') }}</p>
+            <p v-else-if="s.id === 'risks'" class="note">{{ report.figures.kinds?.map((k) => `${k.name} ${formatCount(k.count)}`).join(' · ') }}</p>
             <Risk v-if="s.id === 'risks' && report.figures.risk" :risk="report.figures.risk" />
           </section>
           <section v-for="(a, i) in report.attachments" :key="i" class="part attachment">
-            <h2 class="region">{{ t('periodic.attachment', { n: i + 1, name: worded(a.name) }) }}</h2>
+            <h2 class="region">{{ t('periodic.attachment', { n: i + 1, name: localizedWording(a.name) }) }}</h2>
             <DataTable v-slot="{ row }" :columns="a.columns" :rows="a.rows">
               <td v-for="(cell, k) in row" :key="k">{{ cell }}</td>
             </DataTable>
@@ -157,7 +161,7 @@ async function begin(action: Request['action']) {
               </button>
             </Side>
           </template>
-        </Split>
+        </SplitView>
       </div>
       <Decide v-if="asking" :report :action="asking" @done="follow" @close="asking = undefined" />
     </template>

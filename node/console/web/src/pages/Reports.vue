@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import PickPeriod from './reports/PickPeriod.vue'
 import { useOneOf } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useAction, useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
@@ -12,30 +12,30 @@ import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { tree } from '../tree'
-import { beijing } from '../words/say'
-import { worded } from '../words/wording'
+import { toBeijingTime } from '../words/format'
+import { localizedWording } from '../words/wording'
 
 const { t } = useI18n()
 const router = useRouter()
 const sides = ['here', 'below'] as const
 const whose = useOneOf('whose', sides)
-const { data: list, error } = useLoad((o) => take(client.GET('/api/v1/reports', { ...o, params: { query: { below: whose.value === 'below' } } })), {
+const { data: list, error } = useLoad((o) => unwrap(client.GET('/api/v1/reports', { ...o, params: { query: { below: whose.value === 'below' } } })), {
   every: 15_000,
   watch: () => whose.value,
 })
-const { run, busy, error: refused } = useAction()
-const period = ref(beijing(serverTime()).slice(0, 7))
+const { run, busy, error: actionError } = useAction()
+const period = ref(toBeijingTime(serverTime()).slice(0, 7))
 const open = (r: { id: string }) => router.push(`/reports/${r.id}`)
-const begin = () => run(async () => open(await take(client.POST('/api/v1/reports', { body: { period: period.value } }))))
+const begin = () => run(async () => open(await unwrap(client.POST('/api/v1/reports', { body: { period: period.value } }))))
 const columns = computed(() => ['period', 'column.title', 'issuer', 'column.stage', 'receipts'].map((c) => t(`periodic.${c}`)))
 </script>
 
 <template>
   <div>
     <Tabs>
-      <template v-if="may('alerts')">
+      <template v-if="hasRight('alerts')">
         <PickPeriod v-model="period" reports />
         <button class="button main" :disabled="busy" @click="begin">{{ t(busy ? 'periodic.counting' : 'periodic.begin') }}</button>
       </template>
@@ -43,11 +43,11 @@ const columns = computed(() => ['period', 'column.title', 'issuer', 'column.stag
     <p v-if="tree.root?.children?.length" class="whose">
       <Choice v-model="whose" :label="t('periodic.issuer')" :options="sides.map((value) => ({ value, label: t(`periodic.whose.${value}`) }))" />
     </p>
-    <ErrorMessage :text="error || refused" />
+    <ErrorMessage :text="error || actionError" />
     <DataTable v-if="list?.length" v-slot="{ row: r }" :columns :rows="list" row-key="id" @pick="open">
       <td>{{ r.period.name }}</td>
       <td>
-        <RouterLink class="plain" :to="`/reports/${r.id}`">{{ worded(r.title) }}</RouterLink>
+        <RouterLink class="plain" :to="`/reports/${r.id}`">{{ localizedWording(r.title) }}</RouterLink>
         <span v-if="r.version > 1" class="tag">{{ t('periodic.version', { n: r.version }) }}</span>
       </td>
       <td>{{ r.issuer }}</td>
@@ -55,7 +55,7 @@ const columns = computed(() => ['period', 'column.title', 'issuer', 'column.stag
       <td v-if="r.unread" class="warn">{{ t('periodic.unread') }}</td>
       <td v-else class="second">{{ r.state === 'issued' && r.receivers ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers }) : '' }}</td>
     </DataTable>
-    <Empty v-else-if="list" :title="t('periodic.none')" :help="t(may('alerts') && whose === 'here' ? 'periodic.none_help' : 'periodic.none_sent')" />
+    <Empty v-else-if="list" :title="t('periodic.none')" :help="t(hasRight('alerts') && whose === 'here' ? 'periodic.none_help' : 'periodic.none_sent')" />
   </div>
 </template>
 

@@ -4,18 +4,18 @@ import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { useOneOf, useParam } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import Empty from '../parts/Empty.vue'
-import Fires from '../parts/Fires.vue'
+import SeverityIcon from '../parts/SeverityIcon.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { nameOf } from '../tree'
-import { count, some, titleOf } from '../words/say'
-import RuleDesk from './policies/RuleDesk.vue'
+import { formatCount, formatNames, titleOf } from '../words/format'
+import RuleEditor from './policies/RuleEditor.vue'
 
 /** The rules of all rule sets, and one of them on the desk. */
 const { sid } = defineProps<{ sid?: string }>()
@@ -34,14 +34,20 @@ watch(typed, (now) => {
 onScopeDispose(() => clearTimeout(typing))
 
 const query = computed(() => ({ q: q.value, state: state.value }))
-const { data: list, error, reload } = useLoad((o) => take(client.GET('/api/v1/rules', { ...o, params: { query: query.value } })), { watch: () => query.value })
+const {
+  data: list,
+  error,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/rules', { ...o, params: { query: query.value } })), { watch: () => query.value })
 const found = computed(() => {
   const { on = 0, off = 0 } = list.value ?? {}
   return { '': on + off, on, off }
 })
-const filters = computed(() => (['', 'on', 'off'] as const).map((value) => ({ value, label: `${t(`rules.${value || 'all'}`)} ${count(found.value[value])}` })))
+const filters = computed(() =>
+  (['', 'on', 'off'] as const).map((value) => ({ value, label: `${t(`rules.${value || 'all'}`)} ${formatCount(found.value[value])}` })),
+)
 
-const chosen = useLoad(async (o) => (Number(sid) ? take(client.GET('/api/v1/rules', { ...o, params: { query: { sid: Number(sid) } } })) : undefined), {
+const chosen = useLoad(async (o) => (Number(sid) ? unwrap(client.GET('/api/v1/rules', { ...o, params: { query: { sid: Number(sid) } } })) : undefined), {
   watch: () => sid,
 })
 const rule = computed(() => chosen.data.value?.rules.find((r) => !r.off) ?? chosen.data.value?.rules[0])
@@ -50,15 +56,15 @@ const capture = shallowRef<File>()
 const counted = 1000
 const { data: day } = useLoad(async (o) => {
   const body = { expr: '*', scope: 'subtree', top: 'rule.id', limit: counted, since: new Date(serverTime() - 86_400_000).toJSON() }
-  return may('alerts') ? take(client.POST('/api/v1/query', { ...o, body })) : undefined
+  return hasRight('alerts') ? unwrap(client.POST('/api/v1/query', { ...o, body })) : undefined
 })
 const silent = computed(() => day.value?.sites.filter((s) => s.status !== 'answered').map((s) => nameOf(s.site)) ?? [])
 function hitsOf(id: number): string {
   if (!day.value) return ''
   const { top = [], complete } = day.value
   const n = top.find((v) => v.value === String(id))?.count
-  if (complete && (n || top.length < counted)) return count(n)
-  return n ? `≥ ${count(n)}` : ''
+  if (complete && (n || top.length < counted)) return formatCount(n)
+  return n ? `≥ ${formatCount(n)}` : ''
 }
 
 const addressOf = (id: number | string) => ({ path: `/policies/rules/sid/${id}`, query: route.query })
@@ -73,9 +79,9 @@ function walk(by: number) {
 }
 const field = ref<HTMLInputElement>()
 useKeys([
-  { keys: ['j'], says: 'rules.next', does: () => walk(1) },
-  { keys: ['k'], says: 'rules.previous', does: () => walk(-1) },
-  { keys: ['/'], says: 'rules.find', does: () => field.value?.focus() },
+  { keys: ['j'], labelKey: 'rules.next', handler: () => walk(1) },
+  { keys: ['k'], labelKey: 'rules.previous', handler: () => walk(-1) },
+  { keys: ['/'], labelKey: 'rules.find', handler: () => field.value?.focus() },
 ])
 </script>
 
@@ -85,7 +91,7 @@ useKeys([
       <header>
         <div class="spread">
           <h1 class="page-title">{{ t('rules.title') }}</h1>
-          <span class="second total">{{ list && t('rules.total', { n: count(list.total) }) }}</span>
+          <span class="second total">{{ list && t('rules.total', { n: formatCount(list.total) }) }}</span>
           <RouterLink class="button small" :to="addressOf('new')">
             <Plus class="icon" aria-hidden="true" />
             {{ t('rules.write') }}
@@ -96,25 +102,25 @@ useKeys([
         <ErrorMessage :text="error || chosen.error.value" />
       </header>
       <p class="spread note columns">
-        <span v-if="silent.length" class="warn">{{ t('rules.without', { names: some(silent, 1) }) }}</span>
+        <span v-if="silent.length" class="warn">{{ t('rules.without', { names: formatNames(silent, 1) }) }}</span>
         <span v-else>{{ t('rules.title') }}</span>
         <span v-if="day">{{ t('rules.hits') }}</span>
       </p>
       <ul>
         <li v-for="(r, i) in list?.rules" :key="i">
           <RouterLink class="plain" :class="{ chosen: r.sid === Number(sid) }" :to="addressOf(r.sid)">
-            <Fires :severity="r.level" />
+            <SeverityIcon :severity="r.level" />
             <span class="clip name">{{ titleOf(r) || r.text }}</span>
             <span>{{ r.off ? t('rules.off') : hitsOf(r.sid) }}</span>
             <span class="note clip">{{ r.sid }}:{{ r.rev }} · {{ r.builtin ? t('overrides.builtin') : r.name }}</span>
           </RouterLink>
         </li>
-        <li v-if="list && found[state] > list.rules.length" class="note end">{{ t('rules.more', { n: count(found[state] - list.rules.length) }) }}</li>
+        <li v-if="list && found[state] > list.rules.length" class="note end">{{ t('rules.more', { n: formatCount(found[state] - list.rules.length) }) }}</li>
         <li v-if="list && !found[state]" class="second end">{{ t(list.total ? 'rules.no_match' : 'policies.none_help') }}</li>
       </ul>
     </div>
-    <RuleDesk v-if="sid === 'new'" v-model:capture="capture" @issued="issued" />
-    <RuleDesk v-else-if="rule" :key="`${rule.sid}/${rule.version}`" v-model:capture="capture" :rule="rule" :hits="hitsOf(rule.sid)" @issued="issued" />
+    <RuleEditor v-if="sid === 'new'" v-model:capture="capture" @issued="issued" />
+    <RuleEditor v-else-if="rule" :key="`${rule.sid}/${rule.version}`" v-model:capture="capture" :rule="rule" :hits="hitsOf(rule.sid)" @issued="issued" />
     <div v-else-if="!chosen.busy.value"><Empty :title="t(sid ? 'rules.unknown' : 'rules.pick', { sid })" :help="t('rules.pick_help')" /></div>
   </div>
 </template>

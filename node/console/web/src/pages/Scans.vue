@@ -2,30 +2,30 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { now } from '../clock'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Meter from '../parts/Meter.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
-import Topic from '../parts/Topic.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
-import { count, some } from '../words/say'
-import { minute } from '../words/time'
+import { hasRight } from '../session'
+import { formatCount, formatNames } from '../words/format'
+import { formatMinute } from '../words/time'
 import { items } from './assets/assets'
-import Edit, { type Field } from './office/Edit.vue'
-import { dayOf, listOf, optionsOf } from './office/office'
+import Edit, { type Field } from './dispatch/Edit.vue'
+import { dayOf, listOf, optionsOf } from './dispatch/dispatch'
 
 /** This site's scans, and the authorisations without which nothing is probed. */
 type Scan = Schemas['InventoryScan']
 type Permit = Schemas['Permit']
 const { t } = useI18n()
-const { data: scans, error, reload } = useLoad((o) => take(client.GET('/api/v1/scans', o)), { every: 2000 })
-const { data: permits, error: unread, reload: reread } = useLoad((o) => take(client.GET('/api/v1/authorisations', o)))
+const { data: scans, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/scans', o)), { every: 2000 })
+const { data: permits, error: loadError, reload: reread } = useLoad((o) => unwrap(client.GET('/api/v1/authorisations', o)))
 
 const target = useParam('target')
 const scan = ref<Partial<Scan> | undefined>(target.value ? { targets: [target.value] } : undefined)
@@ -35,8 +35,8 @@ const scanFields: Field[] = [
   { name: 'every', type: 'number', example: '168' },
   { name: 'nmap', type: 'checkbox' },
 ]
-const order = (s: Scan) => take(client.POST('/api/v1/scans', { body: { ...s, targets: items(s.targets), every: Number(s.every) || 0 } }))
-const end = () => take(client.DELETE('/api/v1/scans/{id}', { params: { path: { id: scan.value!.id! } } }))
+const order = (s: Scan) => unwrap(client.POST('/api/v1/scans', { body: { ...s, targets: items(s.targets), every: Number(s.every) || 0 } }))
+const end = () => unwrap(client.DELETE('/api/v1/scans/{id}', { params: { path: { id: scan.value!.id! } } }))
 
 const permit = ref<Partial<Permit>>()
 const permitFields = (): Field[] => [
@@ -50,15 +50,15 @@ const permitFields = (): Field[] => [
   { name: 'rate', type: 'number', required: true },
 ]
 const file = (p: Permit) =>
-  take(client.POST('/api/v1/authorisations', { body: { ...p, targets: items(p.targets), exclude: items(p.exclude), until: `${p.until}T23:59:59+08:00` } }))
-const withdraw = () => take(client.DELETE('/api/v1/authorisations/{id}', { params: { path: { id: permit.value!.id! } } }))
+  unwrap(client.POST('/api/v1/authorisations', { body: { ...p, targets: items(p.targets), exclude: items(p.exclude), until: `${p.until}T23:59:59+08:00` } }))
+const withdraw = () => unwrap(client.DELETE('/api/v1/authorisations/{id}', { params: { path: { id: permit.value!.id! } } }))
 const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.result'), { label: t('scans.next'), number: true }])
 </script>
 
 <template>
-  <Split :side="t('permits.title')" :width="440">
+  <SplitView :side="t('permits.title')" :width="440">
     <Tabs>
-      <AddButton v-if="may('triage')" @click="scan = {}">{{ t('scans.add') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" @click="scan = {}">{{ t('scans.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
     <Empty v-if="scans?.length === 0" :title="t('scans.none')" :help="t('scans.help')" />
@@ -72,23 +72,23 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
       :row-attrs="({ round: r }) => ({ 'data-state': r.state })"
     >
       <td>
-        <button v-if="may('triage')" class="link" @click="scan = s">{{ some(s.targets) }}</button>
-        <template v-else>{{ some(s.targets) }}</template>
+        <button v-if="hasRight('triage')" class="link" @click="scan = s">{{ formatNames(s.targets) }}</button>
+        <template v-else>{{ formatNames(s.targets) }}</template>
         <p class="note">{{ listOf([s.ports?.replace('common', t('scans.common')), s.nmap && 'nmap']) }}</p>
       </td>
       <td>
-        <span :class="{ bad: r.state === 'failed' }">{{ t(`scans.state.${r.state}`) }} {{ r.ended && minute(r.ended) }}</span>
+        <span :class="{ bad: r.state === 'failed' }">{{ t(`scans.state.${r.state}`) }} {{ r.ended && formatMinute(r.ended) }}</span>
         <Meter v-if="r.state === 'running'" :part="r.passed / r.total" tone="accent" />
-        <p class="note">{{ r.why || t('scans.passed', { n: count(r.passed), total: count(r.total), excluded: r.excluded }) }}</p>
+        <p class="note">{{ r.why || t('scans.passed', { n: formatCount(r.passed), total: formatCount(r.total), excluded: r.excluded }) }}</p>
       </td>
       <td>
-        {{ t('scans.answered', { n: count(r.answered) }) }}
+        {{ t('scans.answered', { n: formatCount(r.answered) }) }}
         <p v-if="r.new" class="note">
-          <RouterLink to="/assets?only=unclaimed">{{ t('scans.new', { n: count(r.new) }) }}</RouterLink>
+          <RouterLink to="/assets?only=unclaimed">{{ t('scans.new', { n: formatCount(r.new) }) }}</RouterLink>
         </p>
       </td>
       <td class="number second">
-        {{ next && minute(next) }}
+        {{ next && formatMinute(next) }}
         <p class="note">{{ s.every ? t('scans.each', { n: s.every }) : t('scans.once') }}</p>
       </td>
     </DataTable>
@@ -117,17 +117,17 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
       @close="permit = undefined"
     />
     <template #side>
-      <Topic :title="t('permits.title')" :note="permits && count(permits.length)">
+      <ContentSection :title="t('permits.title')" :note="permits && formatCount(permits.length)">
         <template #end>
-          <button v-if="may('issue')" class="button small" @click="permit = { purposes: ['inventory'], rate: 50 }">{{ t('permits.add') }}</button>
+          <button v-if="hasRight('issue')" class="button small" @click="permit = { purposes: ['inventory'], rate: 50 }">{{ t('permits.add') }}</button>
         </template>
         <p class="second">{{ t('permits.help') }}</p>
-        <ErrorMessage :text="unread" />
-      </Topic>
-      <Topic v-for="p in permits" :key="p.id">
+        <ErrorMessage :text="loadError" />
+      </ContentSection>
+      <ContentSection v-for="p in permits" :key="p.id">
         <p class="spread">
           <b>{{ p.reference }}</b>
-          <button v-if="may('issue')" class="link" @click="permit = { ...p, until: dayOf(p.until) }">{{ t('permits.change') }}</button>
+          <button v-if="hasRight('issue')" class="link" @click="permit = { ...p, until: dayOf(p.until) }">{{ t('permits.change') }}</button>
         </p>
         <p>{{ listOf(p.targets) }}</p>
         <dl>
@@ -145,9 +145,9 @@ const columns = computed(() => [t('scans.targets'), t('scans.round'), t('scans.r
             <b v-if="Date.parse(p.until) < now" class="bad">{{ t('permits.ended') }}</b>
           </dd>
         </dl>
-      </Topic>
+      </ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>

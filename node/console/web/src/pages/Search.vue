@@ -8,30 +8,30 @@ import Box from './search/Box.vue'
 import Export from './search/Export.vue'
 import Found from './search/Found.vue'
 import { narrowed } from './search/language'
-import { deadline, stores, useQuestion } from './search/question'
+import { deadline, stores, useSearch } from './search/search'
 import Range from './search/Range.vue'
 import Saved from './search/Saved.vue'
 import { useAction } from '../load'
-import Bars from '../parts/Bars.vue'
+import BarChart from '../parts/BarChart.vue'
 import Choice from '../parts/Choice.vue'
 import Empty from '../parts/Empty.vue'
 import Facet from '../parts/Facet.vue'
-import Mistake from '../parts/Mistake.vue'
+import SourceError from '../parts/SourceError.vue'
 import Progress from '../parts/Progress.vue'
-import Region from '../parts/Region.vue'
+import SideSection from '../parts/SideSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
 import { fieldLabel } from '../words/event-fields'
 import { valueLabel } from '../words/event-values'
 import { translateServerText } from '../words/node'
-import { ago, beijing, count, some } from '../words/say'
+import { formatAge, toBeijingTime, formatCount, formatNames } from '../words/format'
 
 /** One question to this site and all below it, and who did not answer. */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const q = useQuestion()
+const q = useSearch()
 const typed = ref('')
 const exporting = ref(false)
 const sharing = useAction()
@@ -46,7 +46,7 @@ const mistake = computed(() => /(?:column|第) (\d+)(?:: | 列：)(.*)/s.exec(q.
 const bars = computed(() => {
   const { step = 0, bars = [] } = q.histogram ?? {}
   const [start, end] = step < 60_000 ? [11, 19] : step < 3_600_000 ? [11, 16] : [5, 16]
-  return bars.map((b) => ({ label: beijing(b.at).slice(start, end).replace('T', ' '), values: [b.n] }))
+  return bars.map((b) => ({ label: toBeijingTime(b.at).slice(start, end).replace('T', ' '), values: [b.n] }))
 })
 function zoom(first: number, last: number) {
   const { step, bars } = q.histogram!
@@ -79,16 +79,16 @@ async function share() {
         </form>
       </div>
       <div class="overview">
-        <Mistake v-if="mistake" :source="q.expr" :column="Number(mistake[1])" :text="translateServerText(mistake[2])" />
+        <SourceError v-if="mistake" :source="q.expr" :column="Number(mistake[1])" :text="translateServerText(mistake[2])" />
         <ErrorMessage v-else :text="q.error || sharing.error.value || translateServerText(refusal)" />
         <Progress v-if="q.busy && !q.result" :title="t('search.asking')" :note="t('search.deadline', { n: deadline })" @cancel="q.cancel" />
         <div v-if="q.result && !mistake" class="summary">
           <p class="inline" role="status">
-            <b class="total">{{ t('search.total', { n: count(q.piped ? q.rows.length : q.result.matched) }) }}</b>
+            <b class="total">{{ t('search.total', { n: formatCount(q.piped ? q.rows.length : q.result.matched) }) }}</b>
             <span class="second">
-              {{ t('search.took', { n: q.result.sites.length - q.missing.length, ms: count(Math.round(q.result.elapsed_ns / 1e6)) }) }}
+              {{ t('search.took', { n: q.result.sites.length - q.missing.length, ms: formatCount(Math.round(q.result.elapsed_ns / 1e6)) }) }}
             </span>
-            <span v-if="q.missing.length" class="bad">{{ t('search.missing', { sites: some(q.missing.map((s) => nameOf(s.site))) }) }}</span>
+            <span v-if="q.missing.length" class="bad">{{ t('search.missing', { sites: formatNames(q.missing.map((s) => nameOf(s.site))) }) }}</span>
             <span v-if="q.piped" class="warn">{{ t('search.piped') }}</span>
           </p>
           <button class="link inline" @click="sharing.run(share)">
@@ -104,10 +104,10 @@ async function share() {
           {{ t(`search.warning.${w.code}`, { term: w.term }) }}
           <template v-if="w.suggestion">{{ t('search.warning.instead', { text: w.suggestion }) }}</template>
         </p>
-        <Bars
+        <BarChart
           v-if="q.rows.length && !q.piped"
           :title="t('search.histogram')"
-          :note="q.histogram && t('search.step', { time: ago(0, q.histogram.step) })"
+          :note="q.histogram && t('search.step', { time: formatAge(0, q.histogram.step) })"
           :series="[{ name: t(`search.in.${q.store}`), tone: 'low' }]"
           :bars="bars"
           :height="88"
@@ -119,7 +119,7 @@ async function share() {
       <div v-if="q.rows.length" class="answer" tabindex="0" role="group" :aria-label="t('search.rows')">
         <Found :q="q" @narrow="go({ q: narrowed(q.text, [$event]) })" />
         <p v-if="!q.piped && q.rows.length < (q.result?.matched ?? 0)" class="inline end">
-          <span class="note">{{ t('search.newest', { n: count(q.rows.length) }) }}</span>
+          <span class="note">{{ t('search.newest', { n: formatCount(q.rows.length) }) }}</span>
           <button v-if="q.next" class="button small" @click="q.more">{{ t('search.older') }}</button>
         </p>
       </div>
@@ -129,7 +129,7 @@ async function share() {
     </div>
     <div class="side">
       <Answered v-if="q.result" v-model:follow="q.follow" :answers="q.result.sites" />
-      <Region :title="t('search.facets')">
+      <SideSection :title="t('search.facets')">
         <template #note>
           <RouterLink to="/help?topic=search">{{ t('search.language') }}</RouterLink>
         </template>
@@ -141,7 +141,7 @@ async function share() {
           :model-value="q.chosen(f)"
           @update:model-value="q.choose(f, $event)"
         />
-      </Region>
+      </SideSection>
     </div>
     <Export v-if="exporting" :q="q" @close="exporting = false" />
   </div>

@@ -2,20 +2,20 @@
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import RollCall from '../parts/RollCall.vue'
-import Split from '../parts/Split.vue'
-import Topic from '../parts/Topic.vue'
+import SiteStatusBars from '../parts/SiteStatusBars.vue'
+import SplitView from '../parts/SplitView.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { tree } from '../tree'
-import { word } from '../words/node'
-import { clock, count } from '../words/say'
+import { translateValue } from '../words/node'
+import { formatTime, formatCount } from '../words/format'
 import BlindSpots from './sensors/BlindSpots.vue'
 import CaptureUpload from './sensors/CaptureUpload.vue'
 import CollectSettings from './sensors/CollectSettings.vue'
@@ -28,21 +28,24 @@ import Stores from './sensors/Stores.vue'
 /** Where this node's packets and logs come from: zones × ways of collecting, and below them the feeds of the chosen cell. */
 type Feed = Schemas['Feed']
 const { t } = useI18n()
-const views = ['zones', 'list', 'coverage', 'stores', ...(may('system') ? (['settings', 'test'] as const) : [])] as const
+const views = ['zones', 'list', 'coverage', 'stores', ...(hasRight('system') ? (['settings', 'test'] as const) : [])] as const
 const view = useOneOf('view', views)
 const cell = useParam('cell')
 const id = useParam('feed')
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })), { every: 3000, watch: () => id.value })
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })), {
+  every: 3000,
+  watch: () => id.value,
+})
 
 const feeds = computed(() => data.value?.feeds ?? [])
 // These views need no source at this node.
 const standsAlone = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
 // Who finds nothing collected gets the settings, and stays with them after adding the first source.
 const empty = computed(() => !!data.value && !feeds.value.length)
-watch(empty, (now, before) => before && !now && may('system') && !standsAlone.value && (view.value = 'settings'))
+watch(empty, (now, before) => before && !now && hasRight('system') && !standsAlone.value && (view.value = 'settings'))
 const dead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
 const losing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
-const rate = (n: number) => (n && n < 10 ? n.toFixed(1) : count(Math.round(n)))
+const rate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
 const bars = { well: 'well', losing: 'behind', silent: 'offline', failed: 'offline', waiting: 'none', done: 'well' } as const
 const rollOf = (list: Feed[]) => list.map((f) => ({ code: f.id, name: f.asset || feedName(f), state: bars[f.state] }))
 
@@ -67,9 +70,9 @@ const faults = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.s
 const chosen = computed(() => feeds.value.find((f) => f.id === id.value))
 const walk = (by: number) => (id.value = listed.value[listed.value.indexOf(chosen.value!) + by]?.id ?? id.value)
 useKeys([
-  { keys: ['j', 'ArrowDown'], says: 'sensors.next', does: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], says: 'sensors.previous', does: () => walk(-1) },
-  { keys: ['Escape'], says: 'word.close', does: () => (id.value = '') },
+  { keys: ['j', 'ArrowDown'], labelKey: 'sensors.next', handler: () => walk(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'sensors.previous', handler: () => walk(-1) },
+  { keys: ['Escape'], labelKey: 'word.close', handler: () => (id.value = '') },
 ])
 const columns = computed(() => [
   ...['source', 'kind', 'state'].map((h) => t(`sensors.${h}`)),
@@ -78,7 +81,7 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('sensors.source')" :width="452">
+  <SplitView :side="t('sensors.source')" :width="452">
     <header>
       <h1 class="page-title">{{ t('sensors.title') }}</h1>
       <span v-if="data" class="second">{{ t('sensors.summary', { n: feeds.length + data.more }) }}</span>
@@ -87,9 +90,9 @@ const columns = computed(() => [
       <Choice v-model="view" :label="t('sensors.title')" :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))" />
     </header>
     <ErrorMessage :text="error" />
-    <Topic v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></Topic>
-    <Empty v-if="empty && !standsAlone" :title="t('sensors.none')" :help="t(may('system') ? 'sensors.none_add' : 'sensors.none_help')">
-      <RouterLink v-if="may('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
+    <ContentSection v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></ContentSection>
+    <Empty v-if="empty && !standsAlone" :title="t('sensors.none')" :help="t(hasRight('system') ? 'sensors.none_add' : 'sensors.none_help')">
+      <RouterLink v-if="hasRight('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
     </Empty>
     <template v-if="view === 'test'">
       <SelfTest />
@@ -97,7 +100,7 @@ const columns = computed(() => [
     </template>
     <Coverage v-else-if="view === 'coverage'" />
     <Stores v-else-if="view === 'stores'" />
-    <CollectSettings v-else-if="may('system') && (view === 'settings' || empty)" />
+    <CollectSettings v-else-if="hasRight('system') && (view === 'settings' || empty)" />
     <template v-else-if="data && feeds.length">
       <table v-if="view === 'zones'" class="matrix">
         <thead>
@@ -109,11 +112,11 @@ const columns = computed(() => [
         <tbody>
           <tr v-for="r in rows" :key="r.kind">
             <td>
-              {{ word('sensors.kinds', r.kind) }}
+              {{ translateValue('sensors.kinds', r.kind) }}
             </td>
             <td v-for="c in r.cells" :key="c.key" :colspan="zones.length / r.cells.length" class="note">
               <button v-if="c.feeds.length" :aria-pressed="cell === c.key" @click="cell = cell === c.key ? '' : c.key">
-                <RollCall v-if="c.feeds.length <= 14" :sites="rollOf(c.feeds)" />
+                <SiteStatusBars v-if="c.feeds.length <= 14" :sites="rollOf(c.feeds)" />
                 <span v-else>{{ c.feeds.length }}</span>
                 <b v-if="dead(c.feeds)" class="bad">{{ t('sensors.dead', { n: dead(c.feeds) }) }}</b>
                 <b v-else-if="losing(c.feeds)" class="warn">{{ t('sensors.losing', { n: losing(c.feeds) }) }}</b>
@@ -126,28 +129,28 @@ const columns = computed(() => [
           </tr>
         </tbody>
       </table>
-      <Topic
-        :title="narrowed ? `${narrowed.zone ?? ''} ${word('sensors.kinds', narrowed.kind)}` : t('sensors.all')"
+      <ContentSection
+        :title="narrowed ? `${narrowed.zone ?? ''} ${translateValue('sensors.kinds', narrowed.kind)}` : t('sensors.all')"
         :note="data.more ? t('sensors.more', { n: data.more }) : String(listed.length)"
       >
         <DataTable v-slot="{ row: f }" :columns :rows="listed" row-key="id" :selected="(f) => f === chosen" @pick="(f) => (id = f.id)">
           <td>
             <button class="name clip">{{ f.asset || feedName(f) }}</button>
           </td>
-          <td class="second">{{ word('sensors.kinds', f.kind) }}</td>
+          <td class="second">{{ translateValue('sensors.kinds', f.kind) }}</td>
           <td class="second" :class="{ bad: dead([f]), warn: losing([f]) }">{{ t(`sensors.states.${f.state}`) }}</td>
           <td class="number">{{ rate(f.rate) }}</td>
-          <td class="number">{{ count(f.total.read) }}</td>
-          <td class="number second">{{ count(f.total.unread) }}</td>
-          <td class="number second" :class="{ warn: f.total.lost }">{{ count(f.total.lost) }}</td>
-          <td class="number second">{{ f.last ? clock(f.last) : '—' }}</td>
+          <td class="number">{{ formatCount(f.total.read) }}</td>
+          <td class="number second">{{ formatCount(f.total.unread) }}</td>
+          <td class="number second" :class="{ warn: f.total.lost }">{{ formatCount(f.total.lost) }}</td>
+          <td class="number second">{{ f.last ? formatTime(f.last) : '—' }}</td>
         </DataTable>
-      </Topic>
+      </ContentSection>
     </template>
     <template v-if="chosen && data && ['zones', 'list'].includes(view)" #side>
       <FeedPanel :feed="chosen" :seconds="data.step_ns / 1e9" @close="id = ''" />
     </template>
-  </Split>
+  </SplitView>
 </template>
 
 <style scoped>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { Check, Minus } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { useAction, useLoad } from '../load'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { loadSetup, progress, setup } from '../setup'
 import CaptureUpload from './sensors/CaptureUpload.vue'
 import CollectedList from './sensors/CollectedList.vue'
@@ -19,22 +19,22 @@ import Notification from './setup/Notification.vue'
 /** The first steps at a node, each done in place and in any order. */
 const { t } = useI18n()
 const { error, reload: reloadSteps } = useLoad(loadSetup, { every: 5000 })
-const { data: settings, error: unread, reload: reloadSettings } = useSettings()
-const { run, error: refused } = useAction()
+const { data: settings, error: loadError, reload: reloadSettings } = useSettings()
+const { run, error: actionError } = useAction()
 const reload = () => Promise.all([reloadSteps(), reloadSettings()])
 const optional = ['interface', 'inputs', 'notification']
 const skip = (step: string, skipped: boolean) =>
-  run(() => take(client.PUT('/api/v1/setup/{step}', { params: { path: { step } }, body: { skipped } })).then(reload))
+  run(() => unwrap(client.PUT('/api/v1/setup/{step}', { params: { path: { step } }, body: { skipped } })).then(reload))
 </script>
 
 <template>
-  <Split side="">
+  <SplitView side="">
     <header>
       <h1 class="page-title">{{ t('setup.title') }}</h1>
       <span v-if="setup" class="second" role="status">{{ setup.complete ? t('setup.complete') : t('setup.progress', progress()) }}</span>
-      <RouterLink v-if="may('alerts')" class="button" :class="{ main: setup?.complete }" to="/alerts">{{ t('setup.alerts') }}</RouterLink>
+      <RouterLink v-if="hasRight('alerts')" class="button" :class="{ main: setup?.complete }" to="/alerts">{{ t('setup.alerts') }}</RouterLink>
     </header>
-    <ErrorMessage :text="error || unread || refused" />
+    <ErrorMessage :text="error || loadError || actionError" />
     <ol v-if="setup && settings">
       <li v-for="({ id, state }, i) in setup.steps" :id="id" :key="id" :class="state">
         <i aria-hidden="true">
@@ -64,7 +64,7 @@ const skip = (step: string, skipped: boolean) =>
     </ol>
     <SelfTest />
     <CaptureUpload />
-  </Split>
+  </SplitView>
 </template>
 
 <style scoped>

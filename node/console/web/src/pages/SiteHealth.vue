@@ -6,10 +6,10 @@ import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
 import Tabs from '../parts/Tabs.vue'
-import { everySite, placeOf, type TreeSite } from '../tree'
+import { allSites, placeOf, type TreeSite } from '../tree'
 import { translateServerText } from '../words/node'
-import { count } from '../words/say'
-import { worded } from '../words/wording'
+import { formatCount } from '../words/format'
+import { localizedWording } from '../words/wording'
 
 /** Every site's health as it last reported, the worst first. */
 const { t } = useI18n()
@@ -22,16 +22,16 @@ function fits({ health: h }: TreeSite, kind: (typeof kinds)[number]): boolean {
   if (kind === 'no_blocking') return h.enforcement === 'off' || h.enforcement === 'failing' || h.problems.some((p) => p.id === 'block lists')
   return kind === 'all' || h.state === kind || (!h.stale && h.problems.some((p) => p.level === kind))
 }
-const sites = computed(() => everySite(site.value).filter((s) => covers(s.site)))
+const sites = computed(() => allSites(site.value).filter((s) => covers(s.site)))
 const rows = computed(() => sites.value.filter((s) => fits(s, only.value)).sort((a, b) => order.indexOf(a.health.state) - order.indexOf(b.health.state)))
 const options = computed(() =>
   kinds.map((value) => ({ value, label: `${t(`site_health.state.${value}`)} ${sites.value.filter((s) => fits(s, value)).length}` })),
 )
-const figures = ['waiting', 'captures', 'inputs', 'rules'] as const
+const metrics = ['waiting', 'captures', 'inputs', 'rules'] as const
 const columns = computed(() => [
   t('site_health.site'),
   t('site_health.title'),
-  ...figures.map((name) => ({ label: t(`site_health.${name}`), number: true })),
+  ...metrics.map((name) => ({ label: t(`site_health.${name}`), number: true })),
   t('site_health.blocking'),
   { label: t('site_health.problems'), width: '40%' },
 ])
@@ -47,13 +47,17 @@ const tone = (level: string) => ({ bad: level === 'stuck' || level === 'blind', 
         <RouterLink :to="`/sites/${s.site}`">{{ placeOf(s.site) }}</RouterLink>
       </td>
       <td :class="tone(s.health.state)">{{ t(`site_health.state.${s.health.state}`) }}</td>
-      <td v-for="name in figures" :key="name" class="number" :class="{ second: s.health.stale }">{{ s.health.reported ? count(s.health[name]) : '—' }}</td>
-      <td :class="{ bad: s.health.enforcement === 'failing' }">{{ t(`site_health.enforcement.${s.health.enforcement}`, { n: count(s.health.blocked) }) }}</td>
+      <td v-for="name in metrics" :key="name" class="number" :class="{ second: s.health.stale }">
+        {{ s.health.reported ? formatCount(s.health[name]) : '—' }}
+      </td>
+      <td :class="{ bad: s.health.enforcement === 'failing' }">
+        {{ t(`site_health.enforcement.${s.health.enforcement}`, { n: formatCount(s.health.blocked) }) }}
+      </td>
       <td class="problems">
         <p v-if="s.health.stale && s.health.reported" class="note">{{ t('site_health.stale') }}</p>
         <p v-else-if="!s.health.reported && !s.health.problems.length" class="note">{{ t('site_health.silent') }}</p>
         <p v-for="p in s.health.problems" :key="p.level + p.id">
-          <span :class="tone(p.level)">{{ worded(p.title) }}</span>
+          <span :class="tone(p.level)">{{ localizedWording(p.title) }}</span>
           <span class="second">
             {{
               [p.node, translateServerText(p.detail)]

@@ -3,7 +3,7 @@ import { Ellipsis, Radar } from '@lucide/vue'
 import { computed, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import Books from './sites/Books.vue'
+import Reconciliation from './sites/Reconciliation.vue'
 import { cablesOf } from './sites/cables'
 import Cables from './sites/Cables.vue'
 import Decide from './sites/Decide.vue'
@@ -13,20 +13,20 @@ import Invite from './sites/Invite.vue'
 import List from './sites/List.vue'
 import Steer from './sites/Steer.vue'
 import { useParam, useScope } from '../address'
-import { client, take } from '../api/client'
-import { placesBelow, useFigures, zonesOf } from '../figures'
+import { client, unwrap } from '../api/client'
+import { placesBelow, useAlertStats, zonesOf } from '../alert-stats'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import AsTable from '../parts/AsTable.vue'
+import TableToggle from '../parts/TableToggle.vue'
 import Empty from '../parts/Empty.vue'
-import Hours from '../parts/Hours.vue'
-import Ladder from '../parts/Ladder.vue'
+import HourlyAlerts from '../parts/HourlyAlerts.vue'
+import TierDiagram from '../parts/TierDiagram.vue'
 import Menu from '../parts/Menu.vue'
-import Places from '../parts/Places.vue'
+import PlaceTable from '../parts/PlaceTable.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
-import { cutSince, everySite, nameOf, siteOf, stateOf, tierOf, tree, unheard } from '../tree'
-import { clock } from '../words/say'
+import { hasRight } from '../session'
+import { disconnectedSince, allSites, nameOf, siteOf, stateOf, tierOf, tree, isUnreachable } from '../tree'
+import { formatTime } from '../words/format'
 
 /** The tree of sites, and one of them: its line upward, what lies below it, its books. */
 const { t } = useI18n()
@@ -39,29 +39,31 @@ const steering = shallowRef<'move' | 'backup'>()
 
 const code = computed(() => String(route.params.code || (scope.site.value ?? tree.root)?.site))
 const site = computed(() => siteOf(code.value) ?? null)
-const codes = computed(() => everySite(site.value).map((s) => s.site))
-const { data: figures } = useFigures(() => (site.value && site.value !== tree.root ? codes.value : undefined))
-const { data: register, error, reload } = useLoad((o) => take(client.GET('/api/v1/sites', o)), { every: 5000 })
+const codes = computed(() => allSites(site.value).map((s) => s.site))
+const { data: stats } = useAlertStats(() => (site.value && site.value !== tree.root ? codes.value : undefined))
+const { data: register, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/sites', o)), { every: 5000 })
 watch(decision, reload)
 const own = () => site.value?.link === 'self'
-const { data: coverage } = useLoad(async (o) => (own() ? take(client.GET('/api/v1/coverage', o)) : null), { every: 3000, watch: own })
+const { data: coverage } = useLoad(async (o) => (own() ? unwrap(client.GET('/api/v1/coverage', o)) : null), { every: 3000, watch: own })
 const cables = computed(() => (site.value ? cablesOf(site.value, coverage.value?.probes) : []))
 
-const places = computed(() => (site.value?.children.length ? placesBelow(site.value, figures.value, (c) => `/sites/${c}`) : zonesOf(figures.value, code.value)))
+const places = computed(() => (site.value?.children.length ? placesBelow(site.value, stats.value, (c) => `/sites/${c}`) : zonesOf(stats.value, code.value)))
 const joining = computed(() => (register.value ?? []).filter((s) => s.state === 'pending'))
-const halted = computed(() => tree.lanes.filter((l) => l.halted && codes.value.includes(l.origin)).map(resume))
-const revocable = computed(() => may('sites') && register.value?.some((s) => s.site === code.value && s.state === 'approved'))
-const movable = computed(() => may('sites') && !tree.root?.parent && !site.value?.foreign && tierOf(code.value) > tierOf(tree.root?.site ?? '') + 1)
+const halted = computed(() => tree.streams.filter((l) => l.halted && codes.value.includes(l.origin)).map(resume))
+const revocable = computed(() => hasRight('sites') && register.value?.some((s) => s.site === code.value && s.state === 'approved'))
+const movable = computed(() => hasRight('sites') && !tree.root?.parent && !site.value?.foreign && tierOf(code.value) > tierOf(tree.root?.site ?? '') + 1)
 const sentence = computed(() => {
   const s = site.value!
-  if (s.place && !unheard(s)) {
+  if (s.place && !isUnreachable(s)) {
     const { parent, next, former } = s.place
-    if (s.role === 'backup' || s.role === 'direct') return t(`sites.says.${s.role}`, { at: clock(s.since), parent: nameOf(parent), other: nameOf(s.parent!) })
+    if (s.role === 'backup' || s.role === 'direct')
+      return t(`sites.says.${s.role}`, { at: formatTime(s.since), parent: nameOf(parent), other: nameOf(s.parent!) })
     if (next || former) return t(next ? 'sites.says.moving' : 'sites.says.moved', { parent: nameOf(parent), other: nameOf(next ?? former!) })
   }
-  if (s.link === 'self') return cutSince.value ? t('sites.says.cut', { at: clock(cutSince.value) }) : t(s.parent ? 'sites.says.self' : 'sites.says.top')
+  if (s.link === 'self')
+    return disconnectedSince.value ? t('sites.says.cut', { at: formatTime(disconnectedSince.value) }) : t(s.parent ? 'sites.says.self' : 'sites.says.top')
   const parent = s.parent ?? ''
-  return t(`sites.says.${s.link === 'unknown' ? 'hidden' : stateOf(s)}`, { at: clock(s.since), parent: nameOf(parent) })
+  return t(`sites.says.${s.link === 'unknown' ? 'hidden' : stateOf(s)}`, { at: formatTime(s.since), parent: nameOf(parent) })
 })
 </script>
 
@@ -71,9 +73,9 @@ const sentence = computed(() => {
       <div class="spread head">
         <div class="inline">
           <h1 class="region">{{ t('rail.sites') }}</h1>
-          <span class="note">{{ everySite().length }}</span>
+          <span class="note">{{ allSites().length }}</span>
         </div>
-        <AddButton v-if="may('sites')" @click="inviting = '1'">{{ t('sites.invite.verb') }}</AddButton>
+        <AddButton v-if="hasRight('sites')" @click="inviting = '1'">{{ t('sites.invite.verb') }}</AddButton>
       </div>
       <RouterLink class="health" to="/sites/health">{{ t('site_health.title') }} →</RouterLink>
       <List :root="tree.root" :chosen="code" />
@@ -81,8 +83,8 @@ const sentence = computed(() => {
     <div class="one">
       <p v-for="s in joining" :key="s.site" class="waits">
         <b>{{ t('needs.joins', { site: s.name || s.site }) }}</b>
-        <span class="second">{{ s.site }} · {{ clock(s.requested) }}</span>
-        <template v-if="may('sites')">
+        <span class="second">{{ s.site }} · {{ formatTime(s.requested) }}</span>
+        <template v-if="hasRight('sites')">
           <button class="button small" @click="decision = reject(s)">{{ t('sites.reject.verb') }}…</button>
           <button class="button small main" @click="decision = approve(s)">{{ t('sites.approve.verb') }}…</button>
         </template>
@@ -90,7 +92,7 @@ const sentence = computed(() => {
       <p v-for="(d, i) in halted" :key="i" class="waits">
         <b>{{ d.name }}</b>
         <span class="second">{{ t('sites.halted') }}</span>
-        <button v-if="may('sites')" class="button small" @click="decision = d">{{ t('sites.resume.verb') }}…</button>
+        <button v-if="hasRight('sites')" class="button small" @click="decision = d">{{ t('sites.resume.verb') }}…</button>
       </p>
       <template v-if="site">
         <div class="opening">
@@ -102,7 +104,7 @@ const sentence = computed(() => {
               <span v-if="site.probe" class="tag">{{ t('sites.probe') }}</span>
               <span v-if="site.place?.drained" class="tag">{{ t('sites.drained') }}</span>
             </span>
-            <AsTable icon />
+            <TableToggle icon />
             <RouterLink class="button small" :to="{ path: '/situation', query: { scope: code } }">
               <Radar class="icon" />
               {{ t('sites.situation') }}
@@ -117,18 +119,18 @@ const sentence = computed(() => {
           <p :class="site.link === 'offline' ? 'bad' : 'second'">{{ sentence }}</p>
           <ErrorMessage :text="error" />
         </div>
-        <Places v-if="table" :places="places" />
-        <Ladder v-else class="drawing" :site="site" :places="places" />
+        <PlaceTable v-if="table" :places="places" />
+        <TierDiagram v-else class="drawing" :site="site" :places="places" />
         <Cables v-if="cables.length" class="cables" :cables />
-        <Books :site="site" />
+        <Reconciliation :site="site" />
       </template>
       <Empty v-else :title="t('sites.unknown', { code })" />
     </div>
     <div v-if="site" class="facts">
-      <Hours v-if="figures" class="hours" :figures="figures" :scope="code" :height="140" axis />
+      <HourlyAlerts v-if="stats" class="hours" :stats="stats" :scope="code" :height="140" axis />
       <Facts :site="site" :register="register ?? []" @decide="decision = $event" />
     </div>
-    <Invite v-if="inviting && may('sites')" @close="inviting = ''" />
+    <Invite v-if="inviting && hasRight('sites')" @close="inviting = ''" />
     <Steer v-else-if="steering && site" :site="site" :verb="steering" @close="steering = undefined" />
     <Decide v-else-if="decision" :decision="decision" @close="decision = undefined" />
   </div>

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import Brief from './situation/Brief.vue'
-import Desk from './situation/Desk.vue'
+import DutyView from './situation/DutyView.vue'
 import { homeOf, homes } from './situation/home'
 import Manage from './situation/Manage.vue'
 import { useSituation } from './situation/situation'
@@ -24,7 +24,7 @@ const choose = (to: string) => (to === 'wall' ? router.push('/situation/wall') :
 </script>
 
 <template>
-  <component :is="view === 'brief' ? Brief : view === 'manage' ? Manage : Desk" v-if="s.site && s.figures" :s="s" :site="s.site" :figures="s.figures">
+  <component :is="view === 'brief' ? Brief : view === 'manage' ? Manage : DutyView" v-if="s.site && s.stats" :s="s" :site="s.site" :stats="s.stats">
     <Choice :model-value="view" :options="views" :label="t('situation.view.title')" @update:model-value="choose" />
   </component>
   <Empty v-else-if="tree.root && !s.site" :title="t('sites.unknown', { code: scope })">

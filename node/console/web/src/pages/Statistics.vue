@@ -8,21 +8,21 @@ import PickPeriod from './reports/PickPeriod.vue'
 import { daily } from './reports/report'
 import Trend from './reports/Trend.vue'
 import { useParam, useScope } from '../address'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useLoad } from '../load'
-import Bars from '../parts/Bars.vue'
+import BarChart from '../parts/BarChart.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { tree } from '../tree'
-import { beijing, count } from '../words/say'
-import { span } from '../words/time'
+import { toBeijingTime, formatCount } from '../words/format'
+import { formatDuration } from '../words/time'
 
 const { t } = useI18n()
-const period = useParam('period', beijing(serverTime()).slice(0, 7))
+const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
 const { scope } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
-const { data: figures, error, busy } = useLoad((o) => take(client.GET('/api/v1/statistics', { ...o, params: { query: query() } })), { watch: query })
+const { data: stats, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/statistics', { ...o, params: { query: query() } })), { watch: query })
 const whole = computed(() => !scope.value || scope.value === tree.root?.site)
 const means = ['detect', 'respond', 'close'] as const
 </script>
@@ -33,20 +33,20 @@ const means = ['detect', 'respond', 'close'] as const
     <div class="sheet">
       <ErrorMessage v-if="error" :text="error" />
       <p v-else-if="busy" class="second" role="status">{{ t('periodic.counting') }}</p>
-      <template v-else-if="figures">
-        <Gaps :figures />
+      <template v-else-if="stats">
+        <Gaps :stats />
         <dl>
           <div v-for="m in means" :key="m">
-            <dt class="note">{{ t(`periodic.mean.${m}`, { n: count(figures[m].cases) }) }}</dt>
-            <dd class="title">{{ figures[m].cases ? span(figures[m].minutes * 60_000) : '–' }}</dd>
+            <dt class="note">{{ t(`periodic.mean.${m}`, { n: formatCount(stats[m].cases) }) }}</dt>
+            <dd class="title">{{ stats[m].cases ? formatDuration(stats[m].minutes * 60_000) : '–' }}</dd>
           </div>
         </dl>
-        <Bars axis :height="96" :title="t('periodic.daily')" v-bind="daily(figures)" />
+        <BarChart axis :height="96" :title="t('periodic.daily')" v-bind="daily(stats)" />
         <Trend :period :scope />
-        <Indicators v-if="figures.period.kind === 'year' && whole" :period />
-        <Counts :figures of="regions" :most="25" linked live />
+        <Indicators v-if="stats.period.kind === 'year' && whole" :period />
+        <Counts :stats of="regions" :limit="25" linked live />
         <p class="note">{{ t('periodic.findings_note') }}</p>
-        <Counts :figures of="units" :most="25" linked />
+        <Counts :stats of="units" :limit="25" linked />
       </template>
     </div>
   </div>

@@ -2,24 +2,24 @@
 import { FileDown } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import { download, useAction, useLoad } from '../load'
-import Ask from '../parts/Ask.vue'
+import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import DataTable from '../parts/DataTable.vue'
 import Meter from '../parts/Meter.vue'
 import Progress from '../parts/Progress.vue'
-import Site from '../parts/Site.vue'
-import Split from '../parts/Split.vue'
+import SiteIcon from '../parts/SiteIcon.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
-import Topic from '../parts/Topic.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import Verdict from '../parts/Verdict.vue'
+import ComplianceIcon from '../parts/ComplianceIcon.vue'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
-import { translateServerText, word } from '../words/node'
-import { ago, beijing, bytes, clock, count } from '../words/say'
-import { worded } from '../words/wording'
+import { translateServerText, translateValue } from '../words/node'
+import { formatAge, toBeijingTime, formatBytes, formatTime, formatCount } from '../words/format'
+import { localizedWording } from '../words/wording'
 import Receivers from './sites/Receivers.vue'
 import Availability from './system/Availability.vue'
 import StorageNodes from './system/StorageNodes.vue'
@@ -28,12 +28,12 @@ import StorageNodes from './system/StorageNodes.vue'
 const { t } = useI18n()
 const { data, error, reload } = useLoad(
   async (o) => {
-    const [status, doctor, books] = await Promise.all([
-      take(client.GET('/api/v1/status', { ...o })),
-      take(client.GET('/api/v1/doctor', { ...o })),
-      take(client.GET('/api/v1/ledger/balance', { ...o })),
+    const [status, doctor, reconciliation] = await Promise.all([
+      unwrap(client.GET('/api/v1/status', { ...o })),
+      unwrap(client.GET('/api/v1/doctor', { ...o })),
+      unwrap(client.GET('/api/v1/ledger/balance', { ...o })),
     ])
-    return { status, books, ...doctor }
+    return { status, reconciliation, ...doctor }
   },
   { every: 5000 },
 )
@@ -60,11 +60,11 @@ const shade = (i: number) => `color-mix(in srgb, var(--low) ${100 - 19 * i}%, va
 const queues = computed(() => {
   if (!data.value) return []
   const { pipeline, events, parent } = data.value.status
-  const lanes = parent ? data.value.books.lanes : []
-  const upward = [...new Set(lanes.map((l) => l.class))].map((c) => {
-    const of = lanes.filter((l) => l.class === c)
+  const streams = parent ? data.value.reconciliation.lanes : []
+  const upward = [...new Set(streams.map((l) => l.class))].map((c) => {
+    const of = streams.filter((l) => l.class === c)
     return {
-      what: word('class', c),
+      what: translateValue('class', c),
       to: t('system.parent', { site: nameOf(parent!.site) }),
       numbers: (['pending', 'delivered', 'shed'] as const).map((k) => sum(of.map((l) => l[k]))),
     }
@@ -72,15 +72,19 @@ const queues = computed(() => {
   return [
     { what: t('system.detected'), to: t('system.shelf.ledger'), numbers: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed] },
     ...upward,
-    ...events.classes.map((c) => ({ what: word('system.events', c.class), to: t('system.shelf.store'), numbers: [c.waiting, c.stored, c.refused + c.missed] })),
+    ...events.classes.map((c) => ({
+      what: translateValue('system.events', c.class),
+      to: t('system.shelf.store'),
+      numbers: [c.waiting, c.stored, c.refused + c.missed],
+    })),
   ]
 })
 
 const save = () => download(`doctor-${data.value!.status.site}-${data.value!.status.node}.json`, new Blob([JSON.stringify(data.value, null, 2)]))
 const target = ref<string>()
-const { run, busy, error: failed } = useAction()
+const { run, busy, error: actionError } = useAction()
 async function backup() {
-  await take(client.POST('/api/v1/backups', { body: { to: target.value! } }))
+  await unwrap(client.POST('/api/v1/backups', { body: { to: target.value! } }))
   target.value = undefined
   toast(t('system.backed_up'))
   await reload()
@@ -97,7 +101,7 @@ const queueColumns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('system.doctor')">
+  <SplitView :side="t('system.doctor')">
     <Tabs>
       <button v-if="data" class="button small" @click="save">
         <FileDown class="icon" aria-hidden="true" />
@@ -106,15 +110,15 @@ const queueColumns = computed(() => [
     </Tabs>
     <ErrorMessage :text="error" />
     <template v-if="data">
-      <Topic>
+      <ContentSection>
         <div class="sentence">
-          <Site :nodes="nodes.length" :size="48" :state="data.status.read_only ? 'offline' : 'well'" />
+          <SiteIcon :nodes="nodes.length" :size="48" :state="data.status.read_only ? 'offline' : 'well'" />
           <div>
             <h2 class="title">{{ sentence }}</h2>
             <p v-if="data.status.read_only" class="bad">{{ t('system.readonly', { why: translateServerText(data.status.read_only) }) }}</p>
             <p v-else class="second">
-              {{ t('system.up', { node: data.status.node, span: ago(data.status.started) }) }}
-              <b v-if="faults.length" class="warn">{{ t('system.faults', { names: faults.map((f) => worded(f.title)).join(t('word.comma')) }) }}</b>
+              {{ t('system.up', { node: data.status.node, span: formatAge(data.status.started) }) }}
+              <b v-if="faults.length" class="warn">{{ t('system.faults', { names: faults.map((f) => localizedWording(f.title)).join(t('word.comma')) }) }}</b>
             </p>
           </div>
         </div>
@@ -131,7 +135,7 @@ const queueColumns = computed(() => [
               <span class="inline">
                 <span class="share">{{ share.toFixed(0) }}%</span>
                 <Meter :part="share / 100" :tone="share < 90 ? 'low' : 'medium'" />
-                <span v-if="i === 2" class="note">{{ bytes(n.vitals.disk_used_bytes) }} / {{ bytes(diskOf(n.vitals)) }}</span>
+                <span v-if="i === 2" class="note">{{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskOf(n.vitals)) }}</span>
               </span>
             </td>
             <td class="number second">{{ n.name === data.status.node ? '—' : `${(n.vitals.offset_ns / 1e6).toFixed(1)} ms` }}</td>
@@ -141,22 +145,22 @@ const queueColumns = computed(() => [
           </template>
           <td v-else colspan="5" class="bad">{{ t('system.silent') }}</td>
         </DataTable>
-      </Topic>
-      <Topic v-if="data.modules" class="dense" :title="t('manage.modules')" :note="data.status.node">
+      </ContentSection>
+      <ContentSection v-if="data.modules" class="dense" :title="t('manage.modules')" :note="data.status.node">
         <DataTable v-slot="{ row: m }" :rows="data.modules" row-key="id">
           <td>
             <span class="inline">
-              <Verdict :state="m.state" />
-              {{ worded(m.title) }}
+              <ComplianceIcon :state="m.state" />
+              {{ localizedWording(m.title) }}
             </span>
           </td>
-          <td class="note module" :class="{ bad: m.state === 'missing' }" :title="worded(m.advice)">{{ worded(m.evidence) }}</td>
+          <td class="note module" :class="{ bad: m.state === 'missing' }" :title="localizedWording(m.advice)">{{ localizedWording(m.evidence) }}</td>
         </DataTable>
-      </Topic>
-      <Topic
+      </ContentSection>
+      <ContentSection
         class="dense"
         :title="t('system.storage')"
-        :note="t('system.stored', { node: data.status.node, size: bytes(sum(data.storage.map((s) => s.bytes))) })"
+        :note="t('system.stored', { node: data.status.node, size: formatBytes(sum(data.storage.map((s) => s.bytes))) })"
       >
         <p class="stack" aria-hidden="true"><i v-for="(s, i) in data.storage" :key="s.kind" :style="{ flexGrow: s.bytes, background: shade(i) }" /></p>
         <DataTable v-slot="{ row: s, index: i }" :columns="storageColumns" :rows="data.storage" row-key="kind">
@@ -168,26 +172,26 @@ const queueColumns = computed(() => [
           </td>
           <td class="note">{{ t(`system.holds.${s.kind}`) }}</td>
           <td class="number second">{{ s.days ? t('system.days', { n: s.days }) : '—' }}</td>
-          <td class="number">{{ bytes(s.bytes) }}</td>
+          <td class="number">{{ formatBytes(s.bytes) }}</td>
         </DataTable>
-      </Topic>
+      </ContentSection>
       <StorageNodes />
       <Availability />
-      <Topic class="dense" :title="t('system.queues')" :note="t('system.queues_help')">
+      <ContentSection class="dense" :title="t('system.queues')" :note="t('system.queues_help')">
         <DataTable v-slot="{ row: q }" :columns="queueColumns" :rows="queues" :row-key="(q) => q.what + q.to">
           <td>{{ q.what }}</td>
           <td class="second">{{ q.to }}</td>
-          <td v-for="(n, i) in q.numbers" :key="i" class="number" :class="{ second: !n, bad: n && i === 2 }">{{ count(n) }}</td>
+          <td v-for="(n, i) in q.numbers" :key="i" class="number" :class="{ second: !n, bad: n && i === 2 }">{{ formatCount(n) }}</td>
         </DataTable>
-      </Topic>
+      </ContentSection>
       <Receivers :receivers="data.status.share" />
     </template>
-    <Ask
+    <ConfirmDialog
       v-if="target !== undefined"
       :title="t('system.backup_ask')"
       :verb="t('system.backup')"
       :ready="!busy"
-      :error="failed"
+      :error="actionError"
       @yes="run(backup)"
       @no="target = undefined"
     >
@@ -196,39 +200,39 @@ const queueColumns = computed(() => [
         <input v-model.trim="target" required />
       </label>
       <Progress v-if="busy" :title="t('system.copying')" />
-    </Ask>
+    </ConfirmDialog>
     <template v-if="data" #side>
-      <Topic :title="t('system.doctor')" :note="t('system.version', { v: [...new Set(data.nodes.map((n) => n.version))].join(' / ') })">
+      <ContentSection :title="t('system.doctor')" :note="t('system.version', { v: [...new Set(data.nodes.map((n) => n.version))].join(' / ') })">
         <ul class="findings">
           <li v-for="f in findings" :key="f.id" :class="f.state">
-            <Verdict :state="f.state" />
-            <span class="name">{{ worded(f.title) }}</span>
-            <span class="note found" :class="{ bad: f.state === 'missing', clip: f.state === 'met' }" :title="worded(f.evidence)">
-              {{ worded(f.evidence) }}
+            <ComplianceIcon :state="f.state" />
+            <span class="name">{{ localizedWording(f.title) }}</span>
+            <span class="note found" :class="{ bad: f.state === 'missing', clip: f.state === 'met' }" :title="localizedWording(f.evidence)">
+              {{ localizedWording(f.evidence) }}
             </span>
-            <p v-if="f.state !== 'met'" class="note">{{ worded(f.advice) }}</p>
+            <p v-if="f.state !== 'met'" class="note">{{ localizedWording(f.advice) }}</p>
           </li>
         </ul>
-      </Topic>
-      <Topic :title="t('system.certificates')">
+      </ContentSection>
+      <ContentSection :title="t('system.certificates')">
         <p v-for="c in data.certificates" :key="c.kind" class="expiry">
           {{ t(`system.of.${c.kind}`) }}
-          <span class="second">{{ beijing(c.until).slice(0, 10) }}</span>
+          <span class="second">{{ toBeijingTime(c.until).slice(0, 10) }}</span>
           <span class="number" :class="daysTo(c.until) < 14 ? 'warn' : 'second'">{{ lifetime(daysTo(c.until)) }}</span>
         </p>
-      </Topic>
-      <Topic :title="t('system.backups')">
+      </ContentSection>
+      <ContentSection :title="t('system.backups')">
         <template #end>
           <button class="link" @click="target = data.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''">{{ t('system.backup') }}…</button>
         </template>
         <dl v-for="b in data.backups" :key="b.at" :title="b.note">
-          <dt>{{ clock(b.at) }}</dt>
-          <dd>{{ t('system.copied', { size: bytes(b.state_bytes), n: b.segments }) }}</dd>
+          <dt>{{ formatTime(b.at) }}</dt>
+          <dd>{{ t('system.copied', { size: formatBytes(b.state_bytes), n: b.segments }) }}</dd>
         </dl>
         <p v-if="!data.backups.length" class="second">{{ t('system.no_backup') }}</p>
-      </Topic>
+      </ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
 <style scoped>

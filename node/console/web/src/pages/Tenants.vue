@@ -2,24 +2,24 @@
 import { X } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Split from '../parts/Split.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
-import { clock, count } from '../words/say'
-import Edit, { type Field } from './office/Edit.vue'
-import { optionsOf, useContacts } from './office/office'
+import { hasRight } from '../session'
+import { formatTime, formatCount } from '../words/format'
+import Edit, { type Field } from './dispatch/Edit.vue'
+import { optionsOf, useContacts } from './dispatch/dispatch'
 
 /** This site's tenants of clouds, and how each was last read. */
 type Tenant = Schemas['CloudTenant']
 const { t } = useI18n()
 const { unitName, unitOptions } = useContacts()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/clouds/tenants', o)), { every: 3000 })
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/clouds/tenants', o)), { every: 3000 })
 const editing = ref<Partial<Tenant>>()
 const vpcs = ref<(Omit<Schemas['CloudVPC'], 'networks'> & { networks?: string })[]>([])
 
@@ -45,22 +45,22 @@ const fields = (draft: Tenant): Field[] => [
 ]
 function save(tenant: Tenant) {
   const described = vpcs.value.map((v) => ({ ...v, vni: v.vni || 0, networks: v.networks?.match(/[^\s,，]+/g) ?? [] }))
-  return take(client.POST('/api/v1/clouds/tenants', { body: { ...tenant, vpcs: described } }))
+  return unwrap(client.POST('/api/v1/clouds/tenants', { body: { ...tenant, vpcs: described } }))
 }
-const remove = () => take(client.DELETE('/api/v1/clouds/tenants/{id}', { params: { path: { id: editing.value!.id! } } }))
+const remove = () => unwrap(client.DELETE('/api/v1/clouds/tenants/{id}', { params: { path: { id: editing.value!.id! } } }))
 const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit', 'read']).map((o) => o.label))
 </script>
 
 <template>
-  <Split :side="t('tenants.title')">
+  <SplitView :side="t('tenants.title')">
     <Tabs>
-      <AddButton v-if="may('system')" @click="edit({})">{{ t('tenants.add') }}</AddButton>
+      <AddButton v-if="hasRight('system')" @click="edit({})">{{ t('tenants.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
     <Empty v-if="data?.length === 0" :title="t('tenants.none')" :help="t('tenants.help')" />
     <DataTable v-else v-slot="{ row: { tenant, reading } }" class="list" :columns :rows="data" :row-key="({ tenant }) => tenant.id">
       <td>
-        <button v-if="may('system')" class="link" @click="edit(tenant)">{{ tenant.name }}</button>
+        <button v-if="hasRight('system')" class="link" @click="edit(tenant)">{{ tenant.name }}</button>
         <template v-else>{{ tenant.name }}</template>
         <p class="note">{{ tenant.id }}</p>
       </td>
@@ -72,8 +72,8 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
       <td v-if="!tenant.provider" class="second">—</td>
       <td v-else-if="reading.of !== tenant.version" class="second">{{ t('tenants.reading') }}</td>
       <td v-else>
-        {{ clock(reading.at!) }}
-        <p class="note">{{ t('tenants.taken', { logs: count(reading.acts), findings: count(reading.findings) }) }}</p>
+        {{ formatTime(reading.at!) }}
+        <p class="note">{{ t('tenants.taken', { logs: formatCount(reading.acts), findings: formatCount(reading.findings) }) }}</p>
         <p v-for="(why, part) in reading.errors" :key="part" class="note bad">{{ t(`tenants.failed.${part}`, { why }) }}</p>
       </td>
     </DataTable>
@@ -103,10 +103,10 @@ const columns = computed(() => optionsOf('tenants', ['name', 'platform', 'unit',
         <button type="button" class="link" @click="vpcs.push({ id: '' })">{{ t('tenants.add_vpc') }}</button>
       </p>
     </Edit>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 .vpc {
   display: grid;

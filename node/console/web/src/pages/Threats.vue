@@ -1,18 +1,18 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { useOneOf } from '../address'
-import { client, take, type Schemas } from '../api/client'
-import { sum, tones } from '../figures'
+import { client, unwrap, type Schemas } from '../api/client'
+import { sum, tones } from '../alert-stats'
 import { useLoad } from '../load'
-import Bars from '../parts/Bars.vue'
+import BarChart from '../parts/BarChart.vue'
 import Choice from '../parts/Choice.vue'
-import Fires from '../parts/Fires.vue'
-import Opening from '../parts/Opening.vue'
-import Silent from '../parts/Silent.vue'
+import SeverityIcon from '../parts/SeverityIcon.vue'
+import PageSummary from '../parts/PageSummary.vue'
+import OfflineNotice from '../parts/OfflineNotice.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { ago, beijing, count, titleOf } from '../words/say'
-import { minute } from '../words/time'
+import { formatAge, toBeijingTime, formatCount, titleOf } from '../words/format'
+import { formatMinute } from '../words/time'
 import { useFilter } from './alerts/filter'
 import BySystem from './situation/BySystem.vue'
 
@@ -25,7 +25,7 @@ const watches = ['event', 'weakness', 'entity', 'intel', 'endpoint'] as const
 const threats = ['malware', 'attack', 'data', 'violation'] as const
 const { data, error } = useLoad(
   async (o) => {
-    const list = (query: object) => take(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), ...query, limit: 3 } } }))
+    const list = (query: object) => unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), ...query, limit: 3 } } }))
     return {
       watches: await Promise.all(watches.map(async (watch) => ({ watch, ...(await list({ watch })) }))),
       threats: await Promise.all(threats.map(async (threat) => ({ threat, ...(await list({ threat })) }))),
@@ -38,7 +38,7 @@ const levels = [3, 2, 1, 0]
 const chart = (threat: string, bars: Schemas['TriageBar'][]) => ({
   series: levels.map((i) => ({ name: t(`severity.${i + 1}`), tone: tones[i]! })),
   bars: bars.map((b, k) => ({
-    label: span.value === '7d' ? beijing(b.at).slice(5, 10) : beijing(b.at).slice(11, 16),
+    label: span.value === '7d' ? toBeijingTime(b.at).slice(5, 10) : toBeijingTime(b.at).slice(11, 16),
     values: levels.map((i) => b.levels[i] ?? 0),
     to: to({ threat, from: b.at, to: bars[k + 1]?.at }),
   })),
@@ -50,33 +50,33 @@ const title = (g: Schemas['TriageGroup']) => titleOf({ msg: g.msg, metadata: g.t
   <div class="threats">
     <Tabs><Choice v-model="span" :label="t('threats.span')" :options="spans.map((value) => ({ value, label: t(`threats.spans.${value}`) }))" /></Tabs>
     <ErrorMessage :text="error" />
-    <Opening v-if="data" :says="t('threats.sentence', { span: t(`threats.spans.${span}`), n: count(sum(data.watches.map((w) => w.total))) })">
+    <PageSummary v-if="data" :text="t('threats.sentence', { span: t(`threats.spans.${span}`), n: formatCount(sum(data.watches.map((w) => w.total))) })">
       {{ t('threats.counted') }}
-      <span v-if="data.watches[0]?.partial" class="warn">{{ t('threats.partial', { at: minute(data.watches[0].partial) }) }}</span>
-      <Silent />
-    </Opening>
+      <span v-if="data.watches[0]?.partial" class="warn">{{ t('threats.partial', { at: formatMinute(data.watches[0].partial) }) }}</span>
+      <OfflineNotice />
+    </PageSummary>
     <div v-if="data" class="five">
       <section v-for="w in data.watches" :key="w.watch" :class="w.watch">
         <h2 class="region">{{ t(`category.watch.${w.watch}`) }}</h2>
-        <RouterLink class="figure title" :to="to({ watch: w.watch })">{{ count(w.total) }}</RouterLink>
+        <RouterLink class="figure title" :to="to({ watch: w.watch })">{{ formatCount(w.total) }}</RouterLink>
         <p v-if="!w.total" class="note">{{ t('threats.quiet') }}</p>
         <RouterLink v-for="g in w.groups" :key="g.id" class="newest" :to="`/alerts/${g.id}`">
           <p class="clip" :title="title(g)">{{ title(g) }}</p>
           <p class="note inline">
-            <Fires :severity="g.level" />
-            {{ ago(g.last) }}
+            <SeverityIcon :severity="g.level" />
+            {{ formatAge(g.last) }}
           </p>
         </RouterLink>
       </section>
     </div>
     <div class="four">
       <section v-for="s in data?.threats" :key="s.threat" :class="s.threat">
-        <Bars :title="t(`category.threat.${s.threat}`)" v-bind="chart(s.threat, s.bars)" :height="110" axis>
-          <RouterLink class="figure" :to="to({ threat: s.threat })">{{ count(s.total) }}</RouterLink>
-        </Bars>
+        <BarChart :title="t(`category.threat.${s.threat}`)" v-bind="chart(s.threat, s.bars)" :height="110" axis>
+          <RouterLink class="figure" :to="to({ threat: s.threat })">{{ formatCount(s.total) }}</RouterLink>
+        </BarChart>
       </section>
     </div>
-    <BySystem :most="20" />
+    <BySystem :limit="20" />
   </div>
 </template>
 

@@ -4,24 +4,24 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import CasePage from './cases/CasePage.vue'
-import { provideDossier } from './cases/dossier'
+import { provideCaseDetails } from './cases/case-details'
 import ListEnd from './cases/ListEnd.vue'
 import { useListing } from './cases/listing'
 import Opening from './cases/Opening.vue'
 import Ticket from './cases/Ticket.vue'
-import { client, take } from '../api/client'
-import { addressOf, heading, isStaff, joined, missed, momentsOf, type Row } from '../cases'
+import { client, unwrap } from '../api/client'
+import { casePath, heading, isStaff, joinParts, isUndelivered, deadlineTimesOf, type Row } from '../cases'
 import { now } from '../clock'
-import { read } from '../deadline'
+import { deadlineStatus } from '../deadline'
 import { phone } from '../frame/phone'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
 import Choice from '../parts/Choice.vue'
-import Fires from '../parts/Fires.vue'
-import Topic from '../parts/Topic.vue'
+import SeverityIcon from '../parts/SeverityIcon.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
-import { minute, span } from '../words/time'
+import { hasRight } from '../session'
+import { formatMinute, formatDuration } from '../words/time'
 
 /** Tickets, with one of them open. It is the home of a unit, which the node shows nothing but its own. */
 const { number = '' } = defineProps<{ number?: string }>()
@@ -29,32 +29,32 @@ const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const list = useListing(() => 'ticket')
-const dossier = provideDossier(() => number)
-watch([() => dossier.view?.stage.en, () => dossier.view?.reach?.state], list.refresh) // list and ticket must not disagree
+const caseDetails = provideCaseDetails(() => number)
+watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh) // list and ticket must not disagree
 const opening = ref(false)
-const { data: owned } = useLoad(async (o) => (may('own') ? take(client.GET('/api/v1/assets/mine', o)) : undefined))
-const { data: clouds } = useLoad(async (o) => (may('own') ? take(client.GET('/api/v1/clouds/mine', o)) : undefined))
+const { data: owned } = useLoad(async (o) => (hasRight('own') ? unwrap(client.GET('/api/v1/assets/mine', o)) : undefined))
+const { data: clouds } = useLoad(async (o) => (hasRight('own') ? unwrap(client.GET('/api/v1/clouds/mine', o)) : undefined))
 
 /** Whether the next move is this person's: a unit mends, the centre does the rest. */
-const mine = (c: Row) => !c.closed && (missed(c) || (c.stage.en === 'fix') !== isStaff())
+const mine = (c: Row) => !c.closed && (isUndelivered(c) || (c.stage.en === 'fix') !== isStaff())
 const ends = (c: Row) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
 const rows = computed(() => list.rows.toSorted((a, b) => Number(mine(b)) - Number(mine(a)) || ends(a) - ends(b)))
 const waiting = computed(() => rows.value.filter(mine))
-const first = computed(() => (!isStaff() && waiting.value[0]?.urgent?.due ? read(momentsOf(waiting.value[0].urgent), now.value) : undefined))
+const first = computed(() => (!isStaff() && waiting.value[0]?.urgent?.due ? deadlineStatus(deadlineTimesOf(waiting.value[0].urgent), now.value) : undefined))
 
-const linkTo = (c: Row) => ({ path: addressOf(c), query: route.query })
+const linkTo = (c: Row) => ({ path: casePath(c), query: route.query })
 const show = (c?: Row) => c && router.replace(linkTo(c))
 const step = (by: number) => show(rows.value[rows.value.findIndex((c) => c.number === number) + by])
 watch([rows, () => number, phone], () => number || phone.value || show(rows.value[0]))
 useKeys([
-  { keys: ['j'], says: 'keys.next', does: () => step(1) },
-  { keys: ['k'], says: 'keys.previous', does: () => step(-1) },
+  { keys: ['j'], labelKey: 'keys.next', handler: () => step(1) },
+  { keys: ['k'], labelKey: 'keys.previous', handler: () => step(-1) },
 ])
 const standing = (c: Row) =>
-  joined(
+  joinParts(
     isStaff() && c.unit?.name,
     heading(c.stage),
-    c.closed ? minute(c.closed) : c.stage.en === 'fix' && c.urgent?.due && t('deadline.due', { at: minute(c.urgent.due) }),
+    c.closed ? formatMinute(c.closed) : c.stage.en === 'fix' && c.urgent?.due && t('deadline.due', { at: formatMinute(c.urgent.due) }),
   )
 </script>
 
@@ -70,7 +70,7 @@ const standing = (c: Row) =>
           <span>{{ t(isStaff() ? 'tickets.open' : 'tickets.for_unit', isStaff() ? list.page.open : waiting.length) }}</span>
           <i18n-t v-if="first" tag="span" :keypath="first.state === 'over' ? 'warnings.over' : 'warnings.left'" scope="global">
             <template #time>
-              <span :class="{ bad: first.red }">{{ span(first.ms) }}</span>
+              <span :class="{ bad: first.red }">{{ formatDuration(first.ms) }}</span>
             </template>
           </i18n-t>
         </h1>
@@ -87,24 +87,24 @@ const standing = (c: Row) =>
       <nav class="tickets" :class="{ 'wide-only': number }" :aria-label="t('rail.tickets')">
         <RouterLink v-for="c in rows" :key="c.number" class="plain case-item" :to="linkTo(c)">
           <Check v-if="c.closed" class="icon second" aria-hidden="true" />
-          <Fires v-else :severity="c.severity ?? 4" />
+          <SeverityIcon v-else :severity="c.severity ?? 4" />
           <div>
             <component :is="mine(c) ? 'b' : 'span'" class="prose">{{ c.title }}</component>
             <p class="note" :class="{ bad: c.urgent?.state === 'overdue' }">{{ standing(c) }}</p>
-            <p v-if="!c.closed && missed(c)" class="note bad">{{ t('tickets.reach.missed') }}</p>
+            <p v-if="!c.closed && isUndelivered(c)" class="note bad">{{ t('tickets.reach.missed') }}</p>
           </div>
         </RouterLink>
         <ListEnd :list kind="ticket" />
-        <Topic v-if="clouds?.tenants.length">
+        <ContentSection v-if="clouds?.tenants.length">
           <RouterLink to="/me/clouds">{{ t('clouds.mine') }}</RouterLink>
-        </Topic>
-        <Topic v-if="owned?.total" :title="t('tickets.assets')" :note="String(owned.total)">
+        </ContentSection>
+        <ContentSection v-if="owned?.total" :title="t('tickets.assets')" :note="String(owned.total)">
           <p v-for="{ asset } in owned.assets" :key="asset.id" class="spread">
-            <span class="clip" :title="joined(asset.name, asset.system, asset.place)">{{ asset.name }}</span>
+            <span class="clip" :title="joinParts(asset.name, asset.system, asset.place)">{{ asset.name }}</span>
             <span class="note">{{ asset.ip }}</span>
           </p>
           <p v-if="owned.total > owned.assets.length" class="note">{{ t('word.more', { n: owned.total - owned.assets.length }) }}</p>
-        </Topic>
+        </ContentSection>
       </nav>
       <CasePage v-slot="{ view }"><Ticket :key="view.number" :view /></CasePage>
     </div>

@@ -2,22 +2,22 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import Ask from '../parts/Ask.vue'
-import Close from '../parts/Close.vue'
+import ConfirmDialog from '../parts/ConfirmDialog.vue'
+import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Split from '../parts/Split.vue'
-import Topic from '../parts/Topic.vue'
+import SplitView from '../parts/SplitView.vue'
+import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { toast } from '../toast'
 import { tree } from '../tree'
-import { translateServerText, word } from '../words/node'
-import { count } from '../words/say'
-import { minute } from '../words/time'
-import Edit, { type Field } from './office/Edit.vue'
+import { translateServerText, translateValue } from '../words/node'
+import { formatCount } from '../words/format'
+import { formatMinute } from '../words/time'
+import Edit, { type Field } from './dispatch/Edit.vue'
 import Offline from './policies/Offline.vue'
 import { addressOf } from './policies/policy'
 import Skipped from './policies/Skipped.vue'
@@ -28,17 +28,17 @@ import Working from './policies/Working.vue'
 type Source = Schemas['UpdateSource']
 type Settings = Schemas['UpdateSettings'] & { name: string }
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/updates', o)), { every: 3000 })
-const { run, busy, error: refused } = useAction()
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/updates', o)), { every: 3000 })
+const { run, busy, error: actionError } = useAction()
 const name = useParam('source')
 const chosen = computed(() => data.value?.sources.find((s) => s.name === name.value))
 const enabling = ref<Source>()
 const editing = ref<Partial<Settings>>()
-const titleOf = (s: Source) => (word('updates.titles', s.name) === s.name ? (s.title ?? s.name) : word('updates.titles', s.name))
-const licenceOf = (s: Source) => (word('updates.terms', s.name) === s.name ? s.licence : word('updates.terms', s.name))
+const titleOf = (s: Source) => (translateValue('updates.titles', s.name) === s.name ? (s.title ?? s.name) : translateValue('updates.titles', s.name))
+const licenceOf = (s: Source) => (translateValue('updates.terms', s.name) === s.name ? s.licence : translateValue('updates.terms', s.name))
 const at = (source: string) => ({ params: { path: { name: source } } })
-const save = ({ name: source, ...body }: Settings) => take(client.POST('/api/v1/updates/sources/{name}', { ...at(source), body }))
-const remove = () => take(client.DELETE('/api/v1/updates/sources/{name}', at(editing.value!.name!)))
+const save = ({ name: source, ...body }: Settings) => unwrap(client.POST('/api/v1/updates/sources/{name}', { ...at(source), body }))
+const remove = () => unwrap(client.DELETE('/api/v1/updates/sources/{name}', at(editing.value!.name!)))
 const contentOf = (s: Source) => (s.kind === 'indicators' ? { path: '/intel', query: { source: s.name } } : addressOf({ ...s, issuer: tree.root?.site ?? '' }))
 
 function fields(): Field[] {
@@ -65,26 +65,26 @@ async function turn(s: Source, enabled: boolean) {
 
 async function pull(s: Source, shrink = false) {
   name.value = s.name
-  const result = await take(client.POST('/api/v1/updates/sources/{name}/pull', { ...at(s.name), body: { shrink } })).finally(reload)
+  const result = await unwrap(client.POST('/api/v1/updates/sources/{name}/pull', { ...at(s.name), body: { shrink } })).finally(reload)
   if (result.state !== 'failed') toast(resultOf(result))
 }
 const columns = computed(() => [
   { label: t('updates.source'), width: '38%' },
   { label: t('updates.state'), width: '110px' },
   t('updates.last'),
-  may('issue') && { label: t('updates.actions'), width: '190px' },
+  hasRight('issue') && { label: t('updates.actions'), width: '190px' },
 ])
 </script>
 
 <template>
-  <Split :side="t('updates.source')" :width="380">
+  <SplitView :side="t('updates.source')" :width="380">
     <header class="bar">
       <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
       <h1 class="page-title">{{ t('updates.title') }}</h1>
       <p class="second">{{ t('updates.lead') }}</p>
-      <AddButton v-if="may('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">{{ t('updates.add') }}</AddButton>
+      <AddButton v-if="hasRight('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">{{ t('updates.add') }}</AddButton>
     </header>
-    <ErrorMessage :text="error || (enabling ? '' : refused)" />
+    <ErrorMessage :text="error || (enabling ? '' : actionError)" />
     <DataTable
       v-if="data"
       v-slot="{ row: s }"
@@ -104,11 +104,11 @@ const columns = computed(() => [
         <span v-if="s.running">{{ t('updates.running') }}</span>
         <template v-else-if="s.last">
           <span :class="{ bad: s.last.state === 'failed' }">{{ resultOf(s.last) }}</span>
-          <p class="note">{{ minute(s.last.at) }} {{ s.last.offline ? t('updates.offline') : '' }}</p>
+          <p class="note">{{ formatMinute(s.last.at) }} {{ s.last.offline ? t('updates.offline') : '' }}</p>
         </template>
         <span v-else class="second">—</span>
       </td>
-      <td v-if="may('issue')" @click.stop>
+      <td v-if="hasRight('issue')" @click.stop>
         <span class="inline">
           <button class="button small" :disabled="busy" @click="s.enabled ? run(() => turn(s, false)) : (enabling = s)">
             {{ t(s.enabled ? 'updates.disable' : 'updates.enable') }}
@@ -117,7 +117,7 @@ const columns = computed(() => [
         </span>
       </td>
     </DataTable>
-    <Ask
+    <ConfirmDialog
       v-if="enabling"
       :title="t('updates.enable_ask', { name: titleOf(enabling) })"
       :then="[
@@ -127,7 +127,7 @@ const columns = computed(() => [
       ]"
       :verb="t('updates.enable')"
       :ready="!busy"
-      :error="refused"
+      :error="actionError"
       @yes="run(() => turn(enabling!, true))"
       @no="enabling = undefined"
     />
@@ -143,22 +143,22 @@ const columns = computed(() => [
       @close="editing = undefined"
     />
     <template #side>
-      <Topic v-if="chosen">
+      <ContentSection v-if="chosen">
         <p class="spread second">
           {{ chosen.name }}
-          <Close @click="name = ''" />
+          <CloseButton @click="name = ''" />
         </p>
         <h2 class="title">{{ titleOf(chosen) }}</h2>
         <p class="note long">{{ chosen.url }}</p>
         <dl v-if="chosen.updated">
           <dt>{{ t('updates.in_force') }}</dt>
           <dd>
-            <RouterLink :to="contentOf(chosen)">{{ t('updates.entries', { n: count(chosen.entries), at: minute(chosen.updated) }) }}</RouterLink>
+            <RouterLink :to="contentOf(chosen)">{{ t('updates.entries', { n: formatCount(chosen.entries), at: formatMinute(chosen.updated) }) }}</RouterLink>
           </dd>
         </dl>
         <dl v-if="chosen.next">
           <dt>{{ t('updates.next') }}</dt>
-          <dd>{{ minute(chosen.next) }}</dd>
+          <dd>{{ formatMinute(chosen.next) }}</dd>
         </dl>
         <Working v-if="chosen.running" :title="t('updates.running')" />
         <template v-else-if="chosen.last">
@@ -166,19 +166,19 @@ const columns = computed(() => [
           <p class="note long">{{ translateServerText(chosen.last.error) }}</p>
           <Skipped :skipped="chosen.last.skipped" />
         </template>
-        <p v-if="may('issue')" class="inline">
+        <p v-if="hasRight('issue')" class="inline">
           <button class="button" @click="editing = { name: chosen.name, hours: chosen.hours, at_once: !!chosen.at_once }">{{ t('updates.settings') }}…</button>
           <button v-if="chosen.enabled && chosen.last?.failure === 'shrunk'" class="button" :disabled="busy" @click="run(() => pull(chosen!, true))">
             {{ t('updates.accept') }}
           </button>
         </p>
-      </Topic>
+      </ContentSection>
       <Offline v-if="data" :updates="data" @changed="reload" />
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>
 <style scoped>
 .long {
   overflow-wrap: anywhere;

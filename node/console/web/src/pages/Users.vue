@@ -4,18 +4,18 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { useParam } from '../address'
-import { client, take, type Schemas } from '../api/client'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { tree } from '../tree'
-import { word } from '../words/node'
-import { clock } from '../words/say'
+import { translateValue } from '../words/node'
+import { formatTime } from '../words/format'
 import Groups from './people/Groups.vue'
 import LoginRules from './people/LoginRules.vue'
-import { called, listOf, offices, past, rolesOf, type User } from './people/people'
+import { displayName, listOf, exclusiveRoles, past, rolesOf, type User } from './people/people'
 import Requests from './people/Requests.vue'
 import RoleMatrix from './people/RoleMatrix.vue'
 import Secret from './people/Secret.vue'
@@ -35,7 +35,7 @@ const first = ref<Schemas['FirstPassword']>()
 const few = 10
 
 const { data, error, reload } = useLoad(
-  (o) => Promise.all([take(client.GET('/api/v1/users', o)), take(client.GET('/api/v1/roles', o)), take(client.GET('/api/v1/groups', o))]),
+  (o) => Promise.all([unwrap(client.GET('/api/v1/users', o)), unwrap(client.GET('/api/v1/roles', o)), unwrap(client.GET('/api/v1/groups', o))]),
   { every: 10_000 },
 )
 const users = computed(() => data.value?.[0] ?? [])
@@ -45,19 +45,19 @@ const chosen = computed(() => users.value.find((u) => String(u.number) === route
 const grantable = computed(() => list.value?.roles.map((r) => r.role).filter((r) => r !== 'security' && r !== 'auditor') ?? [])
 const builtIn = computed(() => grantable.value.filter((role) => !list.value?.roles.find((r) => r.role === role)?.custom))
 const holders = (role: string) => users.value.filter((u) => u.roles.includes(role) && !u.stopped && !past(u.until)).length
-const thin = computed(() => offices.filter((o) => holders(o) < 2))
+const thin = computed(() => exclusiveRoles.filter((o) => holders(o) < 2))
 
 /** How an account stands; the lower its rank, the sooner somebody should look. */
 function standing(u: User): { text: string; rank: number; tone?: string } {
   if (u.stopped) return { text: t('users.stopped', { why: u.stopped }), rank: 4 }
-  if (past(u.until)) return { text: t('users.ended', { at: clock(u.until!) }), rank: 4 }
+  if (past(u.until)) return { text: t('users.ended', { at: formatTime(u.until!) }), rank: 4 }
   if (u.unused) return { text: t('users.unused'), rank: 0, tone: 'bad' }
-  if (u.locked && !past(u.locked)) return { text: t('users.locked', { at: clock(u.locked) }), rank: 0, tone: 'bad' }
+  if (u.locked && !past(u.locked)) return { text: t('users.locked', { at: formatTime(u.locked) }), rank: 0, tone: 'bad' }
   if (u.fresh) return { text: t('users.fresh'), rank: 1, tone: 'warn' }
-  if (u.until) return { text: t('users.ends', { at: clock(u.until) }), rank: 2 }
+  if (u.until) return { text: t('users.ends', { at: formatTime(u.until) }), rank: 2 }
   return u.sessions ? { text: t('users.on'), rank: 2 } : { text: t('users.off'), rank: 3 }
 }
-const factorsOf = (u: User) => listOf([...new Set(u.factors.map((f) => word('factor', f.kind)))]) || (u.source === 'above' ? t('factor.pass') : '')
+const factorsOf = (u: User) => listOf([...new Set(u.factors.map((f) => translateValue('factor', f.kind)))]) || (u.source === 'above' ? t('factor.pass') : '')
 const found = computed(() =>
   users.value
     .filter((u) => [u.name, u.full, u.unit, rolesOf(u.roles), ...u.groups].join(' ').toLowerCase().includes(find.value.toLowerCase()))
@@ -91,7 +91,7 @@ const columns = computed(() => [
             <Search class="icon" aria-hidden="true" />
             <input v-model="find" :placeholder="t('users.find')" :aria-label="t('users.find')" />
           </span>
-          <button v-if="may('users')" class="button small" @click="editing = 'new'">
+          <button v-if="hasRight('users')" class="button small" @click="editing = 'new'">
             <UserPlus class="icon" aria-hidden="true" />
             {{ t('users.add') }}…
           </button>
@@ -115,11 +115,11 @@ const columns = computed(() => [
           focusable
           @pick="choose"
         >
-          <td :class="{ strong: u.tone }">{{ called(u) }}</td>
+          <td :class="{ strong: u.tone }">{{ displayName(u) }}</td>
           <td class="second">{{ u.source === 'above' ? t('users.sent', { site: u.unit }) : u.unit || '—' }}</td>
           <td>{{ rolesOf(u.roles) }}</td>
           <td :class="factorsOf(u) ? 'second' : 'warn'">{{ factorsOf(u) || t('users.no_factor') }}</td>
-          <td class="second">{{ u.seen ? clock(u.seen) : t('users.never') }}</td>
+          <td class="second">{{ u.seen ? formatTime(u.seen) : t('users.never') }}</td>
           <td class="second">{{ u.from || '—' }}</td>
           <td class="number" :class="u.tone ?? 'second'">{{ u.text }}</td>
         </DataTable>
@@ -131,7 +131,7 @@ const columns = computed(() => [
       </template>
     </div>
     <div class="side">
-      <div v-if="first" class="block"><Secret :title="t('users.first', { name: called(first.user) })" :lines="[first.password]" /></div>
+      <div v-if="first" class="block"><Secret :title="t('users.first', { name: displayName(first.user) })" :lines="[first.password]" /></div>
       <UserPanel v-if="chosen" :key="chosen.number" :user="chosen" @changed="changed" @edit="editing = 'chosen'" />
       <Requests v-if="list" @changed="reload">
         <section class="block">
@@ -140,7 +140,7 @@ const columns = computed(() => [
             <span class="note end">{{ t('users.apart_when') }}</span>
           </header>
           <p class="apart">
-            <template v-for="(o, i) in offices" :key="o">
+            <template v-for="(o, i) in exclusiveRoles" :key="o">
               <i v-if="i" aria-hidden="true">×</i>
               <span>{{ rolesOf([o]) }}</span>
             </template>

@@ -13,17 +13,17 @@ import Clock from '../frame/Clock.vue'
 import Mark from '../frame/Mark.vue'
 import { live } from '../live'
 import { useLoad } from '../load'
-import Hours from '../parts/Hours.vue'
-import Ladder from '../parts/Ladder.vue'
+import HourlyAlerts from '../parts/HourlyAlerts.vue'
+import TierDiagram from '../parts/TierDiagram.vue'
 import { session } from '../session'
 import { useDark } from '../theme'
-import { useWatch } from '../watch'
-import { clock, count } from '../words/say'
+import { useSharedPolling } from '../watch'
+import { formatTime, formatCount } from '../words/format'
 
 /** The desk's home for a wall: how much, where, who must act. Laid out at 1280 × 720 and scaled, so that 12 px here are 36 at 4K. */
 const { t } = useI18n()
 useDark()
-useWatch()
+useSharedPolling()
 const s = useSituation()
 
 const fit = () => Math.min(innerWidth / 1280, innerHeight / 720)
@@ -44,15 +44,15 @@ if (session.me?.roles.join() === 'leader') useLoad(({ signal }) => client.GET('/
     <div class="wall" :class="{ stale: live.broken }" :style="{ zoom: scale, translate: shift }">
       <div class="first">
         <RouterLink class="plain inline" to="/situation" :aria-label="t('wall.back')"><Mark /></RouterLink>
-        <h1 v-if="live.broken || s.error" class="title bad" role="alert">{{ live.broken ? t('top.broken', { at: clock(live.last) }) : s.error }}</h1>
+        <h1 v-if="live.broken || s.error" class="title bad" role="alert">{{ live.broken ? t('top.broken', { at: formatTime(live.last) }) : s.error }}</h1>
         <Sentence v-else :s="s" />
         <Clock class="title time" />
       </div>
-      <template v-if="s.site && s.figures">
+      <template v-if="s.site && s.stats">
         <dl>
           <dt>{{ t('places.load') }}</dt>
           <dd>
-            <b>{{ count(s.hour) }}</b>
+            <b>{{ formatCount(s.hour) }}</b>
             <p>{{ s.limits }}</p>
           </dd>
           <template v-if="!s.zoned">
@@ -65,15 +65,15 @@ if (session.me?.roles.join() === 'leader') useLoad(({ signal }) => client.GET('/
           <template v-if="s.median !== undefined">
             <dt>{{ t('wall.median') }}</dt>
             <dd>
-              <b>{{ count(s.median) }}</b>
+              <b>{{ formatCount(s.median) }}</b>
               ms
             </dd>
           </template>
         </dl>
         <div class="where" :class="{ mapped: s.land && !s.zoned }">
           <LandMap v-if="s.land && !s.zoned" :land="s.land" :site="s.site" :places="s.places" :pulses="s.pulses" />
-          <Ladder v-else :site="s.site" :places="s.places" :pulses="s.pulses" />
-          <Hours class="hours" :figures="s.figures" :height="50" />
+          <TierDiagram v-else :site="s.site" :places="s.places" :pulses="s.pulses" />
+          <HourlyAlerts class="hours" :stats="s.stats" :height="50" />
         </div>
         <NeedList class="who" :needs="s.needs" />
         <div class="newest"><Latest :alerts="s.latest.slice(0, 5)" :zoned="s.zoned" discreet /></div>
@@ -82,7 +82,7 @@ if (session.me?.roles.join() === 'leader') useLoad(({ signal }) => client.GET('/
             <b>{{ t('situation.levels') }}</b>
             <span class="second">{{ t('search.span.24h') }}</span>
           </h2>
-          <Levels :figures="s.figures" />
+          <Levels :stats="s.stats" />
         </section>
       </template>
     </div>

@@ -2,25 +2,25 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam, useScope } from '../address'
-import { client, take, type Schemas } from '../api/client'
-import { useChosen, useOffset } from '../list'
+import { client, unwrap, type Schemas } from '../api/client'
+import { useSelectedRow, useOffset } from '../list'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import Choice from '../parts/Choice.vue'
 import DataTable from '../parts/DataTable.vue'
 import Empty from '../parts/Empty.vue'
-import Fires from '../parts/Fires.vue'
-import Opening from '../parts/Opening.vue'
-import Silent from '../parts/Silent.vue'
-import Split from '../parts/Split.vue'
+import SeverityIcon from '../parts/SeverityIcon.vue'
+import PageSummary from '../parts/PageSummary.vue'
+import OfflineNotice from '../parts/OfflineNotice.vue'
+import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { may } from '../session'
+import { hasRight } from '../session'
 import { nameOf } from '../tree'
-import { count } from '../words/say'
-import { dayOf, listOf } from './office/office'
-import Pager from './office/Pager.vue'
-import Judge from './websites/Judge.vue'
+import { formatCount } from '../words/format'
+import { dayOf, listOf } from './dispatch/dispatch'
+import Pager from './dispatch/Pager.vue'
+import UrlCheck from './websites/UrlCheck.vue'
 import Uptime from './websites/Uptime.vue'
 import { available, millis, tone } from './websites/website'
 import WebsiteForm from './websites/WebsiteForm.vue'
@@ -36,13 +36,13 @@ const size = 100
 const scope = computed(() => site.value?.site)
 const offset = useOffset(() => [q.value, only.value, scope.value])
 const query = () => ({ scope: scope.value, q: q.value, only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/websites', { ...o, params: { query: query() } })), { every: 3000, watch: query })
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/websites', { ...o, params: { query: query() } })), { every: 3000, watch: query })
 
 const editing = ref<Partial<Schemas['WebsiteEntry']>>()
-const judging = ref(false)
+const checkingUrl = ref(false)
 const rows = computed(() => data.value?.rows.map((r) => ({ ...r, key: `${r.owner}/${r.id}` })) ?? [])
-const chosen = useChosen('website', () => rows.value.map((r) => r.key))
-const panel = computed(() => chosen.value && may('alerts'))
+const chosen = useSelectedRow('website', () => rows.value.map((r) => r.key))
+const panel = computed(() => chosen.value && hasRight('alerts'))
 const columns = computed(() => [
   t('websites.website'),
   !panel.value && { label: t('websites.entry.unit'), width: '180px' },
@@ -56,21 +56,21 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('websites.website')" :width="500">
+  <SplitView :side="t('websites.website')" :width="500">
     <Tabs />
-    <Opening v-if="data?.all" :says="t('websites.watched', { n: count(data.all) })">
+    <PageSummary v-if="data?.all" :text="t('websites.watched', { n: formatCount(data.all) })">
       <b v-if="data.unsafe" class="bad">{{ t('websites.are.unsafe', { n: data.unsafe }) }}</b>
       <template v-for="r in ['down', 'partly', 'unknown'] as const" :key="r">
         <b v-if="data.reach[r]" :class="tone[r]">{{ t(`websites.are.${r}`, { n: data.reach[r] }) }}</b>
       </template>
       <span>{{ t('websites.month') }} {{ available(data) }}</span>
-      <Silent />
-    </Opening>
+      <OfflineNotice />
+    </PageSummary>
     <div class="bar">
       <Choice v-model="only" :label="t('office.show')" :options="selections.map((value) => ({ value, label: t(`websites.only.${value}`) }))" />
       <input v-model.lazy.trim="q" type="search" :aria-label="t('websites.find')" :placeholder="t('websites.find')" />
-      <template v-if="may('triage')">
-        <button class="button small push" @click="judging = true">{{ t('websites.judge') }}…</button>
+      <template v-if="hasRight('triage')">
+        <button class="button small push" @click="checkingUrl = true">{{ t('websites.judge') }}…</button>
         <AddButton @click="editing = {}">{{ t('websites.add') }}</AddButton>
       </template>
     </div>
@@ -87,7 +87,7 @@ const columns = computed(() => [
       </td>
       <td>
         <span v-if="r.troubles && r.level" class="inline">
-          <Fires :severity="r.level" />
+          <SeverityIcon :severity="r.level" />
           <b>{{ listOf(r.troubles.map((k) => t(`websites.kind.${k}`))) }}</b>
         </span>
         <span v-else-if="!r.unread" class="second">{{ r.took_ns ? t('websites.sound') : '—' }}</span>
@@ -106,11 +106,11 @@ const columns = computed(() => [
     </DataTable>
     <Pager v-model="offset" :total="data?.matching ?? 0" :size="size" />
     <WebsiteForm v-if="editing" :entry="editing" @done="reload" @removed="chosen = ''" @close="editing = undefined" />
-    <Judge v-if="judging" @close="judging = false" />
+    <UrlCheck v-if="checkingUrl" @close="checkingUrl = false" />
     <template v-if="panel" #side>
       <WebsitePanel :key="chosen" :which="chosen" @edit="editing = $event" @close="chosen = ''" />
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="./office/office.css"></style>
+<style scoped src="./dispatch/dispatch.css"></style>

@@ -3,13 +3,13 @@ import { Check, ListChecks, Play, RadioTower, ShieldCheck } from '@lucide/vue'
 import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { client, take } from '../api/client'
+import { client, unwrap } from '../api/client'
 import Entrance from '../frame/Entrance.vue'
 import Locked from '../frame/Locked.vue'
 import { useLoad } from '../load'
-import Beacons from '../parts/Beacons.vue'
+import BeaconArtwork from '../parts/BeaconArtwork.vue'
 import { home } from '../router'
-import { look, may, session } from '../session'
+import { refreshSession, hasRight, session } from '../session'
 import { loadSetup } from '../setup'
 import BindFactor from './people/BindFactor.vue'
 import NewPassword from './people/NewPassword.vue'
@@ -26,7 +26,7 @@ const now = computed(() => todo.value[0] ?? 'go')
 const steps = ['password', 'factor', 'go']
 const done = (step: string) => step !== 'go' && !todo.value.includes(step)
 
-const { data: glimpse } = useLoad(async (o) => (entered.value && session.me ? take(client.GET('/api/v1/me/glimpse', o)) : undefined), {
+const { data: glimpse } = useLoad(async (o) => (entered.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined), {
   every: 2000,
   watch: () => entered.value,
 })
@@ -35,13 +35,13 @@ const { data: setup, busy } = useLoad(async (o) => (entered.value && !todo.value
   watch: () => [entered.value, now.value],
 })
 /** A site without sites below it whose checklist is open; until that is known, it is taken to be. */
-const fresh = computed(() => may('system') && !tree.value && (busy.value || !setup.value?.complete))
+const fresh = computed(() => hasRight('system') && !tree.value && (busy.value || !setup.value?.complete))
 
 onMounted(async () => {
   const link = location.hash.slice(1)
   await router.replace('/welcome') // a link is good once: it need not stay in the address
-  if (link) await take(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (over.value = true))
-  entered.value = !!(await look())?.todo.length
+  if (link) await unwrap(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (over.value = true))
+  entered.value = !!(await refreshSession())?.todo.length
   if (!entered.value && !over.value) await router.replace(home())
 })
 </script>
@@ -49,8 +49,8 @@ onMounted(async () => {
 <template>
   <Entrance>
     <template #picture>
-      <Beacons v-if="tree" :tree="tree" :title="t('welcome.alive')" :help="t('welcome.sites', { site: session.me?.site, n: tree.sites.length - 1 })" />
-      <Beacons v-else :title="t('motto')" :help="session.me ? t('purpose', { site: session.me.site }) : ''" />
+      <BeaconArtwork v-if="tree" :tree="tree" :title="t('welcome.alive')" :help="t('welcome.sites', { site: session.me?.site, n: tree.sites.length - 1 })" />
+      <BeaconArtwork v-else :title="t('motto')" :help="session.me ? t('purpose', { site: session.me.site }) : ''" />
     </template>
     <div v-if="entered && session.me">
       <h1>{{ t(`welcome.left${todo.length}`) }}</h1>
@@ -82,7 +82,7 @@ onMounted(async () => {
               <Play class="icon" aria-hidden="true" />
               {{ t('welcome.enter') }}
             </button>
-            <button v-if="may('system') && !fresh" class="button" :disabled="now !== step" @click="router.replace('/sensors')">
+            <button v-if="hasRight('system') && !fresh" class="button" :disabled="now !== step" @click="router.replace('/sensors')">
               <RadioTower class="icon" aria-hidden="true" />
               {{ t('welcome.sensors') }}
             </button>

@@ -4,39 +4,39 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Meter from './Meter.vue'
 import { now } from '../clock'
-import { read, type Moments } from '../deadline'
-import { face, minute } from '../words/time'
+import { deadlineStatus, type DeadlineTimes } from '../deadline'
+import { formatDeadline, formatMinute } from '../words/time'
 
 /**
  * Time left in large digits above a bar that fills; `small` is the figure alone, for a row. `verdict` replaces what stands at the right.
  * Digits without a bar say which way they run, unless they are `bare` because their row says so.
  */
-const props = defineProps<Moments & { small?: boolean; bare?: boolean; verdict?: string }>()
+const props = defineProps<DeadlineTimes & { small?: boolean; bare?: boolean; verdict?: string }>()
 const { t } = useI18n()
-const r = computed(() => read(props, now.value))
-const figure = computed(() => {
-  const { state } = r.value
+const status = computed(() => deadlineStatus(props, now.value))
+const timeText = computed(() => {
+  const { state } = status.value
   const unclear = state === 'counting' || (state === 'running' && props.small)
-  return unclear && !props.bare ? t(`deadline.${state}`, { time: face(r.value) }) : face(r.value)
+  return unclear && !props.bare ? t(`deadline.${state}`, { time: formatDeadline(status.value) }) : formatDeadline(status.value)
 })
-const beside = computed(() => {
-  if (props.done) return t(props.due && r.value.state === 'met' ? 'deadline.met' : 'deadline.done', { at: minute(props.done) })
+const sideText = computed(() => {
+  if (props.done) return t(props.due && status.value.state === 'met' ? 'deadline.met' : 'deadline.done', { at: formatMinute(props.done) })
   if (props.paused) return ''
-  return props.due ? t('deadline.due', { at: minute(props.due) }) : t('deadline.since', { at: minute(props.start) })
+  return props.due ? t('deadline.due', { at: formatMinute(props.due) }) : t('deadline.since', { at: formatMinute(props.start) })
 })
 </script>
 
 <template>
-  <span v-if="small" class="face" :class="[r.state, { bad: r.red }]" :title="beside">{{ figure }}</span>
+  <span v-if="small" class="face" :class="[status.state, { bad: status.red }]" :title="sideText">{{ timeText }}</span>
   <div v-else class="deadline">
     <p class="spread">
-      <b class="face" :class="[r.state, { bad: r.red, near: !done && !paused && due && r.ms < 86_400_000 }]">{{ figure }}</b>
+      <b class="face" :class="[status.state, { bad: status.red, near: !done && !paused && due && status.ms < 86_400_000 }]">{{ timeText }}</b>
       <span class="note inline">
-        <Check v-if="r.state === 'met' && !verdict" class="icon" aria-hidden="true" />
-        {{ verdict || beside }}
+        <Check v-if="status.state === 'met' && !verdict" class="icon" aria-hidden="true" />
+        {{ verdict || sideText }}
       </span>
     </p>
-    <Meter v-if="due" :part="r.part" :tone="r.red ? 'critical' : 'low'" />
+    <Meter v-if="due" :part="status.part" :tone="status.red ? 'critical' : 'low'" />
     <slot />
   </div>
 </template>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { count } from '../words/say'
+import { formatCount } from '../words/format'
 
 /** The values of one field with their counts: five, then the rest on request. A value without rows goes, unless it is chosen. */
 const props = defineProps<{ title: string; values: { value: string; label?: string; count: number }[]; labelOf?: (value: string) => string }>()
@@ -24,7 +24,7 @@ const first = computed(() => present.value.filter((v, i) => i < 5 || chosen.valu
       <span class="clip" :title="shown(v)">
         <slot :value="v.value">{{ shown(v) }}</slot>
       </span>
-      <span class="note">{{ count(v.count) }}</span>
+      <span class="note">{{ formatCount(v.count) }}</span>
     </label>
     <button v-if="first.length < present.length" type="button" class="link" @click="all = !all">
       {{ all ? t('word.less') : t('word.more', { n: present.length - first.length }) }}

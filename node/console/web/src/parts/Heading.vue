@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ChevronRight } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import Lead from './Lead.vue'
+import OptionalLink from './OptionalLink.vue'
 
 /** The head of an object's page: where it lies, its title between `sign` and `tags`, a sentence, buttons at the `end`, and what runs `below` it all. */
 defineProps<{ title: string; crumbs: { text: string; to?: string }[] }>()
@@ -15,7 +15,7 @@ const { t } = useI18n()
         <nav class="note line" :aria-label="t('step.path')">
           <template v-for="(c, i) in crumbs" :key="i">
             <ChevronRight v-if="i" :size="12" aria-hidden="true" />
-            <Lead class="plain" :to="c.to">{{ c.text }}</Lead>
+            <OptionalLink class="plain" :to="c.to">{{ c.text }}</OptionalLink>
           </template>
         </nav>
         <div class="line">

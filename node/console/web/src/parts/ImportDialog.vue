@@ -1,12 +1,12 @@
 <script setup lang="ts" generic="Request, Answer extends { table?: Schemas['TableSummary'] }">
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Ask from './Ask.vue'
+import ConfirmDialog from './ConfirmDialog.vue'
 import TablePreview from './TablePreview.vue'
 import { Problem, type Schemas } from '../api/client'
 import { useAction } from '../load'
 import type { Mapping, Preview } from '../preview'
-import { detailOf, why } from '../words/say'
+import { detailOf, describeError } from '../words/format'
 
 /** An import: its options, the column mapping, and what would become of the file. `store` gets only a request that was previewed. */
 const { preview, store, storable } = defineProps<{
@@ -26,7 +26,7 @@ const { run, busy, error } = useAction()
 const state = computed(() => (busy.value ? 'storing' : preview.busy ? 'reading' : preview.error ? 'failed' : 'previewed'))
 const failure = computed(() => {
   const e = preview.error
-  return e instanceof Problem && e.code === 'bad_request' ? detailOf(e) : e ? why(e) : ''
+  return e instanceof Problem && e.code === 'bad_request' ? detailOf(e) : e ? describeError(e) : ''
 })
 watch(
   () => preview.checked,
@@ -40,7 +40,16 @@ function confirm() {
 </script>
 
 <template>
-  <Ask class="import" :title :verb :danger :error="failure || error" :ready="!busy && !!preview.checked && storable" @yes="confirm" @no="emit('close')">
+  <ConfirmDialog
+    class="import"
+    :title
+    :verb
+    :danger
+    :error="failure || error"
+    :ready="!busy && !!preview.checked && storable"
+    @yes="confirm"
+    @no="emit('close')"
+  >
     <p class="inline second">
       <span role="status">{{ t(`imports.${state}`) }}</span>
       <button v-if="preview.error" type="button" class="link" @click="preview.retry()">{{ t('imports.retry') }}</button>
@@ -50,7 +59,7 @@ function confirm() {
       <slot name="options" />
       <slot v-if="preview.answer && !preview.error" :answer="preview.answer" />
     </fieldset>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

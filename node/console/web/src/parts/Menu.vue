@@ -12,29 +12,29 @@ function close() {
   open.value = false
   button.value?.focus()
 }
-function chosen(e: Event) {
+function closeOnChoice(e: Event) {
   if ((e.target as Element).closest('a, button:not([type=submit])')) close()
 }
-function escape(e: Event) {
+function closeOnEscape(e: Event) {
   if (!open.value) return
   e.preventDefault()
   close()
 }
-function elsewhere(e: Event) {
+function closeIfOutside(e: Event) {
   if (!root.value?.contains(e.target as Node)) open.value = false
 }
 for (const event of ['pointerdown', 'focusin']) {
-  document.addEventListener(event, elsewhere)
-  onBeforeUnmount(() => document.removeEventListener(event, elsewhere))
+  document.addEventListener(event, closeIfOutside)
+  onBeforeUnmount(() => document.removeEventListener(event, closeIfOutside))
 }
 </script>
 
 <template>
-  <div ref="root" class="menu" @keydown.esc="escape">
+  <div ref="root" class="menu" @keydown.esc="closeOnEscape">
     <button ref="button" type="button" v-bind="$attrs" :aria-label="label" :title="label" :aria-expanded="open" @click="open = !open">
       <slot name="button" />
     </button>
-    <div v-if="open" class="items floating" :class="{ left }" @click="chosen"><slot :close="close" /></div>
+    <div v-if="open" class="items floating" :class="{ left }" @click="closeOnChoice"><slot :close="close" /></div>
   </div>
 </template>
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import StepMark, { type StepState } from './StepMark.vue'
-import { minute } from '../words/time'
+import { formatMinute } from '../words/time'
 
 export interface Stage {
   what: string
@@ -19,7 +19,7 @@ const { t } = useI18n()
     <li v-for="s in stages" :key="s.what" :class="s.state" :aria-current="s.state === 'now' && 'step'">
       <StepMark :state="s.state" />
       <component :is="s.state === 'now' ? 'b' : 'span'">{{ s.what }}</component>
-      <span v-if="s.at || s.state === 'now'" class="note">{{ s.at ? minute(s.at) : t('step.now') }}</span>
+      <span v-if="s.at || s.state === 'now'" class="note">{{ s.at ? formatMinute(s.at) : t('step.now') }}</span>
     </li>
   </ol>
 </template>

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { may } from '../session'
+import { hasRight } from '../session'
 
 /** The title of a word of the rail, and beside it those of its pages whose route names a `tab`. A lone tab is shown only with `always`. */
 defineProps<{ always?: boolean }>()
@@ -10,7 +10,7 @@ const { t } = useI18n()
 const route = useRoute()
 const { routes } = useRouter().options
 const pages = computed(() =>
-  routes.filter(({ meta }) => meta?.tab && meta.rail === route.meta.rail && (!meta.right || may(meta.right)) && (!meta.staff || may('alerts'))),
+  routes.filter(({ meta }) => meta?.tab && meta.rail === route.meta.rail && (!meta.right || hasRight(meta.right)) && (!meta.staff || hasRight('alerts'))),
 )
 </script>
 

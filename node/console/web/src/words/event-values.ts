@@ -1,6 +1,6 @@
 import { i18n } from '.'
 import { fieldLabel } from './event-fields'
-import { reason } from './node'
+import { categoryLabel } from './node'
 
 /* The fixed words that fields of events hold, for a reader of Chinese. Queries keep the stored word, and so does a product's own name. */
 const table = (text: string) => new Map(text.split(/,\s*/).map((item) => [item.slice(0, item.indexOf(' ')), item.slice(item.indexOf(' ') + 1)]))
@@ -48,6 +48,6 @@ const values: Record<string, Map<string, string>> = {
 const truth = table('true 是, false 否')
 
 export function valueLabel(field: string, value = ''): string {
-  if (field === 'rule.category') return reason(value)
+  if (field === 'rule.category') return categoryLabel(value)
   return (i18n.global.locale.value === 'zh' && (values[field]?.get(value) ?? (fieldLabel(field).includes('是否') && truth.get(value)))) || value
 }

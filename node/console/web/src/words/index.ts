@@ -9,22 +9,23 @@ interface Messages {
 }
 
 const all: Words = Object.assign({}, ...Object.values(import.meta.glob<Words>('./pages/*.ts', { eager: true, import: 'default' })))
-const column = (words: Words, i: 0 | 1): Messages => Object.fromEntries(Object.entries(words).map(([key, w]) => [key, Array.isArray(w) ? w[i] : column(w, i)]))
+const messagesOf = (words: Words, i: 0 | 1): Messages =>
+  Object.fromEntries(Object.entries(words).map(([key, w]) => [key, Array.isArray(w) ? w[i] : messagesOf(w, i)]))
 
-const key = 'fengsui.language'
+const storageKey = 'fengsui.language'
 export type Language = 'zh' | 'en'
 
-const chosen = (localStorage.getItem(key) as Language | null) ?? 'zh'
-export const i18n = createI18n({ legacy: false, locale: chosen, fallbackLocale: 'zh', messages: { zh: column(all, 0), en: column(all, 1) } })
-document.documentElement.lang = chosen === 'zh' ? 'zh-CN' : 'en'
+const initialLanguage = (localStorage.getItem(storageKey) as Language | null) ?? 'zh'
+export const i18n = createI18n({ legacy: false, locale: initialLanguage, fallbackLocale: 'zh', messages: { zh: messagesOf(all, 0), en: messagesOf(all, 1) } })
+document.documentElement.lang = initialLanguage === 'zh' ? 'zh-CN' : 'en'
 
-export function choose(to: Language) {
-  localStorage.setItem(key, to)
+export function setLanguage(to: Language) {
+  localStorage.setItem(storageKey, to)
   i18n.global.locale.value = to
   document.documentElement.lang = to === 'zh' ? 'zh-CN' : 'en'
 }
 
 // All tabs speak the language that was chosen last.
 window.addEventListener('storage', (e) => {
-  if (e.key === key && (e.newValue === 'zh' || e.newValue === 'en')) choose(e.newValue)
+  if (e.key === storageKey && (e.newValue === 'zh' || e.newValue === 'en')) setLanguage(e.newValue)
 })

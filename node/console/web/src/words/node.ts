@@ -3,7 +3,7 @@ import { i18n } from '.'
 export { translateServerText } from './server-text'
 
 /** The classes of rules are whole sentences, too long for a facet in English too. */
-const reasons: Record<string, [zh: string, en: string]> = {
+const categoryLabels: Record<string, [zh: string, en: string]> = {
   'Not Suspicious Traffic': ['无可疑', 'Not suspicious'],
   'Unknown Traffic': ['未知流量', 'Unknown traffic'],
   'Asset change': ['资产变动', 'Asset change'],
@@ -79,10 +79,10 @@ const reasons: Record<string, [zh: string, en: string]> = {
 const chinese = () => i18n.global.locale.value === 'zh'
 
 /** Why a rule raises its alerts: its class. */
-export const reason = (category: string | undefined): string => reasons[category ?? '']?.[chinese() ? 0 : 1] ?? category ?? ''
+export const categoryLabel = (category: string | undefined): string => categoryLabels[category ?? '']?.[chinese() ? 0 : 1] ?? category ?? ''
 
 /** A single word of the node, such as a state; the group is a key of the words. */
-export const word = (group: string, name: string): string => (i18n.global.te(`${group}.${name}`) ? i18n.global.t(`${group}.${name}`) : name)
+export const translateValue = (group: string, name: string): string => (i18n.global.te(`${group}.${name}`) ? i18n.global.t(`${group}.${name}`) : name)
 
 /** Whom an alert is about where that is no address: "user:li, host:pc1" in the reader's words. */
 export const entityOf = (entity = ''): string =>
@@ -91,4 +91,5 @@ export const entityOf = (entity = ''): string =>
   )
 
 /** Who did something. The command line has no account. */
-export const called = (p?: { name?: string; full?: string }): string => (p?.name === '(operator)' ? i18n.global.t('cases.operator') : p?.full || p?.name || '')
+export const displayName = (p?: { name?: string; full?: string }): string =>
+  p?.name === '(operator)' ? i18n.global.t('cases.operator') : p?.full || p?.name || ''

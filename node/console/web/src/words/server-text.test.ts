@@ -4,7 +4,7 @@ import { translateServerText } from './server-text'
 
 const { post, global } = vi.hoisted(() => ({ post: vi.fn(), global: { locale: { value: '' } } }))
 vi.mock('.', () => ({ i18n: { global } }))
-vi.mock('../api/client', () => ({ client: { POST: post }, quiet: { 'Fengsui-Quiet': '1' } }))
+vi.mock('../api/client', () => ({ client: { POST: post }, backgroundHeaders: { 'Fengsui-Quiet': '1' } }))
 
 const batches = () => post.mock.calls.map(([, call]) => call.body.messages as string[])
 

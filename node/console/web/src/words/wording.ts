@@ -2,4 +2,4 @@ import type { Schemas } from '../api/client'
 import { i18n } from '.'
 
 /** Of a text that the node sends in both languages, the reader's. */
-export const worded = (w: Schemas['Wording']) => w[i18n.global.locale.value]
+export const localizedWording = (w: Schemas['Wording']) => w[i18n.global.locale.value]

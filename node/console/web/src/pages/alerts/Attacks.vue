@@ -5,13 +5,13 @@ import { useI18n } from 'vue-i18n'
 import { useFilter } from './filter'
 import { hasRoles, outcome, title, type Group } from './group'
 import Spread from './Spread.vue'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
-import Fires from '../../parts/Fires.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { nameOf } from '../../tree'
-import { clock, count, some } from '../../words/say'
+import { formatTime, formatCount, formatNames } from '../../words/format'
 import { entityOf } from '../../words/node'
 
 type Attack = Schemas['TriageAttack']
@@ -30,7 +30,7 @@ watch(
   },
 )
 // Choosing an attack narrows the list below, and not this one.
-const { data: all, error } = useLoad((o) => take(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })), {
+const { data: all, error } = useLoad((o) => unwrap(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })), {
   every: 20_000,
   watch: () => ({ ...filter, q: words.value, attack: '' }),
 })
@@ -38,7 +38,7 @@ const unfolded = ref(!!filter.attack)
 const chosen = computed(() => all.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
 const ratio = ({ alerts, total, loose }: Schemas['TriageAttacks']) => (alerts / Math.max(total + loose, 1)).toFixed(1)
 const between = (...ends: (string | undefined)[]) => ends.filter(Boolean).join(' → ')
-const parties = (a: Attack) => between(some(a.attackers ?? [], 1), some(a.victims ?? [], 1))
+const parties = (a: Attack) => between(formatNames(a.attackers ?? [], 1), formatNames(a.victims ?? [], 1))
 const stage = (name?: string) => (name ? t(`attacks.stage.${name}`) : '–')
 
 /** An incident is named after the first of its groups. */
@@ -52,7 +52,7 @@ function moves(a: Attack) {
     else runs.push([g])
   }
   return runs.map((run) => {
-    const each = (of: (g: Group) => string | undefined, most: number) => some([...new Set(run.flatMap((g) => of(g) ?? []))], most)
+    const each = (of: (g: Group) => string | undefined, most: number) => formatNames([...new Set(run.flatMap((g) => of(g) ?? []))], most)
     const [from, to] = [
       each((g) => (hasRoles(g) ? g.attacker : g.source), 1),
       each((g) => (hasRoles(g) ? g.victim : g.target) ?? (g.entity && entityOf(g.entity)), 1),
@@ -66,19 +66,21 @@ function moves(a: Attack) {
   <section class="attacks" :aria-label="t('attacks.title')">
     <button class="sum" :aria-expanded="unfolded" :disabled="!all?.total" @click="unfolded = !unfolded">
       <component :is="unfolded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
-      <b>{{ t('attacks.title') }} {{ all && count(all.total) }}</b>
-      <span v-if="all?.breaches" class="bad">{{ t('attacks.breaches', { n: count(all.breaches) }) }}</span>
-      <span v-if="all?.alerts" class="second clip">{{ t('attacks.ratio', { alerts: count(all.alerts), loose: count(all.loose), ratio: ratio(all) }) }}</span>
+      <b>{{ t('attacks.title') }} {{ all && formatCount(all.total) }}</b>
+      <span v-if="all?.breaches" class="bad">{{ t('attacks.breaches', { n: formatCount(all.breaches) }) }}</span>
+      <span v-if="all?.alerts" class="second clip">
+        {{ t('attacks.ratio', { alerts: formatCount(all.alerts), loose: formatCount(all.loose), ratio: ratio(all) }) }}
+      </span>
     </button>
     <ErrorMessage :text="unfolded ? error : ''" />
     <ul v-if="unfolded && all?.total">
       <li v-for="a in chosen ? [chosen] : all.attacks" :key="a.id">
         <button class="attack" :aria-expanded="a === chosen" @click="filter.attack = a === chosen ? '' : a.id">
-          <Fires :severity="a.level" word />
+          <SeverityIcon :severity="a.level" word />
           <span class="mono clip">{{ parties(a) }}</span>
           <span class="way clip">{{ a.stages.map(stage).join(' › ') }}</span>
           <span v-if="a.outcome === 'likely_succeeded'" class="bad">{{ outcome(a) }}</span>
-          <span class="second">{{ t('attacks.size', { n: count(a.alerts), open: count(a.open) }) }}</span>
+          <span class="second">{{ t('attacks.size', { n: formatCount(a.alerts), open: formatCount(a.open) }) }}</span>
         </button>
         <div v-if="a === chosen" class="story">
           <p class="about">
@@ -87,23 +89,23 @@ function moves(a: Attack) {
             <span v-if="a.techniques" class="second">ATT&amp;CK</span>
             <span v-for="technique in a.techniques" :key="technique" class="tag mono">{{ technique }}</span>
             <span class="way second">{{ a.raised ? t('attacks.raised', { n: a.stages.length }) : '' }}</span>
-            <button v-if="may('triage') && a.open" class="button small" @click="$emit('take', a.steps)">{{ t('alerts.verb.take') }}</button>
-            <button v-if="may('cases')" class="button small" @click="$emit('incident', gravestFirst(a))">{{ t('cases.from_alerts.incident') }}</button>
+            <button v-if="hasRight('triage') && a.open" class="button small" @click="$emit('take', a.steps)">{{ t('alerts.verb.take') }}</button>
+            <button v-if="hasRight('cases')" class="button small" @click="$emit('incident', gravestFirst(a))">{{ t('cases.from_alerts.incident') }}</button>
             <button class="button small quiet" @click="filter.attack = ''">{{ t('attacks.all') }}</button>
           </p>
           <Spread :attack="a" />
           <ol>
             <li v-for="g in moves(a)" :key="g.id">
               <button class="move" @click="$emit('open', g.id)">
-                <span class="mono second">{{ clock(g.first) }}</span>
+                <span class="mono second">{{ formatTime(g.first) }}</span>
                 <span class="clip">{{ stage(g.stage) }}</span>
                 <span class="clip">{{ title(g) }}</span>
                 <span class="mono second clip">{{ g.ends }}</span>
-                <span class="second clip">{{ g.sites }} ×{{ count(g.count) }}</span>
+                <span class="second clip">{{ g.sites }} ×{{ formatCount(g.count) }}</span>
               </button>
             </li>
           </ol>
-          <p v-if="a.groups > a.steps.length" class="note">{{ t('attacks.some_steps', { n: a.steps.length, all: count(a.groups) }) }}</p>
+          <p v-if="a.groups > a.steps.length" class="note">{{ t('attacks.some_steps', { n: a.steps.length, all: formatCount(a.groups) }) }}</p>
         </div>
       </li>
       <li v-if="!chosen && all.total > all.attacks.length" class="story note">{{ t('attacks.gravest', { n: all.attacks.length }) }}</li>

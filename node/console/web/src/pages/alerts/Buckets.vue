@@ -5,9 +5,9 @@ import type { Bucket } from './rows'
 import RuleTitle from './RuleTitle.vue'
 import SortHeading from './SortHeading.vue'
 import { useView } from './view'
-import Fires from '../../parts/Fires.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
 import { nameOf, tree } from '../../tree'
-import { clock, count } from '../../words/say'
+import { formatTime, formatCount } from '../../words/format'
 
 /** The groups counted by rule, attacker, victim or asset. A click opens one bucket into its groups. */
 defineProps<{ buckets: Bucket[]; total: number; narrow: boolean }>()
@@ -37,7 +37,7 @@ function about({ id, site, value, newest: g }: Bucket) {
         </template>
       </div>
       <div v-for="b in buckets" :key="b.id" class="bucket" role="row" @click="view.open(b.id)">
-        <span role="cell"><Fires :severity="b.level" :word="!narrow" /></span>
+        <span role="cell"><SeverityIcon :severity="b.level" :word="!narrow" /></span>
         <span role="cell">
           <button class="name">
             <RuleTitle v-if="b.id.startsWith('rule:')" :group="b.newest" />
@@ -47,17 +47,17 @@ function about({ id, site, value, newest: g }: Bucket) {
             <span v-if="about(b)" class="note clip">{{ about(b) }}</span>
           </button>
         </span>
-        <span role="cell" class="number">{{ count(b.groups) }}</span>
+        <span role="cell" class="number">{{ formatCount(b.groups) }}</span>
         <template v-if="!narrow">
-          <span role="cell" class="number second">{{ count(b.open) }}</span>
-          <span role="cell" class="number second">{{ count(b.alerts) }}</span>
+          <span role="cell" class="number second">{{ formatCount(b.open) }}</span>
+          <span role="cell" class="number second">{{ formatCount(b.alerts) }}</span>
           <span role="cell" class="note clip apart" :class="{ bad: b.outcome === 'likely_succeeded' }">{{ outcome(b) }}</span>
-          <span role="cell" class="second">{{ clock(b.newest.last) }}</span>
+          <span role="cell" class="second">{{ formatTime(b.newest.last) }}</span>
         </template>
       </div>
     </div>
     <button v-if="buckets.length < total" class="link more" @click="$emit('more')">
-      {{ t('alertlist.more', { n: count(buckets.length), all: count(total) }) }}
+      {{ t('alertlist.more', { n: formatCount(buckets.length), all: formatCount(total) }) }}
     </button>
   </div>
 </template>

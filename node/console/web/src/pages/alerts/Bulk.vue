@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { bulkMax, verbKeys } from './deciding'
 import { toBlock, type Group, type Verb } from './group'
 import type { Kind } from '../../cases'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 
 /** What can be done with all selected rows at once. */
 const { groups } = defineProps<{ groups: Group[] }>()
@@ -23,14 +23,14 @@ function label(verb: Verb) {
 <template>
   <div class="bulk floating">
     <b role="status">{{ t(groups.length < bulkMax ? 'alerts.selected' : 'alerts.selected_most', { n: groups.length }) }}</b>
-    <template v-if="may('triage')">
+    <template v-if="hasRight('triage')">
       <button v-for="(icon, verb) in icons" :key="verb" class="button small" @click="$emit('begin', verb)">
         <component :is="icon" class="icon" aria-hidden="true" />
         {{ label(verb) }}
         <kbd>{{ verbKeys[verb].toUpperCase() }}</kbd>
       </button>
     </template>
-    <button v-if="may('cases')" class="button small" @click="$emit('case', 'incident')">
+    <button v-if="hasRight('cases')" class="button small" @click="$emit('case', 'incident')">
       <Flame class="icon" aria-hidden="true" />
       {{ t('cases.from_alerts.incident') }}
       <kbd>I</kbd>

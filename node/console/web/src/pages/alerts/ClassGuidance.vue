@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { localized } from '../office/office'
-import { client, take, type Schemas } from '../../api/client'
+import { localized } from '../dispatch/dispatch'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
@@ -12,7 +12,7 @@ const { t } = useI18n()
 const { data, error } = useLoad(
   async (o) =>
     ['signature', 'sigma'].includes(alert.detector)
-      ? take(client.GET('/api/v1/triage/groups/{id}/guidance', { ...o, params: { path: { id: alert.id } } }))
+      ? unwrap(client.GET('/api/v1/triage/groups/{id}/guidance', { ...o, params: { path: { id: alert.id } } }))
       : undefined,
   { watch: () => alert.id },
 )

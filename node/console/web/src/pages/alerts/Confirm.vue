@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Host } from './deciding'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 
 /** Asks before several addresses, or any of the site's own, are dropped, and names them and what stands there. */
 const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; doubt: string; error: string }>()
@@ -14,7 +14,7 @@ const heading = computed(() => t(own.value === hosts.length ? `alerts.confirm.${
 </script>
 
 <template>
-  <Ask :title="heading" :verb="t(`alerts.confirm.${verb}_verb`, { what })" :error danger @yes="$emit('yes')" @no="$emit('no')">
+  <ConfirmDialog :title="heading" :verb="t(`alerts.confirm.${verb}_verb`, { what })" :error danger @yes="$emit('yes')" @no="$emit('no')">
     <ul class="hosts" tabindex="0">
       <li v-for="h in hosts" :key="h.address">
         <b v-if="h.own">{{ h.asset || t('alerts.confirm.unregistered') }}</b>
@@ -24,7 +24,7 @@ const heading = computed(() => t(own.value === hosts.length ? `alerts.confirm.${
     <p v-if="own === hosts.length" class="second">{{ t(`alerts.confirm.${verb}_then`) }}</p>
     <p v-else :class="own ? 'bad' : 'second'">{{ t(own ? 'alertlist.block.some_own' : 'alertlist.block.then', { n: own }) }}</p>
     <p v-if="doubt" class="warn">{{ doubt }}</p>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

@@ -5,10 +5,10 @@ import { useFilter } from './filter'
 import type { Schemas } from '../../api/client'
 import { useKeys } from '../../keys'
 import Facet from '../../parts/Facet.vue'
-import Fires from '../../parts/Fires.vue'
-import { may } from '../../session'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import { hasRight } from '../../session'
 import { nameOf } from '../../tree'
-import { reason, word } from '../../words/node'
+import { categoryLabel, translateValue } from '../../words/node'
 
 /** What narrows the list: words, and the values of some fields with their counts. */
 const { counts = {} } = defineProps<{ counts?: Schemas['TriageListing']['facets'] }>()
@@ -16,7 +16,7 @@ const emit = defineEmits<{ leave: [] }>()
 const { t } = useI18n()
 const { filter, narrowed, clear } = useFilter()
 const field = useTemplateRef('field')
-useKeys([{ keys: ['/'], says: 'alerts.keys.filter', does: () => field.value?.select() }])
+useKeys([{ keys: ['/'], labelKey: 'alerts.keys.filter', handler: () => field.value?.select() }])
 
 const lists = ['threat', 'cause', 'device', 'watch'] as const
 const criteria = ['source', 'target', 'system', 'min_count'] as const
@@ -44,13 +44,13 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
           :aria-label="t(`criteria.${name}`)"
         />
       </details>
-      <label v-if="may('triage')" class="inline">
+      <label v-if="hasRight('triage')" class="inline">
         <input v-model="filter.mine" type="checkbox" true-value="1" false-value="" />
         {{ t('alerts.mine') }}
       </label>
     </header>
     <Facet v-slot="{ value }" v-model="filter.level" :title="t('alerts.column.level')" :values="inOrder('level', ['1', '2', '3', '4'])">
-      <Fires :severity="Number(value)" word />
+      <SeverityIcon :severity="Number(value)" word />
     </Facet>
     <Facet
       v-model="filter.state"
@@ -64,7 +64,7 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
       :values="inOrder('outcome', ['likely_succeeded', 'attempt', 'failed'])"
       :label-of="(value) => t(`alerts.outcome.${value}`)"
     />
-    <Facet v-model="filter.kind" :title="t('alerts.kind')" :values="counts.kind ?? []" :label-of="reason" />
+    <Facet v-model="filter.kind" :title="t('alerts.kind')" :values="counts.kind ?? []" :label-of="categoryLabel" />
     <Facet v-model="filter.site" :title="t('alerts.column.site')" :values="counts.site ?? []" :label-of="nameOf" />
     <Facet v-model="filter.zone" :title="t('alerts.zone')" :values="counts.zone ?? []" />
     <Facet
@@ -73,7 +73,7 @@ const leave = (e: KeyboardEvent) => e.isComposing || emit('leave')
       v-model="filter[by]"
       :title="t(`category.by.${by}`)"
       :values="counts[by] ?? []"
-      :label-of="(value) => word(`category.${by}`, value)"
+      :label-of="(value) => translateValue(`category.${by}`, value)"
     />
   </aside>
 </template>

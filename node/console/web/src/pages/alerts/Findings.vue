@@ -9,13 +9,13 @@ import Why from './Why.vue'
 import { visible } from '../evidence/text'
 import IntelVerdict from '../intel/Verdict.vue'
 import Guidance from '../policies/Guidance.vue'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { replayNote } from '../../replayed'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { tree } from '../../tree'
-import { bytes } from '../../words/say'
+import { formatBytes } from '../../words/format'
 import OfWebsite from '../websites/OfAlert.vue'
 import { entityOf } from '../../words/node'
 
@@ -29,7 +29,7 @@ const { t, locale } = useI18n()
 // A feature links from its alerts to its page with an AlertLink.vue in its folder, so it can be removed without a change here.
 const featureLinks = import.meta.glob<Component>('../*/AlertLink.vue', { eager: true, import: 'default' })
 const rule = useLoad(async (o) =>
-  may('policies') ? take(client.GET('/api/v1/triage/groups/{id}/rule', { ...o, params: { path: { id: group } } })) : undefined,
+  hasRight('policies') ? unwrap(client.GET('/api/v1/triage/groups/{id}/rule', { ...o, params: { path: { id: group } } })) : undefined,
 )
 
 const text = computed(() => exhibit?.rule || rule.data.value?.text || '')
@@ -40,7 +40,7 @@ const session = computed(() => {
     .join(' / ')
     .toUpperCase()
   if (!e?.capture) return protocols
-  const [sent, received] = e.packets.map((n, i) => t('alerts.flow.amount', { n, bytes: bytes(e.bytes[i]!) }))
+  const [sent, received] = e.packets.map((n, i) => t('alerts.flow.amount', { n, bytes: formatBytes(e.bytes[i]!) }))
   return t('alerts.flow.figures', { protocols, sent, received, seconds: (e.span_ns / 1e9).toFixed(2) })
 })
 const facts = computed(() =>
@@ -62,7 +62,7 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
     <header class="spread">
       <h3>{{ t('alerts.why.title') }}</h3>
       <RouterLink v-if="a.sid && rule.data.value?.text" :to="`/policies/rules/sid/${a.sid}`">{{ t('alerts.why.open') }}</RouterLink>
-      <RouterLink v-else-if="builtin && may('policies')" :to="{ path: '/policies/builtin', query: { text: builtin.id, id: builtin.id } }">
+      <RouterLink v-else-if="builtin && hasRight('policies')" :to="{ path: '/policies/builtin', query: { text: builtin.id, id: builtin.id } }">
         {{ t('alerts.why.open') }}
       </RouterLink>
     </header>
@@ -74,7 +74,7 @@ const traceable = computed(() => system.value && a.events?.length && a.origin ==
     <p v-if="!text && !rule.busy.value && !a.metadata?.why && !builtin" class="second">
       {{ a.indicator ? t('alerts.why.indicator', { name: a.indicator }) : a.msg }}
     </p>
-    <IntelVerdict v-if="a.detector === 'intel' && a.indicator && may('alerts')" :value="a.indicator" />
+    <IntelVerdict v-if="a.detector === 'intel' && a.indicator && hasRight('alerts')" :value="a.indicator" />
     <p v-if="a.line" class="line mono">{{ visible(a.line) }}</p>
     <component :is="link" v-for="(link, file) in featureLinks" :key="file" :alert="a" />
     <p v-if="a.sid && exhibit && !exhibit.hits" class="note after">{{ t('alerts.why.no_bytes') }}</p>

@@ -9,16 +9,16 @@ import Period from './Period.vue'
 import { sheetOf } from './sheet'
 import { groupings, useView } from './view'
 import { useScope } from '../../address'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { csv } from '../../csv'
 import { download, useAction } from '../../load'
-import Bars from '../../parts/Bars.vue'
+import BarChart from '../../parts/BarChart.vue'
 import Menu from '../../parts/Menu.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
-import { nameOf, siteOf, unheard } from '../../tree'
-import { beijing, clock, count, some } from '../../words/say'
+import { nameOf, siteOf, isUnreachable } from '../../tree'
+import { toBeijingTime, formatTime, formatCount, formatNames } from '../../words/format'
 
 /** Above the list: how many, what that number leaves out, and when they came. */
 const { listing } = defineProps<{ listing?: Schemas['TriageListing']; narrow: boolean }>()
@@ -30,12 +30,12 @@ const { filter, query } = useFilter()
 const view = useView()
 const { codes } = useScope()
 
-const offline = computed(() => codes.value.filter((code) => unheard(siteOf(code))).map(nameOf))
+const offline = computed(() => codes.value.filter((code) => isUnreachable(siteOf(code))).map(nameOf))
 const series = computed(() => (['low', 'medium', 'high', 'critical'] as const).map((tone, i) => ({ tone, name: t(`severity.${4 - i}`) })))
 const bars = computed(() => {
   const hours = listing ? (Date.parse(listing.to) - Date.parse(listing.from)) / 3_600_000 : 0
   const label = (at: string) =>
-    beijing(at)
+    toBeijingTime(at)
       .slice(hours > 25 ? 5 : 11, hours < 0.9 ? 19 : 16)
       .replace('T', ' ')
   return listing?.bars.map((b) => ({ label: label(b.at), values: [...b.levels].reverse() })) ?? []
@@ -44,11 +44,11 @@ const zoom = (first: number, last: number) => Object.assign(filter, { from: list
 
 const { run, error } = useAction()
 async function save() {
-  const { groups, total } = await take(
+  const { groups, total } = await unwrap(
     client.GET('/api/v1/triage/export', { params: { query: { ...query(), ...(!view.buckets && view.sorting()), limit: 10_000 } } }),
   )
   download('alerts.csv', new Blob([csv(sheetOf(groups))], { type: 'text/csv' }))
-  toast(t('alerts.exported', { n: count(groups.length), all: count(total) }))
+  toast(t('alerts.exported', { n: formatCount(groups.length), all: formatCount(total) }))
 }
 </script>
 
@@ -58,8 +58,8 @@ async function save() {
       <h1>{{ t('alerts.title') }}</h1>
       <p class="second clip total">
         <i18n-t v-if="listing" :keypath="listing.rows && listing.rows < listing.total ? 'alertlist.total' : 'alerts.total'" scope="global">
-          <b>{{ count(listing.total) }}</b>
-          <span>{{ count(listing.rows) }}</span>
+          <b>{{ formatCount(listing.total) }}</b>
+          <span>{{ formatCount(listing.rows) }}</span>
         </i18n-t>
       </p>
       <slot />
@@ -81,12 +81,12 @@ async function save() {
         {{ t(held ? 'alerts.go' : 'alerts.hold') }}
       </button>
       <template v-if="!narrow">
-        <Menu v-if="may('triage')" class="button small" :disabled="!listing?.total">
+        <Menu v-if="hasRight('triage')" class="button small" :disabled="!listing?.total">
           <template #button>
             <ListChecks class="icon" aria-hidden="true" />
             {{ t('alertlist.all.title') }}
           </template>
-          <p class="note">{{ t('alertlist.all.head', { n: count(listing?.total) }) }}</p>
+          <p class="note">{{ t('alertlist.all.head', { n: formatCount(listing?.total) }) }}</p>
           <button v-for="verb in verbsForAll" :key="verb" @click="$emit('all', verb)">{{ t(`alerts.verb.${verb}`) }}…</button>
         </Menu>
         <Menu v-if="!view.buckets" class="button small">
@@ -105,10 +105,10 @@ async function save() {
         </button>
       </template>
     </header>
-    <p v-if="offline.length" class="bad">{{ t('alerts.offline', { places: some(offline) }) }}</p>
-    <p v-if="listing?.partial" class="warn">{{ t('alerts.partial', { at: clock(listing.partial) }) }}</p>
+    <p v-if="offline.length" class="bad">{{ t('alerts.offline', { places: formatNames(offline) }) }}</p>
+    <p v-if="listing?.partial" class="warn">{{ t('alerts.partial', { at: formatTime(listing.partial) }) }}</p>
     <ErrorMessage :text="error" />
-    <Bars :title="t('alerts.histogram')" :series :bars :height="36" @range="zoom" />
+    <BarChart :title="t('alerts.histogram')" :series :bars :height="36" @range="zoom" />
   </div>
 </template>
 

@@ -2,21 +2,21 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { contains } from './group'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { nameOf, tree } from '../../tree'
-import { clock } from '../../words/say'
+import { formatTime } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
 
 /** A block or suppression, and whether the site it is for obeys it: ordered is not yet in force. Policies of sites below cannot be seen from here. */
 const { act, origin } = defineProps<{ act: Schemas['TriageAct']; origin: string }>()
 const { t } = useI18n()
 const path = { kind: act.verb === 'block' ? 'blocklist' : 'suppress', name: `triage-${origin}` }
-const visible = computed(() => may('policies') && contains(act.by.site, tree.root?.site ?? ''))
+const visible = computed(() => hasRight('policies') && contains(act.by.site, tree.root?.site ?? ''))
 const { data } = useLoad(
   async (o) =>
-    visible.value ? take(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params: { path, query: { issuer: act.by.site } } })) : undefined,
+    visible.value ? unwrap(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params: { path, query: { issuer: act.by.site } } })) : undefined,
   { every: 2000 },
 )
 const nodes = computed(() => {
@@ -30,7 +30,7 @@ const state = computed(() => (refusal.value ? 'refused' : nodes.value.some((n) =
 
 <template>
   <p class="order note" :class="[state, { bad: refusal }]">
-    {{ t(`alerts.order.${path.kind}`, { until: clock(act.order!.until) }) }}
+    {{ t(`alerts.order.${path.kind}`, { until: formatTime(act.order!.until) }) }}
     <template v-if="visible">· {{ t(`alerts.order.${state}`, { site: nameOf(origin), reason: translateServerText(refusal?.reason) }) }}</template>
   </p>
 </template>

@@ -2,8 +2,8 @@
 import { ChevronDown, ChevronUp, Ellipsis, Link, X } from '@lucide/vue'
 import { computed, shallowRef, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Climb from './Climb.vue'
-import Course from './Course.vue'
+import DeliveryPath from './DeliveryPath.vue'
+import ActionHistory from './ActionHistory.vue'
 import type { Deciding } from './deciding'
 import Findings from './Findings.vue'
 import { endpoint, isMe, standing, title, toBlock, toIsolate, type Group, type Verb } from './group'
@@ -13,13 +13,13 @@ import Roles from './Roles.vue'
 import Similar from './Similar.vue'
 import type { Schemas } from '../../api/client'
 import type { Kind } from '../../cases'
-import Fires from '../../parts/Fires.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Menu from '../../parts/Menu.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { placeOf } from '../../tree'
-import { ago, count } from '../../words/say'
+import { formatAge, formatCount } from '../../words/format'
 import { useSessionEvents } from '../evidence/events'
 import { useEvidence } from '../evidence/evidence'
 import Request from '../evidence/Request.vue'
@@ -46,9 +46,9 @@ const events = useSessionEvents(() => read.value?.alert)
 const verdict = computed(() => {
   const target = endpoint(g.target, g.port) || entityOf(g.entity)
   const parties = g.source && target ? t('alerts.verdict.between', { source: g.source, target }) : g.source || target || ''
-  const span = ago(g.first, Math.max(Date.parse(g.last), Date.parse(g.first) + 1000))
+  const span = formatAge(g.first, Math.max(Date.parse(g.last), Date.parse(g.first) + 1000))
   return [
-    t(g.count > 1 ? 'alerts.verdict.many' : 'alerts.verdict.once', { parties, span, n: count(g.count), place: placeOf(g.origin) }),
+    t(g.count > 1 ? 'alerts.verdict.many' : 'alerts.verdict.once', { parties, span, n: formatCount(g.count), place: placeOf(g.origin) }),
     g.asset && t('alerts.verdict.asset', { name: g.asset }),
   ].join('')
 })
@@ -69,7 +69,7 @@ async function copy() {
   <aside class="panel" :aria-label="t('alerts.panel')">
     <div class="top">
       <p class="tools">
-        <Fires :severity="g.level" word />
+        <SeverityIcon :severity="g.level" word />
         <span class="rule clip">{{ g.rule ? t('alerts.rule', { id: g.rule }) : g.indicator }}</span>
         <span class="note">{{ place }}</span>
         <button :aria-label="t('alerts.keys.previous')" :title="t('alerts.keys.previous')" @click="$emit('step', -1)"><ChevronUp class="icon" /></button>
@@ -84,8 +84,8 @@ async function copy() {
         {{ verdict }}
         <b v-if="g.state !== 'open'" class="standing">{{ standing(g) }}</b>
       </p>
-      <div v-if="may('triage') || may('cases')" class="actions">
-        <template v-if="may('triage')">
+      <div v-if="hasRight('triage') || hasRight('cases')" class="actions">
+        <template v-if="hasRight('triage')">
           <button class="button" :class="{ main: main !== 'reopen' }" @click="begin(main)">
             {{ t(`alerts.verb.${main}`) }}
             <kbd v-if="main !== 'reopen'">{{ main === 'take' ? 'A' : 'C' }}</kbd>
@@ -106,7 +106,7 @@ async function copy() {
             <button v-if="main !== 'reopen' && g.holder" @click="begin('reopen')">{{ t('alerts.verb.reopen') }}</button>
           </Menu>
         </template>
-        <InCases v-if="may('cases')" :key="g.id" :group="g.id" @open="$emit('case', $event)" />
+        <InCases v-if="hasRight('cases')" :key="g.id" :group="g.id" @open="$emit('case', $event)" />
       </div>
       <Refused :deciding />
       <ErrorMessage :text="error" />
@@ -117,7 +117,7 @@ async function copy() {
         <header>
           <h3>{{ t('alerts.course') }}</h3>
         </header>
-        <Course :acts="detail.acts" :origin="g.origin" @undo="deciding.undo(g.id, $event)" />
+        <ActionHistory :acts="detail.acts" :origin="g.origin" @undo="deciding.undo(g.id, $event)" />
       </section>
       <Findings v-if="read" :key="read.alert.id" v-bind="read" :builtin="detail.builtin" :exhibit="evidence.fetched" />
       <Similar :key="`similar ${g.id}`" :group="g.id" />
@@ -125,7 +125,7 @@ async function copy() {
         <header>
           <h3>{{ t('alerts.road.title') }}</h3>
         </header>
-        <Climb v-if="detail.alert" :alert="detail.alert" :parent="detail.parent" />
+        <DeliveryPath v-if="detail.alert" :alert="detail.alert" :parent="detail.parent" />
         <p v-else class="note">{{ t('alerts.road.gone') }}</p>
       </section>
     </div>

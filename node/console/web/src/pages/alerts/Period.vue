@@ -4,14 +4,14 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { spans, useFilter } from './filter'
 import Menu from '../../parts/Menu.vue'
-import { beijing, clock } from '../../words/say'
+import { toBeijingTime, formatTime } from '../../words/format'
 
 /** The time the list covers: so far back from now, or between two moments. */
 const { t } = useI18n()
 const { filter } = useFilter()
-const moment = (name: 'from' | 'to') =>
-  computed({ get: () => beijing(filter[name]).slice(0, 16), set: (v) => (filter[name] = new Date(`${v}+08:00`).toJSON() ?? '') })
-const [from, to] = [moment('from'), moment('to')]
+const timeField = (name: 'from' | 'to') =>
+  computed({ get: () => toBeijingTime(filter[name]).slice(0, 16), set: (v) => (filter[name] = new Date(`${v}+08:00`).toJSON() ?? '') })
+const [from, to] = [timeField('from'), timeField('to')]
 const back = (span: string) => Object.assign(filter, { span, from: '', to: '' })
 </script>
 
@@ -19,7 +19,7 @@ const back = (span: string) => Object.assign(filter, { span, from: '', to: '' })
   <Menu class="button small">
     <template #button>
       <Clock class="icon" aria-hidden="true" />
-      {{ filter.from || filter.to ? `${clock(filter.from)} – ${clock(filter.to)}` : t(`alerts.span.${filter.span}`) }}
+      {{ filter.from || filter.to ? `${formatTime(filter.from)} – ${formatTime(filter.to)}` : t(`alerts.span.${filter.span}`) }}
     </template>
     <button v-for="(_, span) in spans" :key="span" @click="back(span)">{{ t(`alerts.span.${span}`) }}</button>
     <label class="labelled note">

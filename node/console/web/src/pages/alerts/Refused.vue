@@ -10,7 +10,7 @@ const { t } = useI18n()
 
 <template>
   <p v-if="deciding.alongside" class="note alongside">{{ t('alertlist.alongside', { n: deciding.alongside }) }}</p>
-  <div v-if="!deciding.question && !deciding.confirming && (deciding.error || deciding.refusal)" class="refused spread">
+  <div v-if="!deciding.prompt && !deciding.confirming && (deciding.error || deciding.refusal)" class="refused spread">
     <ErrorMessage :text="deciding.error || deciding.refusal" />
     <button v-if="deciding.contested" class="button small" @click="deciding.insist()">
       {{ t('alerts.insist', { verb: t(`alerts.verb.${deciding.contested}`) }) }}

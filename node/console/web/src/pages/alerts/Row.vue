@@ -4,10 +4,10 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { endpoint, hasRoles, outcome, parties, standing, subject, victim, wayUp, type Group } from './group'
 import RuleTitle from './RuleTitle.vue'
-import Fires from '../../parts/Fires.vue'
-import Road from '../../parts/Road.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import DeliveryDots from '../../parts/DeliveryDots.vue'
 import { nameOf, placeOf } from '../../tree'
-import { clock, count, latency } from '../../words/say'
+import { formatTime, formatCount, formatLatency } from '../../words/format'
 import { entityOf } from '../../words/node'
 
 /** One group, or the first of those that one request has raised: a line of the wide table, or a card of two lines. */
@@ -23,7 +23,7 @@ const { group: g, others } = defineProps<{
 defineEmits<{ open: []; select: [upTo: boolean]; unfold: [] }>()
 const { t } = useI18n()
 const tiers = computed(() => wayUp(g.origin).length)
-const took = computed(() => (g.climb_ns ? latency(new Date(0).toJSON(), new Date(g.climb_ns / 1e6).toJSON()) : ''))
+const took = computed(() => (g.climb_ns ? formatLatency(new Date(0).toJSON(), new Date(g.climb_ns / 1e6).toJSON()) : ''))
 const gravest = computed(() => ({ outcome: (['likely_succeeded', 'attempt', 'failed'] as const).find((o) => [g, ...others].some((one) => one.outcome === o)) }))
 const succeeded = computed(() => gravest.value.outcome === 'likely_succeeded')
 
@@ -43,13 +43,13 @@ const brief = computed(() => (g.attacker && g.asset && !g.attacker_asset ? `${g.
   <div class="group" :class="[g.state, { narrow, inner, critical: g.level === 1 }]" role="row" :aria-selected="selected" @click="$emit('open')">
     <div v-if="narrow" role="gridcell" class="card">
       <p class="inline">
-        <Fires :severity="g.level" />
+        <SeverityIcon :severity="g.level" />
         <RuleTitle :group="g" one-line />
         <span v-if="succeeded" class="tag bad">{{ outcome(gravest) }}</span>
-        <span v-if="g.count > 1" class="tag">×{{ count(g.count) }}</span>
+        <span v-if="g.count > 1" class="tag">×{{ formatCount(g.count) }}</span>
       </p>
       <p class="inline note">
-        <span>{{ clock(g.last) }}</span>
+        <span>{{ formatTime(g.last) }}</span>
         <span class="clip ends">{{ [brief, columns.includes('site') && nameOf(g.origin)].filter(Boolean).join(' · ') }}</span>
         <span v-if="g.state !== 'open'" class="clip second">{{ standing(g) }}</span>
         <button v-if="others.length" class="link others" tabindex="-1" :aria-expanded="unfolded" @click.stop="$emit('unfold')">
@@ -61,8 +61,8 @@ const brief = computed(() => (g.attacker && g.asset && !g.attacker_asset ? `${g.
       <span role="gridcell" class="pick" @click.stop="$emit('select', $event.shiftKey)">
         <input type="checkbox" tabindex="-1" :checked="selected" :aria-label="t('alerts.keys.select')" />
       </span>
-      <span role="gridcell" class="second">{{ clock(g.last) }}</span>
-      <span role="gridcell"><Fires :severity="g.level" :word="$i18n.locale === 'zh'" /></span>
+      <span role="gridcell" class="second">{{ formatTime(g.last) }}</span>
+      <span role="gridcell"><SeverityIcon :severity="g.level" :word="$i18n.locale === 'zh'" /></span>
       <span role="gridcell" class="named">
         <RuleTitle :group="g" />
         <button v-if="others.length" class="link others" tabindex="-1" :aria-expanded="unfolded" @click.stop="$emit('unfold')">
@@ -83,9 +83,9 @@ const brief = computed(() => (g.attacker && g.asset && !g.attacker_asset ? `${g.
         <ShieldBan v-if="g.blocked || g.isolated" class="icon" role="img" :aria-label="t(g.blocked ? 'alerts.blocked' : 'alerts.isolated')" />
         <span class="wraps" :title="standing(g)">{{ standing(g) }}</span>
       </span>
-      <span v-if="columns.includes('count')" role="gridcell" class="number clip">{{ count(g.count) }}</span>
+      <span v-if="columns.includes('count')" role="gridcell" class="number clip">{{ formatCount(g.count) }}</span>
       <span v-if="columns.includes('rule')" role="gridcell" class="note clip" :title="g.rule">{{ g.rule }}</span>
-      <span v-if="columns.includes('road')" role="gridcell" class="note"><Road :tiers :reached="tiers" :took /></span>
+      <span v-if="columns.includes('road')" role="gridcell" class="note"><DeliveryDots :tiers :reached="tiers" :took /></span>
     </template>
   </div>
 </template>

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { spreadOf, type Attack } from './spread'
-import { clock } from '../../words/say'
+import { formatTime } from '../../words/format'
 
 /** An attack's way from host to host, numbered in the order in which they were reached. */
 const { attack } = defineProps<{ attack: Attack }>()
@@ -15,7 +15,7 @@ const y = (p: Place) => 1 + p.row * height
 const size = computed(() => ({ width: Math.max(...hosts.value.map(x)) + width + 1, height: Math.max(...hosts.value.map(y)) + box + 1 }))
 const arrow = (from: Place, to: Place) => `M${x(from) + width} ${y(from) + box / 2} h${gap / 2} V${y(to) + box / 2} H${x(to)} m-7 -4 l7 4 l-7 4`
 const caption = ({ order, step }: (typeof hosts.value)[number]['step']) =>
-  step ? [`${order}.`, clock(step.first), step.stage && t(`attacks.stage.${step.stage}`)].filter(Boolean).join(' ') : t('spread.start')
+  step ? [`${order}.`, formatTime(step.first), step.stage && t(`attacks.stage.${step.stage}`)].filter(Boolean).join(' ') : t('spread.start')
 </script>
 
 <template>

@@ -5,12 +5,12 @@ import { lastToast } from '../../toast'
 
 const { post, get } = vi.hoisted(() => ({ post: vi.fn(), get: vi.fn() }))
 vi.mock('vue-i18n', () => ({ useI18n: () => ({ t: (key: string) => key }) }))
-vi.mock('../../api/client', () => ({ client: { POST: post, GET: get }, take: (call: unknown) => call }))
+vi.mock('../../api/client', () => ({ client: { POST: post, GET: get }, unwrap: (call: unknown) => call }))
 vi.mock('../../session', () => ({ session: {} }))
-vi.mock('../../tree', () => ({ nameOf: String, siteOf: () => undefined, unheard: () => false }))
+vi.mock('../../tree', () => ({ nameOf: String, siteOf: () => undefined, isUnreachable: () => false }))
 vi.mock('../../words', () => ({}))
-vi.mock('../../words/node', () => ({ called: () => '' }))
-vi.mock('../../words/say', () => ({ count: String, some: String, why: String }))
+vi.mock('../../words/node', () => ({ displayName: () => '' }))
+vi.mock('../../words/format', () => ({ formatCount: String, formatNames: String, describeError: String }))
 vi.mock('../../words/server-text', () => ({ translateServerText: String }))
 
 const group = (id: string, attacker?: string) => ({ id, attacker }) as Group
@@ -32,7 +32,7 @@ test.each(['succeeds', 'fails'])('a key whose act %s late leaves the next questi
   deciding.begin('take', [group('first')])
   deciding.begin('false', [group('second')])
   await idle()
-  expect(deciding.question?.ids).toEqual(['second'])
+  expect(deciding.prompt?.ids).toEqual(['second'])
 })
 
 test('a double click does not confirm an own address that was not shown', async () => {
@@ -57,7 +57,7 @@ test('after a failure the rest is tried again, and one undo takes back all', asy
   const deciding = await askedAboutAll(bulkMax + 1)
   post.mockImplementationOnce(accept).mockRejectedValueOnce(new Error('busy'))
   await deciding.answer({ verb: 'close' })
-  expect(deciding.question?.ids).toHaveLength(1)
+  expect(deciding.prompt?.ids).toHaveLength(1)
   await deciding.answer({ verb: 'close' })
   post.mockClear()
   await lastToast.value?.undo?.()

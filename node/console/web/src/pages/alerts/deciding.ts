@@ -2,11 +2,11 @@ import { computed, reactive, ref, shallowRef, type ShallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { useFilter } from './filter'
 import { originOf, toBlock, toIsolate, who, type Decision, type Group, type Verb } from './group'
-import { client, Problem, take, type Schemas } from '../../api/client'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import { toast } from '../../toast'
-import { nameOf, siteOf, unheard } from '../../tree'
-import { count, some } from '../../words/say'
+import { nameOf, siteOf, isUnreachable } from '../../tree'
+import { formatCount, formatNames } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
 
 /** How many groups one call may name. */
@@ -25,7 +25,7 @@ export interface Host {
   asset?: string
   own: boolean
 }
-export interface Question {
+export interface DecisionPrompt {
   verb: Verb
   ids: string[]
   groups: Group[]
@@ -55,24 +55,24 @@ const distinct = (hosts: Host[]) => [...new Map(hosts.sort((a, b) => +a.own - +b
 export function useDeciding(list: { changed: () => unknown; whole: (groups: Group[]) => Group[]; open: () => Group | undefined }) {
   const { t } = useI18n()
   const { run, error } = useAction()
-  const question = shallowRef<Question>()
+  const prompt = shallowRef<DecisionPrompt>()
   const left = shallowRef<{ details: Details; ids: string[]; refused: Refusal[] }>()
   const confirming = shallowRef<{ details: Details; ids: string[]; hosts: Host[]; doubt: string; done: Receipt[] }>()
   const progress = ref('')
   let last = Promise.resolve(true)
 
   /** Keys come faster than a commit; none of them is lost. */
-  const inTurn = (does: () => Promise<unknown>) => (last = last.then(() => run(does)))
+  const inTurn = (action: () => Promise<unknown>) => (last = last.then(() => run(action)))
   /** An answer holds for what was shown when it was given: a second click must not confirm what the first has brought up. */
-  function answering<T>(shown: ShallowRef<T | undefined>, does: (asked: T) => Promise<unknown>) {
+  function answering<T>(shown: ShallowRef<T | undefined>, action: (asked: T) => Promise<unknown>) {
     const asked = shown.value
-    return (last = last.then(() => !!asked && asked === shown.value && run(() => does(asked))))
+    return (last = last.then(() => !!asked && asked === shown.value && run(() => action(asked))))
   }
 
   async function undo(receipts: Receipt[]) {
     const refused: Refusal[] = []
     try {
-      for (const acts of parts(receipts)) refused.push(...(await take(client.POST('/api/v1/triage/undo', { body: { acts } }))).refused)
+      for (const acts of parts(receipts)) refused.push(...(await unwrap(client.POST('/api/v1/triage/undo', { body: { acts } }))).refused)
     } finally {
       list.changed()
     }
@@ -82,14 +82,16 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
   /** Why a block of these groups may drop nothing, as far as their sites have reported. */
   function doubtAbout(ids: string[]) {
     const sites = [...new Set(ids.map(originOf))]
-    const stateOf = (code: string) => (unheard(siteOf(code)) ? 'offline' : (siteOf(code)?.health.enforcement ?? 'unknown'))
+    const stateOf = (code: string) => (isUnreachable(siteOf(code)) ? 'offline' : (siteOf(code)?.health.enforcement ?? 'unknown'))
     const reasons = ['off', 'failing', 'offline', 'unknown'].map((state) => ({ state, places: sites.filter((s) => stateOf(s) === state).map(nameOf) }))
-    return reasons.flatMap(({ state, places }) => (places.length ? t(`alertlist.block.${state}`, { places: some(places) }) : [])).join(t('alertlist.and'))
+    return reasons
+      .flatMap(({ state, places }) => (places.length ? t(`alertlist.block.${state}`, { places: formatNames(places) }) : []))
+      .join(t('alertlist.and'))
   }
 
-  function tell({ verb, to }: Details, done: Receipt[]) {
+  function showToast({ verb, to }: Details, done: Receipt[]) {
     const addresses = [...new Set(done.flatMap((d) => d.address ?? []))]
-    const did = t(`alerts.did.${verb}`, { n: count(done.length), what: some(addresses), who: who(to) })
+    const did = t(`alerts.did.${verb}`, { n: formatCount(done.length), what: formatNames(addresses), who: who(to) })
     const doubt = cuts(verb) && doubtAbout(done.map((d) => d.group))
     toast([did, doubt].filter(Boolean).join(t('alertlist.and')), () => undo(done), { warning: !!doubt })
   }
@@ -97,25 +99,25 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
   /** `asked` is the dialog that this answers; another may open meanwhile. One undo also takes back what was done before it. */
   async function decide(details: Details, ids: string[], asked?: { done?: Receipt[] }) {
     const before = asked?.done ?? []
-    const dialog = () => asked && [question, confirming].find((shown) => shown.value === asked)
+    const dialog = () => asked && [prompt, confirming].find((shown) => shown.value === asked)
     const path = cuts(details.verb) || details.suppress ? '/api/v1/triage/orders' : '/api/v1/triage/acts'
     const [done, all] = [[...before], [] as Refusal[]]
     let sent = 0
     try {
       for (const groups of parts(ids)) {
         if (sent && asked && !dialog()) break // cancelled
-        if (ids.length > bulkMax) progress.value = t('alertlist.all.progress', { n: count(sent), all: count(ids.length) })
-        const outcome = await take(client.POST(path, { body: { ...details, groups } }))
+        if (ids.length > bulkMax) progress.value = t('alertlist.all.progress', { n: formatCount(sent), all: formatCount(ids.length) })
+        const outcome = await unwrap(client.POST(path, { body: { ...details, groups } }))
         done.push(...outcome.done)
         all.push(...outcome.refused)
         sent += groups.length
       }
     } catch (e) {
-      if (sent && question.value && question.value === asked) question.value = { ...question.value, ids: ids.slice(sent), done } // only the rest is tried again
+      if (sent && prompt.value && prompt.value === asked) prompt.value = { ...prompt.value, ids: ids.slice(sent), done } // only the rest is tried again
       throw e
     } finally {
       progress.value = ''
-      if (done.length > before.length) tell(details, done) // also when a later part fails: what is done can be undone
+      if (done.length > before.length) showToast(details, done) // also when a later part fails: what is done can be undone
     }
     const answered = dialog()
     if (answered) answered.value = undefined
@@ -134,12 +136,12 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
   }
 
   function dismiss() {
-    question.value = confirming.value = left.value = undefined
+    prompt.value = confirming.value = left.value = undefined
     error.value = ''
   }
 
   return reactive({
-    question,
+    prompt,
     confirming,
     progress,
     error,
@@ -159,7 +161,7 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
       const groups = list.whole(rows)
       const ids = groups.map((g) => g.id)
       const hosts = address || !cuts(verb) ? [] : hostsOf(verb, groups)
-      if (verb === 'false' || verb === 'note' || verb === 'hand') question.value = { verb, ids, groups }
+      if (verb === 'false' || verb === 'note' || verb === 'hand') prompt.value = { verb, ids, groups }
       else if (hosts.length > 1 || hosts[0]?.own) ask({ verb }, ids, hosts)
       else void inTurn(() => decide({ verb, address }, ids))
     },
@@ -167,13 +169,13 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
     beginAll: (verb: (typeof verbsForAll)[number], query: ReturnType<ReturnType<typeof useFilter>['query']>) =>
       inTurn(async () => {
         dismiss()
-        const { groups: ids, total, limit, partial } = await take(client.GET('/api/v1/triage/matches', { params: { query } }))
-        if (ids.length) question.value = { verb, ids, groups: [], matches: { limit, partial } }
-        else error.value = total ? t('alertlist.all.too_many', { n: count(total), limit: count(limit) }) : t('alerts.no_match')
+        const { groups: ids, total, limit, partial } = await unwrap(client.GET('/api/v1/triage/matches', { params: { query } }))
+        if (ids.length) prompt.value = { verb, ids, groups: [], matches: { limit, partial } }
+        else error.value = total ? t('alertlist.all.too_many', { n: formatCount(total), limit: formatCount(limit) }) : t('alerts.no_match')
       }),
     confirm: () =>
       answering(confirming, (asked) => decide({ ...asked.details, confirm: asked.hosts.filter((h) => h.own).map((h) => h.address) }, asked.ids, asked)),
-    answer: (details: Details) => answering(question, (asked) => decide(details, asked.ids, asked)),
+    answer: (details: Details) => answering(prompt, (asked) => decide(details, asked.ids, asked)),
     insist: () => answering(left, ({ details, ids }) => decide({ ...details, over: true }, ids)),
     undo: (group: string, act: string) => inTurn(() => undo([{ group, act }])),
   })

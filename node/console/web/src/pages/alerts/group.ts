@@ -1,8 +1,8 @@
 import type { Schemas } from '../../api/client'
 import { session } from '../../session'
-import { everySite, nameOf, siteOf, tree } from '../../tree'
+import { allSites, nameOf, siteOf, tree } from '../../tree'
 import { i18n } from '../../words'
-import { called, entityOf } from '../../words/node'
+import { displayName, entityOf } from '../../words/node'
 
 export type Group = Schemas['TriageGroup']
 export type Person = Schemas['TriagePerson']
@@ -46,7 +46,7 @@ export const outcome = (g: Pick<Group, 'outcome'>) => (g.outcome ? i18n.global.t
 
 /** A colleague by name; somebody of another site with that site. */
 export function who(p?: Person): string {
-  const name = called(p)
+  const name = displayName(p)
   if (!p || !name) return nameOf(p?.site ?? '')
   return p.site === tree.root?.site ? name : `${name} · ${nameOf(p.site)}`
 }
@@ -63,6 +63,6 @@ export function contains(site: string, other: string): boolean {
 
 /** The codes of the sites from where an alert was raised up to this one. */
 export function wayUp(origin: string): string[] {
-  const above = everySite().filter((s) => s.site !== origin && contains(s.site, origin))
+  const above = allSites().filter((s) => s.site !== origin && contains(s.site, origin))
   return [origin, ...above.map((s) => s.site).reverse()]
 }

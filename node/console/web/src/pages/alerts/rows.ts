@@ -2,8 +2,8 @@ import { computed, onScopeDispose, reactive, ref, shallowReactive, shallowRef, w
 import { useFilter } from './filter'
 import type { Group } from './group'
 import { useView } from './view'
-import { client, take, type Schemas } from '../../api/client'
-import { listen } from '../../live'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { subscribeToAlerts } from '../../live'
 import { useAction, useLoad } from '../../load'
 import { session } from '../../session'
 
@@ -19,7 +19,7 @@ const groupsOf = (page: Page) => page.groups.flatMap((g) => [g, ...(page.folded?
 
 /** The pages that have been loaded. The groups of one request stand behind the first of them, their lead, and are rows only while that is unfolded. */
 export function useLoaded() {
-  const leads = shallowRef<string[]>([])
+  const topLevelIds = shallowRef<string[]>([])
   const buckets = shallowRef<Bucket[]>([])
   const unfolded = shallowReactive(new Set<string>())
   // Plain maps, for they may hold 100 000 entries: whoever reads them also reads `changes`.
@@ -27,7 +27,7 @@ export function useLoaded() {
   const changes = ref(0)
 
   const groupOf = (id: string) => (changes.value ? groups.get(id) : undefined)
-  const ids = computed(() => (unfolded.size ? leads.value.flatMap((id) => (unfolded.has(id) ? [id, ...(behind.get(id) ?? [])] : id)) : leads.value))
+  const ids = computed(() => (unfolded.size ? topLevelIds.value.flatMap((id) => (unfolded.has(id) ? [id, ...(behind.get(id) ?? [])] : id)) : topLevelIds.value))
   const places = computed(() => new Map(ids.value.map((id, i) => [id, i])))
   const rows = computed(() => (changes.value ? ids.value.map((id) => groups.get(id)!) : []))
   const others = (id: string) => (changes.value ? (behind.get(id) ?? []) : []).map((other) => groups.get(other)!)
@@ -39,10 +39,10 @@ export function useLoaded() {
     groupOf,
     indexOf: (id: string) => places.value.get(id) ?? -1,
     /** How many rows unfolding has added. */
-    added: computed(() => ids.value.length - leads.value.length),
+    added: computed(() => ids.value.length - topLevelIds.value.length),
     clear() {
       for (const map of [groups, behind, leadIds]) map.clear()
-      leads.value = []
+      topLevelIds.value = []
       buckets.value = []
     },
     append(page: Page) {
@@ -59,7 +59,7 @@ export function useLoaded() {
         return lead.id
       })
       const known = new Set(buckets.value.map((b) => b.id))
-      leads.value = leads.value.concat(fresh)
+      topLevelIds.value = topLevelIds.value.concat(fresh)
       buckets.value = buckets.value.concat(page.buckets?.filter((b) => !known.has(b.id)) ?? [])
       changes.value++
     },
@@ -97,7 +97,7 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
       restUntil = Infinity
       try {
         return {
-          ...(await take(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...query(), ...view.query(), limit: firstPage } } }))),
+          ...(await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...query(), ...view.query(), limit: firstPage } } }))),
           askedFor,
         }
       } finally {
@@ -109,7 +109,7 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
   const sight = useLoad(
     async (o) => {
       const id = still.value ? inSight().slice(0, 100) : []
-      return id.length ? (await take(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id } } }))).groups : []
+      return id.length ? (await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id } } }))).groups : []
     },
     { every },
   )
@@ -131,7 +131,7 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
     if (!after || askedFor !== shownFor.value) return
     await older.run(async () => {
       const limit = Math.min(Math.max(2 * rows.value.length, firstPage), largestPage)
-      const page = await take(client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...view.query(), after, limit } } }))
+      const page = await unwrap(client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...view.query(), after, limit } } }))
       if (after !== next.value || askedFor !== shownFor.value) return // the list has begun anew meanwhile
       loaded.append(page)
       next.value = page.next
@@ -144,7 +144,7 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
     if (Date.now() < restUntil) timer = window.setTimeout(arrived, 100)
     else if (!session.locked) void head.refresh()
   }
-  onScopeDispose(listen(arrived))
+  onScopeDispose(subscribeToAlerts(arrived))
   onScopeDispose(() => clearTimeout(timer))
 
   return {

@@ -1,11 +1,11 @@
 import { outcome, standing, title, type Group } from './group'
 import { nameOf } from '../../tree'
 import { i18n } from '../../words'
-import { beijing } from '../../words/say'
+import { toBeijingTime } from '../../words/format'
 
 // New columns go at the end: spreadsheets refer to them by their place.
 const cells: Record<string, (g: Group) => unknown> = {
-  time: (g) => beijing(g.last),
+  time: (g) => toBeijingTime(g.last),
   level: (g) => i18n.global.t(`severity.${g.level}`),
   what: title,
   source: (g) => g.source,

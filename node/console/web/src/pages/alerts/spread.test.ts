@@ -5,7 +5,7 @@ import { spreadOf, type Attack } from './spread'
 import Spread from './Spread.vue'
 
 vi.mock('vue-i18n', () => ({ useI18n: () => ({ t: (key: string) => key.replace(/.*\./, '') }) }))
-vi.mock('../../words/say', () => ({ clock: (at: string) => at.slice(11, 16) }))
+vi.mock('../../words/format', () => ({ formatTime: (at: string) => at.slice(11, 16) }))
 
 const [intruder, portal, files, database] = ['198.51.100.7', '10.0.0.80', '10.0.1.5', '10.0.2.9']
 const step = (minute: number, stage: string, source: string, target: string, more = {}) =>

@@ -7,39 +7,39 @@ import Services from './Services.vue'
 import Stored from './Stored.vue'
 import { title } from '../alerts/group'
 import Verdict from '../intel/Verdict.vue'
-import AssetForm from '../office/AssetForm.vue'
-import { listOf, useContacts } from '../office/office'
-import HostWeaknesses from '../risk/HostWeaknesses.vue'
-import { client, take, type Schemas } from '../../api/client'
-import { addressOf, heading, railOf } from '../../cases'
+import AssetForm from '../dispatch/AssetForm.vue'
+import { listOf, useContacts } from '../dispatch/dispatch'
+import HostVulnerabilities from '../risk/HostVulnerabilities.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { casePath, heading, sectionOf } from '../../cases'
 import { useAction, useLoad, type CallOptions } from '../../load'
-import Close from '../../parts/Close.vue'
-import Fires from '../../parts/Fires.vue'
-import Topic from '../../parts/Topic.vue'
+import CloseButton from '../../parts/CloseButton.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { nameOf, tree } from '../../tree'
-import { clock, count } from '../../words/say'
-import { dated } from '../../words/time'
+import { formatTime, formatCount } from '../../words/format'
+import { formatDateTime } from '../../words/time'
 
 /** The page of an address. Inside: the asset, its services, alerts, weaknesses, logins and connections. Outside: threat, verdict, logins and since when. */
 const { ip, scope } = defineProps<{ ip: string; scope: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const profile = (o: CallOptions) => take(client.GET('/api/v1/inventory/{ip}', { ...o, params: { path: { ip }, query: { scope } } }))
-const { data: page, error: unread, reload } = useLoad(profile, { every: 10_000 })
+const profile = (o: CallOptions) => unwrap(client.GET('/api/v1/inventory/{ip}', { ...o, params: { path: { ip }, query: { scope } } }))
+const { data: page, error: loadError, reload } = useLoad(profile, { every: 10_000 })
 const row = computed(() => page.value?.row)
 const a = computed(() => row.value?.asset)
-const mine = computed(() => row.value && row.value.site === tree.root?.site && may('triage'))
+const mine = computed(() => row.value && row.value.site === tree.root?.site && hasRight('triage'))
 const { data: contacts } = useContacts(() => row.value?.site ?? '')
 const unit = computed(() => contacts.value?.units.find((u) => u.name === row.value?.unit)?.id)
 const people = computed(() => contacts.value?.persons.filter((p) => p.filed && p.unit && p.unit === unit.value) ?? [])
 
 async function cases(o: CallOptions) {
-  if (!may('cases')) return
-  const { rows } = await take(client.GET('/api/v1/cases', { ...o, params: { query: { scope, q: ip, state: 'open', limit: 500 } } }))
+  if (!hasRight('cases')) return
+  const { rows } = await unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { scope, q: ip, state: 'open', limit: 500 } } }))
   return rows.filter((c) => c.address === ip)
 }
 const { data: open } = useLoad(cases)
@@ -60,7 +60,7 @@ const facts = computed(() => {
     'found.names': listOf(machine?.names?.slice(0, 3)),
     'found.addresses': listOf([...new Set([asset?.ip, ...(machine?.addresses ?? [])])].filter((other) => other !== ip)),
     'found.twins': listOf(twins?.map((twin) => twin.name)),
-    'found.first': machine && dated(machine.first),
+    'found.first': machine && formatDateTime(machine.first),
   }).filter(([, value]) => value)
 })
 
@@ -71,19 +71,19 @@ function done() {
   emit('done')
 }
 async function check() {
-  await take(client.POST('/api/v1/directory/assets', { body: a.value! }))
+  await unwrap(client.POST('/api/v1/directory/assets', { body: a.value! }))
   toast(t('assets.was_checked'))
   done()
 }
 async function forget() {
-  await take(client.DELETE('/api/v1/inventory/{ip}', { params: { path: { ip } } }))
+  await unwrap(client.DELETE('/api/v1/inventory/{ip}', { params: { path: { ip } } }))
   toast(t('found.forgotten'))
   done()
 }
 </script>
 
 <template>
-  <Topic>
+  <ContentSection>
     <p class="spread second">
       <span class="inline">
         {{ page && !row ? t(page.inside ? 'found.vacant' : 'found.outside') : ip }}
@@ -92,7 +92,7 @@ async function forget() {
       </span>
       <span class="inline">
         <slot />
-        <Close @click="emit('close')" />
+        <CloseButton @click="emit('close')" />
       </span>
     </p>
     <template v-if="page">
@@ -101,13 +101,15 @@ async function forget() {
         <b v-if="grave" class="bad">{{ t('assets.grave', { n: grave }) }}</b>
         {{ row && row.standing !== 'known' ? t(`found.standing.${row.standing}`) : '' }}
         {{
-          row && a ? t(row.site === tree.root?.site ? 'assets.version' : 'assets.filed', { n: a.version, at: dated(a.changed!), site: nameOf(row.site) }) : ''
+          row && a
+            ? t(row.site === tree.root?.site ? 'assets.version' : 'assets.filed', { n: a.version, at: formatDateTime(a.changed!), site: nameOf(row.site) })
+            : ''
         }}
       </p>
       <p class="inline wraps">
         <button v-if="mine && !a" class="button main" @click="claim">{{ t('found.claim') }}</button>
-        <RouterLink v-else-if="incident" class="button main" :to="addressOf(incident)">{{ t('found.incident') }}</RouterLink>
-        <RouterLink v-if="may('alerts')" class="button" :to="{ path: '/search', query: { scope, in: 'events', span: '24h', q: page.searches.traffic } }">
+        <RouterLink v-else-if="incident" class="button main" :to="casePath(incident)">{{ t('found.incident') }}</RouterLink>
+        <RouterLink v-if="hasRight('alerts')" class="button" :to="{ path: '/search', query: { scope, in: 'events', span: '24h', q: page.searches.traffic } }">
           {{ t('assets.traffic') }}
         </RouterLink>
         <template v-if="mine && a">
@@ -121,51 +123,51 @@ async function forget() {
         <RouterLink v-for="site in page.elsewhere" :key="site" :to="toAddress(ip, site)">{{ nameOf(site) }}</RouterLink>
       </p>
     </template>
-    <ErrorMessage :text="error || unread" />
-  </Topic>
+    <ErrorMessage :text="error || loadError" />
+  </ContentSection>
   <div v-if="page" class="blocks">
-    <Topic v-if="row">
+    <ContentSection v-if="row">
       <ul class="facts">
         <li v-for="[name, value] in facts" :key="name">
           <span class="second">{{ t(name) }}</span>
           {{ value }}
         </li>
       </ul>
-    </Topic>
+    </ContentSection>
     <Services v-if="row" :row :scannable="!!mine" />
-    <template v-if="may('alerts')">
-      <Topic v-if="!page.inside" :title="t('found.verdict')">
+    <template v-if="hasRight('alerts')">
+      <ContentSection v-if="!page.inside" :title="t('found.verdict')">
         <Verdict :value="ip">
           <p class="note">{{ t('found.unlisted') }}</p>
         </Verdict>
-      </Topic>
-      <Topic class="alerts" :title="t('rail.alerts')" :note="t('assets.day', { n: page.groups })">
+      </ContentSection>
+      <ContentSection class="alerts" :title="t('rail.alerts')" :note="t('assets.day', { n: page.groups })">
         <template #end>
           <RouterLink v-if="page.groups" :to="{ path: '/alerts', query: { scope, q: ip } }">{{ t('assets.alerts') }}</RouterLink>
         </template>
         <RouterLink v-for="g in page.alerts.slice(0, row ? 4 : 8)" :key="g.id" class="plain line" :to="`/alerts/${g.id}`">
-          <Fires :severity="g.level" />
-          <span>{{ title(g) }}{{ g.count > 1 ? ` ×${count(g.count)}` : '' }}</span>
-          <span class="note">{{ clock(g.last) }}</span>
+          <SeverityIcon :severity="g.level" />
+          <span>{{ title(g) }}{{ g.count > 1 ? ` ×${formatCount(g.count)}` : '' }}</span>
+          <span class="note">{{ formatTime(g.last) }}</span>
         </RouterLink>
-      </Topic>
-      <HostWeaknesses v-if="row" :site="row.site" :host="ip" />
+      </ContentSection>
+      <HostVulnerabilities v-if="row" :site="row.site" :host="ip" />
       <Stored :page />
     </template>
-    <Topic v-if="open?.length" :title="t('assets.cases')">
-      <RouterLink v-for="c in open" :key="c.number" class="line" :to="addressOf(c)">
-        <span class="second">{{ t(`rail.${railOf(c.kind)}`) }}</span>
+    <ContentSection v-if="open?.length" :title="t('assets.cases')">
+      <RouterLink v-for="c in open" :key="c.number" class="line" :to="casePath(c)">
+        <span class="second">{{ t(`rail.${sectionOf(c.kind)}`) }}</span>
         <span>{{ c.title }}</span>
         <span class="note">{{ heading(c.stage) }}</span>
       </RouterLink>
-    </Topic>
-    <Topic v-if="people.length" :title="t('assets.call')" :note="row?.unit">
+    </ContentSection>
+    <ContentSection v-if="people.length" :title="t('assets.call')" :note="row?.unit">
       <p v-for="p in people" :key="p.id" class="line">
         <span class="second">{{ t(`contacts.filed.${p.filed}`) }}</span>
         <span>{{ p.name }} {{ p.title }}</span>
         <a v-if="p.phone" :href="`tel:${p.phone}`">{{ p.phone }}</a>
       </p>
-    </Topic>
+    </ContentSection>
     <History v-if="row?.machine" :machine="row.machine" />
   </div>
   <AssetForm v-if="editing" :asset="editing" @done="done" @close="editing = undefined" />

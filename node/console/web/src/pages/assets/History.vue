@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { listOf } from '../office/office'
+import { listOf } from '../dispatch/dispatch'
 import type { Schemas } from '../../api/client'
-import Topic from '../../parts/Topic.vue'
-import { clock } from '../../words/say'
+import ContentSection from '../../parts/ContentSection.vue'
+import { formatTime } from '../../words/format'
 
 /** How a machine has changed, and by what it is recognised. */
 const { machine } = defineProps<{ machine: Schemas['FoundMachine'] }>()
@@ -14,16 +14,16 @@ const prints = () => [...(machine.marks ?? []), ...(machine.prints ?? []), ...(m
 </script>
 
 <template>
-  <Topic class="history" :title="t('found.history')" :note="listOf(machine.sources?.map((s) => t(`found.source.${s}`)))">
+  <ContentSection class="history" :title="t('found.history')" :note="listOf(machine.sources?.map((s) => t(`found.source.${s}`)))">
     <p v-for="(turn, i) in machine.history?.toReversed()" :key="i" class="line">
       <span class="second">{{ t(`found.turn.${turn.what}`) }}</span>
       <span>{{ particulars(turn) }}</span>
-      <span class="note">{{ clock(turn.at) }}</span>
+      <span class="note">{{ formatTime(turn.at) }}</span>
     </p>
-  </Topic>
-  <Topic v-if="prints().length" :title="t('found.prints')">
+  </ContentSection>
+  <ContentSection v-if="prints().length" :title="t('found.prints')">
     <p v-for="print in prints()" :key="print" class="note mono">{{ print }}</p>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped src="./address.css"></style>

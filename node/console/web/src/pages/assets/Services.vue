@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { softwareOf, type Row } from './assets'
-import Topic from '../../parts/Topic.vue'
-import { some } from '../../words/say'
-import { minute } from '../../words/time'
+import ContentSection from '../../parts/ContentSection.vue'
+import { formatNames } from '../../words/format'
+import { formatMinute } from '../../words/time'
 
 /** What a machine serves, and whom. */
 defineProps<{ row: Row; scannable: boolean }>()
@@ -11,10 +11,10 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <Topic
+  <ContentSection
     class="services"
     :title="t('found.services')"
-    :note="row.machine?.scanned ? t('found.scanned', { at: minute(row.machine.scanned) }) : t('found.unscanned')"
+    :note="row.machine?.scanned ? t('found.scanned', { at: formatMinute(row.machine.scanned) }) : t('found.unscanned')"
   >
     <template #end>
       <RouterLink v-if="scannable" :to="{ path: '/assets/scans', query: { target: row.ip } }">{{ t('scans.title') }}…</RouterLink>
@@ -23,10 +23,10 @@ const { t } = useI18n()
       <span>{{ s.port }}{{ s.transport === 'udp' ? '/udp' : '' }}</span>
       <span>{{ softwareOf(s) || t('found.unknown') }}</span>
       <span v-if="s.exposed" class="note warn">{{ t('found.exposed') }}</span>
-      <span v-else-if="s.clients" class="note" :title="s.clients.join(' ')">{{ s.clients.length > 2 ? t('found.inward') : some(s.clients) }}</span>
+      <span v-else-if="s.clients" class="note" :title="s.clients.join(' ')">{{ s.clients.length > 2 ? t('found.inward') : formatNames(s.clients) }}</span>
     </p>
     <p v-if="!row.machine?.services" class="note">{{ t('found.no_services') }}</p>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped src="./address.css"></style>

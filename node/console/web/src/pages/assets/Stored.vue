@@ -2,22 +2,22 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { toAddress } from './assets'
-import { dayMs, dayOf } from '../office/office'
-import { ask, deadline } from '../search/question'
+import { dayMs, dayOf } from '../dispatch/dispatch'
+import { ask, deadline } from '../search/search'
 import type { Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useLoad, type CallOptions } from '../../load'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
-import { beijingOffsetMs, clock, count, some } from '../../words/say'
-import { dated } from '../../words/time'
+import { beijingOffsetMs, formatTime, formatCount, formatNames } from '../../words/format'
+import { formatDateTime } from '../../words/time'
 
 /** What stored events say of an address. It is asked once, for every search stands in the audit. */
 const { page } = defineProps<{ page: Schemas['InventoryProfile'] }>()
 const { t } = useI18n()
 const shown = 4
-const peersMost = 500
+const maxPeers = 500
 const now = serverTime()
 
 async function search(o: CallOptions) {
@@ -30,10 +30,10 @@ async function search(o: CallOptions) {
     return found
   }
   async function places() {
-    const top = { top: 'destination.ip', limit: peersMost }
+    const top = { top: 'destination.ip', limit: maxPeers }
     const today = (await find(peers, top)).top ?? []
     const before = (await find(peers, { ...top, since: daysAgo(7), until: daysAgo(1) })).top ?? []
-    const habits = before.length > 0 && before.length < peersMost // without a whole past nothing is new
+    const habits = before.length > 0 && before.length < maxPeers // without a whole past nothing is new
     return today.map((p) => ({ ...p, fresh: habits && !before.some((b) => b.value === p.value) })).sort((a, b) => Number(b.fresh) - Number(a.fresh))
   }
   const days = async () =>
@@ -51,7 +51,7 @@ async function search(o: CallOptions) {
 const { data, error } = useLoad(search)
 const first = computed(() => {
   const day = data.value?.days[0]?.at
-  return page.met && (!day || dayOf(page.met.first) <= dayOf(day)) ? dated(page.met.first) : day && dayOf(day)
+  return page.met && (!day || dayOf(page.met.first) <= dayOf(day)) ? formatDateTime(page.met.first) : day && dayOf(day)
 })
 function how(e: Record<string, string>) {
   const outcome = e['event.outcome'] ?? e['fengsui.db.outcome']
@@ -63,31 +63,35 @@ function how(e: Record<string, string>) {
 </script>
 
 <template>
-  <Topic class="logins" :title="t(page.inside ? 'found.logins' : 'found.logins_inward')" :note="data && t('found.times', { n: count(data.matched) })">
+  <ContentSection
+    class="logins"
+    :title="t(page.inside ? 'found.logins' : 'found.logins_inward')"
+    :note="data && t('found.times', { n: formatCount(data.matched) })"
+  >
     <ErrorMessage :text="error" />
-    <p v-if="data?.missing.length" class="note warn">{{ t('found.missing', { sites: some(data.missing) }) }}</p>
+    <p v-if="data?.missing.length" class="note warn">{{ t('found.missing', { sites: formatNames(data.missing) }) }}</p>
     <p v-for="(e, i) in data?.logins.slice(0, shown)" :key="i" class="line">
       <span>{{ e['user.name'] ?? e['fengsui.db.user'] ?? '—' }}</span>
       <span>{{ how(e) }}</span>
-      <span class="note">{{ clock(e['@timestamp']!) }}</span>
+      <span class="note">{{ formatTime(e['@timestamp']!) }}</span>
     </p>
-  </Topic>
-  <Topic
+  </ContentSection>
+  <ContentSection
     v-if="page.inside"
     class="peers"
     :title="t('found.peers')"
-    :note="data && t('found.places', { n: data.peers.length < peersMost ? data.peers.length : `${peersMost}+` })"
+    :note="data && t('found.places', { n: data.peers.length < maxPeers ? data.peers.length : `${maxPeers}+` })"
   >
     <RouterLink v-for="p in data?.peers.slice(0, shown)" :key="p.value" class="plain line" :to="toAddress(p.value, page.row?.site)">
       <b class="bad">{{ p.fresh ? t('found.new') : '' }}</b>
       <span>{{ p.value }}</span>
-      <span class="note">{{ t('found.flows', { n: count(p.count) }) }}</span>
+      <span class="note">{{ t('found.flows', { n: formatCount(p.count) }) }}</span>
     </RouterLink>
-  </Topic>
-  <Topic v-else class="first" :title="t('found.first')" :note="data && t('found.days', { n: data.days.length })">
+  </ContentSection>
+  <ContentSection v-else class="first" :title="t('found.first')" :note="data && t('found.days', { n: data.days.length })">
     <p v-if="first">{{ first }}</p>
     <p v-else-if="data" class="note">{{ t('found.never') }}</p>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped src="./address.css"></style>

@@ -1,25 +1,25 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { accountOf, since, type Question } from './question'
-import { client, take, type Alert, type Schemas } from '../../api/client'
+import { accountOf, since, type TraceQuery } from './trace-query'
+import { client, unwrap, type Alert, type Schemas } from '../../api/client'
 import { useLoad, type CallOptions } from '../../load'
 import Choice from '../../parts/Choice.vue'
-import Fires from '../../parts/Fires.vue'
-import Topic from '../../parts/Topic.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf, tree } from '../../tree'
-import { clock, count, titleOf } from '../../words/say'
+import { formatTime, formatCount, titleOf } from '../../words/format'
 
 /** One system: its newest alerts, and where a trace begins. */
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
-defineEmits<{ trace: [Question] }>()
+defineEmits<{ trace: [TraceQuery] }>()
 const { t, locale } = useI18n()
 const own = computed(() => system.site === tree.root?.site)
 
 async function alerts(o: CallOptions) {
   const q = `rule.metadata.business_system:${JSON.stringify(system.name)}`
-  const page = await take(client.GET('/api/v1/alerts', { ...o, params: { query: { q, origin: system.site, since: since(days), newest: true, limit: 50 } } }))
+  const page = await unwrap(client.GET('/api/v1/alerts', { ...o, params: { query: { q, origin: system.site, since: since(days), newest: true, limit: 50 } } }))
   return page.alerts.filter((a) => a.metadata?.business_system?.includes(system.name)) // the search also finds it as a word of longer names
 }
 const { data, error } = useLoad(alerts, { every: 60_000, watch: () => [days, system.alerts] })
@@ -33,12 +33,14 @@ const text = ref('')
 </script>
 
 <template>
-  <Topic>
+  <ContentSection>
     <p class="second">{{ nameOf(system.site) }} · {{ system.name }}</p>
     <h2 class="title">{{ system.title }}</h2>
-    <p class="second">{{ t('business.sentence', { acts: count(system.acts), rows: count(system.rows), sensitive: count(system.sensitive) }) }}</p>
-  </Topic>
-  <Topic :title="t('business.trace.title')">
+    <p class="second">
+      {{ t('business.sentence', { acts: formatCount(system.acts), rows: formatCount(system.rows), sensitive: formatCount(system.sensitive) }) }}
+    </p>
+  </ContentSection>
+  <ContentSection :title="t('business.trace.title')">
     <template v-if="own" #end>
       <Choice v-model="start" :label="t('business.trace.start')" :options="starts.map((value) => ({ value, label: t(`business.trace.by.${value}`) }))" />
     </template>
@@ -47,22 +49,22 @@ const text = ref('')
       <button class="button main">{{ t('business.trace.find') }}</button>
     </form>
     <p v-else class="second">{{ t('business.trace.there', { site: nameOf(system.site) }) }}</p>
-  </Topic>
-  <Topic :title="t('business.newest')">
+  </ContentSection>
+  <ContentSection :title="t('business.newest')">
     <ErrorMessage :text="error" />
     <p v-if="data && !data.length" class="second">{{ t('business.calm') }}</p>
     <div v-for="a in data" :key="a.id" class="alert">
-      <Fires :severity="a.level" />
+      <SeverityIcon :severity="a.level" />
       <div>
         <RouterLink class="plain" :to="`/alerts/${a.id}`">
           <b>{{ heading(a) }}</b>
         </RouterLink>
         <p class="second">{{ reason(a) }}</p>
-        <p class="note">{{ clock(a.time) }} {{ actor(a) }}</p>
+        <p class="note">{{ formatTime(a.time) }} {{ actor(a) }}</p>
       </div>
       <button v-if="own && a.events?.length" class="button small" @click="$emit('trace', { alert: a.id })">{{ t('business.trace.title') }}</button>
     </div>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

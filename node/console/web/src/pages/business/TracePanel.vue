@@ -1,24 +1,24 @@
 <script setup lang="ts">
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { since, type Question } from './question'
-import { client, take, type Schemas } from '../../api/client'
+import { since, type TraceQuery } from './trace-query'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { download, useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
-import Close from '../../parts/Close.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import CloseButton from '../../parts/CloseButton.vue'
 import Progress from '../../parts/Progress.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
-import { beijing, clock, count } from '../../words/say'
+import { toBeijingTime, formatTime, formatCount } from '../../words/format'
 
 /** A trace: the sessions with their people and machines, what could not be told, and the way to its evidence package. */
-const { question, days } = defineProps<{ question: Question; days: number }>()
+const { traceQuery, days } = defineProps<{ traceQuery: TraceQuery; days: number }>()
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const body = () => ({ ...question, since: since(days) })
-const { data, error, busy } = useLoad((o) => take(client.POST('/api/v1/business/trace', { ...o, body: body() })), { watch: () => days })
+const body = () => ({ ...traceQuery, since: since(days) })
+const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/business/trace', { ...o, body: body() })), { watch: () => days })
 
 const joined = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
 const verdict = computed(() => {
@@ -26,7 +26,7 @@ const verdict = computed(() => {
   if (!s) return t('business.trace.nobody')
   if (others.length) return t('business.trace.several', { n: others.length + 1 })
   const where = s.machines.map((m) => m.host || m.asset || m.address).join(', ') || '?'
-  return t(s.inferred ? 'business.trace.likely' : 'business.trace.one', { who: s.account, where, rows: count(s.rows) })
+  return t(s.inferred ? 'business.trace.likely' : 'business.trace.one', { who: s.account, where, rows: formatCount(s.rows) })
 })
 const lineOf = (x: Schemas['LeakStep']) => ({
   path: '/search',
@@ -35,39 +35,41 @@ const lineOf = (x: Schemas['LeakStep']) => ({
 
 const sealing = ref(false)
 const wish = reactive({ why: '', clear: false })
-const { run, error: refused } = useAction()
+const { run, error: actionError } = useAction()
 async function seal() {
   const name = `evidence-${data.value?.system}.zip`
-  download(name, (await take(client.POST('/api/v1/business/evidence', { body: { ...body(), ...wish }, parseAs: 'blob' }))) as Blob)
+  download(name, (await unwrap(client.POST('/api/v1/business/evidence', { body: { ...body(), ...wish }, parseAs: 'blob' }))) as Blob)
   toast(t('business.evidence.done', { name }))
   sealing.value = false
 }
 </script>
 
 <template>
-  <Topic>
+  <ContentSection>
     <p class="spread second">
       {{ joined(t('business.trace.title'), data?.title) }}
-      <Close @click="$emit('close')" />
+      <CloseButton @click="$emit('close')" />
     </p>
     <Progress v-if="busy" :title="t('business.trace.busy')" @cancel="$emit('close')" />
     <ErrorMessage :text="error" />
     <template v-if="data">
       <h2 class="title">{{ verdict }}</h2>
-      <p v-if="data.events" class="second">{{ t('business.trace.rests', { n: count(data.events) }) }}</p>
+      <p v-if="data.events" class="second">{{ t('business.trace.rests', { n: formatCount(data.events) }) }}</p>
       <p v-for="gap in data.gaps" :key="gap" class="warn">{{ t(`business.gap.${gap}`) }}</p>
       <p class="inline">
-        <button v-if="data.events && may('triage')" class="button main" @click="sealing = true">{{ t('business.evidence.verb') }}…</button>
-        <RouterLink v-if="question.alert" class="button" :to="`/alerts/${question.alert}`">{{ t('business.trace.alert') }}</RouterLink>
+        <button v-if="data.events && hasRight('triage')" class="button main" @click="sealing = true">{{ t('business.evidence.verb') }}…</button>
+        <RouterLink v-if="traceQuery.alert" class="button" :to="`/alerts/${traceQuery.alert}`">{{ t('business.trace.alert') }}</RouterLink>
       </p>
     </template>
-  </Topic>
-  <Topic v-for="(s, i) in data?.sessions" :key="i" class="session">
+  </ContentSection>
+  <ContentSection v-for="(s, i) in data?.sessions" :key="i" class="session">
     <ol class="chain">
       <li>
         <span class="second">{{ t('business.session') }}</span>
         <b>{{ s.id || t('business.trace.no_id') }}</b>
-        <span class="note">{{ joined(`${clock(s.from)} – ${clock(s.to)}`, t('business.trace.amount', { acts: count(s.acts), rows: count(s.rows) })) }}</span>
+        <span class="note">
+          {{ joined(`${formatTime(s.from)} – ${formatTime(s.to)}`, t('business.trace.amount', { acts: formatCount(s.acts), rows: formatCount(s.rows) })) }}
+        </span>
         <span v-if="s.inferred" class="note warn">{{ t('business.trace.inferred') }}</span>
       </li>
       <li>
@@ -78,32 +80,32 @@ async function seal() {
       <li v-for="m in s.machines" :key="m.address">
         <span class="second">{{ t('business.machine') }}</span>
         <b>{{ joined(m.host, m.address) }}</b>
-        <span class="note">{{ joined(m.mac, m.leased && t('business.trace.leased', { at: clock(m.leased) })) }}</span>
+        <span class="note">{{ joined(m.mac, m.leased && t('business.trace.leased', { at: formatTime(m.leased) })) }}</span>
         <span class="note">{{ joined(m.asset, m.place) }}</span>
         <span class="note">{{ m.agent }}</span>
       </li>
     </ol>
     <h3 class="region">{{ t('business.trace.course') }}</h3>
     <ol>
-      <li v-for="(x, k) in s.steps" :key="k" class="step" :class="{ asked: x.asked && !question.account && !question.address }">
-        <RouterLink :to="lineOf(x)">{{ beijing(x.at).slice(11, 19) }}</RouterLink>
+      <li v-for="(x, k) in s.steps" :key="k" class="step" :class="{ asked: x.asked && !traceQuery.account && !traceQuery.address }">
+        <RouterLink :to="lineOf(x)">{{ toBeijingTime(x.at).slice(11, 19) }}</RouterLink>
         <span>
           {{ t(`business.verb.${x.verb}`) }} {{ x.resource }}
-          <span v-if="x.acts > 1" class="second">×{{ count(x.acts) }}</span>
+          <span v-if="x.acts > 1" class="second">×{{ formatCount(x.acts) }}</span>
           <span v-if="x.table || x.refused" class="tag">
             {{ joined(x.table && t('business.table'), x.inferred && t('business.trace.guess'), x.refused && t('business.trace.refused')) }}
           </span>
         </span>
-        <span v-if="x.rows">{{ t('business.trace.rows', { n: count(x.rows) }) }}</span>
+        <span v-if="x.rows">{{ t('business.trace.rows', { n: formatCount(x.rows) }) }}</span>
       </li>
     </ol>
-  </Topic>
-  <Ask
+  </ContentSection>
+  <ConfirmDialog
     v-if="sealing"
     :title="t('business.evidence.title')"
-    :then="[t('business.evidence.holds', { n: count(data?.events) }), t('business.evidence.audit'), t('business.evidence.verify')]"
+    :then="[t('business.evidence.holds', { n: formatCount(data?.events) }), t('business.evidence.audit'), t('business.evidence.verify')]"
     :verb="t('business.evidence.verb')"
-    :error="refused"
+    :error="actionError"
     @yes="run(seal)"
     @no="sealing = false"
   >
@@ -111,11 +113,11 @@ async function seal() {
       {{ t('business.evidence.why') }}
       <input v-model.trim="wish.why" required maxlength="150" />
     </label>
-    <label v-if="may('raw')" class="inline">
+    <label v-if="hasRight('raw')" class="inline">
       <input v-model="wish.clear" type="checkbox" />
       {{ t('business.evidence.clear') }}
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

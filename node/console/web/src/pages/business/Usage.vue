@@ -2,31 +2,31 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { flowsOf, type End, type Flow } from './flows'
-import { about, type Question } from './question'
+import { queryForActor, type TraceQuery } from './trace-query'
 import { useParam } from '../../address'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
-import AsTable from '../../parts/AsTable.vue'
-import Bars from '../../parts/Bars.vue'
+import TableToggle from '../../parts/TableToggle.vue'
+import BarChart from '../../parts/BarChart.vue'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** Who read what in one system, and at which hours. */
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
-defineEmits<{ trace: [Question] }>()
+defineEmits<{ trace: [TraceQuery] }>()
 const { t } = useI18n()
 const table = useParam('table')
 const { data, error } = useLoad(
-  (o) => take(client.GET('/api/v1/business/systems/{name}', { ...o, params: { path: { name: system.name }, query: { site: system.site, days } } })),
+  (o) => unwrap(client.GET('/api/v1/business/systems/{name}', { ...o, params: { path: { name: system.name }, query: { site: system.site, days } } })),
   { watch: () => [days, system.acts] },
 )
 const graph = computed(() => flowsOf(data.value?.uses ?? [], 11))
 const hours = computed(() => data.value?.hours.map((n, hour) => ({ label: `${hour}:00`, values: [n] })) ?? [])
 const height = computed(() => 36 * Math.max(graph.value.readers.length, graph.value.resources.length))
-const most = computed(() => Math.max(1, ...graph.value.flows.map((f) => f.rows)))
+const maxRows = computed(() => Math.max(1, ...graph.value.flows.map((f) => f.rows)))
 
 function curve(f: Flow) {
   const [a, b] = [(f.from + 0.5) / graph.value.readers.length, (f.to + 0.5) / graph.value.resources.length].map((part) => part * height.value)
@@ -46,23 +46,23 @@ const columns = computed(() => [
   <ErrorMessage :text="error" />
   <Empty v-if="data && !data.acts" :title="t('business.idle')" :help="t('business.idle_help')" />
   <template v-else-if="data">
-    <Topic :title="t('business.graph')" :note="t(data.named ? 'business.graph_note' : 'business.by_role')">
-      <template #end><AsTable icon /></template>
+    <ContentSection :title="t('business.graph')" :note="t(data.named ? 'business.graph_note' : 'business.by_role')">
+      <template #end><TableToggle icon /></template>
       <DataTable v-if="table" v-slot="{ row: u }" class="list uses" :columns :rows="data.uses">
         <td>{{ who(u) }}</td>
         <td>{{ what(u) }}</td>
-        <td v-for="(n, k) in [u.reads, u.rows, u.changes, u.alerts]" :key="k" class="number">{{ count(n) }}</td>
+        <td v-for="(n, k) in [u.reads, u.rows, u.changes, u.alerts]" :key="k" class="number">{{ formatCount(n) }}</td>
       </DataTable>
       <div v-else class="graph" @mouseleave="pointed = undefined">
         <ul class="readers" :aria-label="t('business.reader')">
           <li v-for="(end, i) in graph.readers" :key="i" :class="{ alarmed: end.alerts }" @mouseenter="pointed = end">
             <template v-if="end.use?.account">
-              <button class="link clip" :title="end.use.account" @click="$emit('trace', about(end.use.account))">{{ end.use.account }}</button>
+              <button class="link clip" :title="end.use.account" @click="$emit('trace', queryForActor(end.use.account))">{{ end.use.account }}</button>
               <span class="note clip" :title="end.use.role">{{ end.use.role }}</span>
             </template>
             <span v-else class="clip">{{ end.use ? who(end.use) : t('business.others', { n: end.count }) }}</span>
             <span v-if="end.alerts" class="tag bad">{{ t('business.alarmed') }}</span>
-            <span class="amount">{{ count(end.rows) }}</span>
+            <span class="amount">{{ formatCount(end.rows) }}</span>
           </li>
         </ul>
         <svg width="100%" :height :viewBox="`0 0 100 ${height}`" preserveAspectRatio="none" aria-hidden="true">
@@ -70,7 +70,7 @@ const columns = computed(() => [
             v-for="(f, i) in graph.flows"
             :key="i"
             :d="curve(f)"
-            :stroke-width="1 + 19 * Math.sqrt(f.rows / most)"
+            :stroke-width="1 + 19 * Math.sqrt(f.rows / maxRows)"
             :class="{ alarmed: f.alerts, faint: faint(f) }"
           />
         </svg>
@@ -79,16 +79,18 @@ const columns = computed(() => [
             <span class="clip" :title="end.use?.resource">{{ end.use ? what(end.use) : t('business.others', { n: end.count }) }}</span>
             <span v-if="end.use?.table" class="tag">{{ t('business.table') }}</span>
             <span v-if="end.use?.sensitive" class="tag">{{ t('business.sensitive') }}</span>
-            <span class="amount">{{ count(end.rows) }}</span>
+            <span class="amount">{{ formatCount(end.rows) }}</span>
           </li>
         </ul>
       </div>
-    </Topic>
-    <Topic><Bars :title="t('business.hours')" :series="[{ name: t('business.acts'), tone: 'low' }]" :bars="hours" :height="96" :ticks="8" axis /></Topic>
+    </ContentSection>
+    <ContentSection>
+      <BarChart :title="t('business.hours')" :series="[{ name: t('business.acts'), tone: 'low' }]" :bars="hours" :height="96" :ticks="8" axis />
+    </ContentSection>
   </template>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>
 <style scoped>
 .graph {
   display: grid;

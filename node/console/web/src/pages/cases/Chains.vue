@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { View } from './dossier'
+import type { View } from './case-details'
 import Steps from './Steps.vue'
 import { heading } from '../../cases'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 
 /** The approvals of a case. One that needs nobody now is folded. */
 defineProps<{ view: View }>()
@@ -11,7 +11,7 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <Topic v-if="view.chains?.length" :title="t('cases.chains')">
+  <ContentSection v-if="view.chains?.length" :title="t('cases.chains')">
     <details
       v-for="c in view.chains"
       :key="c.subject.en"
@@ -24,7 +24,7 @@ const { t } = useI18n()
       </summary>
       <Steps :steps="c.steps" :subject="heading(c.subject)" />
     </details>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -2,27 +2,27 @@
 import { computed, onMounted } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { locked, lockOf, useDossier, verbOf, type View } from './dossier'
-import { dutyOf, joined, momentsOf, partiesOf, term, type Clock } from '../../cases'
+import { isBlocked, refusalText, useCaseDetails, verbOf, type View } from './case-details'
+import { obligationOf, joinParts, deadlineTimesOf, partiesOf, term, type Clock } from '../../cases'
 import Deadline from '../../parts/Deadline.vue'
-import Topic from '../../parts/Topic.vue'
-import { minute } from '../../words/time'
+import ContentSection from '../../parts/ContentSection.vue'
+import { formatMinute } from '../../words/time'
 
 /** Who owes what to whom by when: what is open first, then what was done, with its verdict. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const clocks = computed(() => view.clocks ?? [])
-const begin = (c: Clock) => dossier.begin(c.offer!, partiesOf(c))
+const begin = (c: Clock) => caseDetails.begin(c.offer!, partiesOf(c))
 
 const verdict = (c: Clock) => (c.state === 'delayed' || c.state === 'unclear' ? t(`cases.clock.${c.state}`) : c.may && !c.done ? t('cases.clock.may') : '')
 const remarks = (c: Clock) =>
-  joined(
-    c.received && t('cases.clock.received', { at: minute(c.received) }),
+  joinParts(
+    c.received && t('cases.clock.received', { at: formatMinute(c.received) }),
     c.unproven && t('cases.clock.unproven'),
-    c.again && t('cases.clock.again', { at: minute(c.again) }),
+    c.again && t('cases.clock.again', { at: formatMinute(c.again) }),
     c.provisional && t('cases.clock.provisional'),
-    locked(c.offer) && lockOf(c.offer),
+    isBlocked(c.offer) && refusalText(c.offer),
   )
 
 // The home page leads straight to what is owed: once, and not again on the way back.
@@ -31,40 +31,40 @@ const { clock: meant, ...query } = useRoute().query
 onMounted(async () => {
   if (!meant) return
   await router.replace({ query })
-  const c = clocks.value.find((c) => c.id === meant && c.offer && !locked(c.offer))
+  const c = clocks.value.find((c) => c.id === meant && c.offer && !isBlocked(c.offer))
   if (c) begin(c)
 })
 </script>
 
 <template>
-  <Topic :title="t('cases.clock.title')" :note="t('cases.clock.by_plan', { version: view.plan.version })">
+  <ContentSection :title="t('cases.clock.title')" :note="t('cases.clock.by_plan', { version: view.plan.version })">
     <ul class="clocks">
       <li v-for="(c, i) in clocks" :key="i" :data-clock="c.id">
         <p v-if="c.past && !c.done" class="spread">
           <b class="page-title bad">{{ t('cases.clock.missed') }}</b>
-          <span v-if="c.due" class="note">{{ t('deadline.due', { at: minute(c.due) }) }}</span>
+          <span v-if="c.due" class="note">{{ t('deadline.due', { at: formatMinute(c.due) }) }}</span>
         </p>
-        <Deadline v-else v-bind="momentsOf(c)" :verdict="verdict(c)" />
+        <Deadline v-else v-bind="deadlineTimesOf(c)" :verdict="verdict(c)" />
         <p class="spread">
-          <b class="duty">{{ dutyOf(c) }}</b>
+          <b class="duty">{{ obligationOf(c) }}</b>
           <span class="note clip" :title="c.clause">
             {{ c.after ? t('cases.clock.within', { after: term(c.after), within: term(c.within) }) : term(c.within) }}
           </span>
         </p>
         <p class="spread last">
           <span class="note second">{{ partiesOf(c) || c.clause }}</span>
-          <button v-if="c.extend" class="link" @click="dossier.begin(c.extend)">{{ verbOf(c.extend) }}…</button>
-          <button v-if="c.offer && !locked(c.offer)" class="link" @click="begin(c)">{{ verbOf(c.offer) }}…</button>
+          <button v-if="c.extend" class="link" @click="caseDetails.begin(c.extend)">{{ verbOf(c.extend) }}…</button>
+          <button v-if="c.offer && !isBlocked(c.offer)" class="link" @click="begin(c)">{{ verbOf(c.offer) }}…</button>
         </p>
         <p v-if="remarks(c)" class="note">{{ remarks(c) }}</p>
         <p v-for="r in c.receipts" :key="r.to.en" class="spread">
-          <span class="note">{{ joined(term(r.to), r.at && t('cases.clock.receipt', { who: r.who, at: minute(r.at) })) }}</span>
-          <button v-if="r.offer" class="link" @click="dossier.begin(r.offer, term(r.to))">{{ verbOf(r.offer) }}…</button>
+          <span class="note">{{ joinParts(term(r.to), r.at && t('cases.clock.receipt', { who: r.who, at: formatMinute(r.at) })) }}</span>
+          <button v-if="r.offer" class="link" @click="caseDetails.begin(r.offer, term(r.to))">{{ verbOf(r.offer) }}…</button>
         </p>
       </li>
     </ul>
     <p v-if="!clocks.length" class="note">{{ t('cases.clock.none') }}</p>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

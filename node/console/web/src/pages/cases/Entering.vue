@@ -2,23 +2,23 @@
 import { computed, reactive, ref, toRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Classes from './Classes.vue'
-import { useDossier, useVocabulary, verbOf, type Question, type View } from './dossier'
+import { useCaseDetails, useVocabulary, verbOf, type EntryPrompt, type View } from './case-details'
 import Grading from './Grading.vue'
 import Phones from './Phones.vue'
 import Reach from './Reach.vue'
 import { keepUnsent } from './unsent'
 import When from './When.vue'
 import { heading, isStaff, levelOf, term } from '../../cases'
-import Sign from '../../parts/Sign.vue'
+import SignDialog from '../../parts/SignDialog.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { word } from '../../words/node'
-import { beijing } from '../../words/say'
+import { translateValue } from '../../words/node'
+import { toBeijingTime } from '../../words/format'
 import { fromBeijing } from '../people/people'
 
 /** Asks for what an offer leaves open, and writes it into the case. What is asked with a question mark may stay empty. */
-const { question: q, view } = defineProps<{ question: Question; view: View }>()
+const { prompt: q, view } = defineProps<{ prompt: EntryPrompt; view: View }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const { data: words, error } = useVocabulary(view.number)
 const asks = (name: string) => q.ask?.includes(name) ?? false
 const corrects = q.entry.what === 'corrected'
@@ -27,13 +27,13 @@ const roleOpen = !q.entry.by && (asks('colour') || asks('by')) // whose word it 
 const toCall = asks('answered') ? q.entry.to : q.foreign && q.entry.by && [q.entry.by]
 const title = computed(() => q.title ?? verbOf(q))
 
-const said = reactive<Record<string, string | undefined>>({
+const formValues = reactive<Record<string, string | undefined>>({
   ...(asks('facts') && view.facts),
   ...(asks('class') && { class: view.class?.en }),
   ...(asks('level') && { level: view.level?.key }),
   ...q.entry.said,
 })
-const [text, stated, at] = [ref(q.entry.text ?? ''), ref(''), ref(q.entry.at ? beijing(q.entry.at).slice(0, 19) : '')]
+const [text, stated, at] = [ref(q.entry.text ?? ''), ref(''), ref(q.entry.at ? toBeijingTime(q.entry.at).slice(0, 19) : '')]
 
 const among = (...values: string[]) => values.map((value) => ({ value, label: t(`cases.value.${value}`) }))
 const roles = computed(() => (words.value?.roles ?? []).map((r) => ({ value: r.name.en, label: heading(r.name) })))
@@ -51,31 +51,31 @@ const choices = computed<Record<string, { value: string; label: string }[]>>(() 
   finding: among('false', 'withheld'),
 }))
 const fields = computed(() =>
-  [...(q.ask ?? []), ...(said.outcome === 'handed over' ? ['receiver'] : [])]
+  [...(q.ask ?? []), ...(formValues.outcome === 'handed over' ? ['receiver'] : [])]
     .filter((name) => !['facts', 'class', 'text'].includes(name))
     .map((name) => ({ name: name.replace('?', ''), required: !name.endsWith('?') })),
 )
-const office = computed(() => term(words.value?.roles.find((r) => r.name.en === q.entry.by)?.name) || q.entry.by || q.about)
-const typed = fields.value.filter(({ name }) => !choices.value[name]).map(({ name }) => toRef(said, name))
+const roleName = computed(() => term(words.value?.roles.find((r) => r.name.en === q.entry.by)?.name) || q.entry.by || q.about)
+const typed = fields.value.filter(({ name }) => !choices.value[name]).map(({ name }) => toRef(formValues, name))
 const unsent = keepUnsent([view.number, q.entry, q.ask], [text, stated, ...typed])
 
 async function enter() {
   const when = at.value ? fromBeijing(at.value) : undefined
-  const { by = q.entry.by, to, ...rest } = said
-  const answers = Object.entries({ ...rest, until: said.until?.replace('T', ' '), at: corrects && when }).filter(([, v]) => v)
+  const { by = q.entry.by, to, ...rest } = formValues
+  const answers = Object.entries({ ...rest, until: formValues.until?.replace('T', ' '), at: corrects && when }).filter(([, v]) => v)
   const entry = { ...q.entry, said: Object.fromEntries(answers.map(([name, v]) => [name, String(v)])), text: text.value, stated: stated.value }
-  await dossier.enter({ ...entry, by, to: to ? [to] : q.entry.to, at: corrects ? undefined : when })
+  await caseDetails.enter({ ...entry, by, to: to ? [to] : q.entry.to, at: corrects ? undefined : when })
   unsent.sent()
 }
 </script>
 
 <template>
-  <Sign
+  <SignDialog
     class="case-dialog"
     :title
     :verb="t(signs ? 'cases.sign' : q.form && !q.sign ? 'cases.send' : 'cases.enter')"
     :act="enter"
-    @close="dossier.question = undefined"
+    @close="caseDetails.prompt = undefined"
   >
     <p class="second prose">{{ q.about || view.title }}</p>
     <p v-if="unsent.restored" class="note">{{ t('cases.draft_kept') }}</p>
@@ -86,20 +86,20 @@ async function enter() {
       {{ t('cases.ask.text') }}
       <textarea v-model.trim="text" name="text" rows="3" maxlength="4000" required />
     </label>
-    <Classes v-if="asks('class')" v-model="said.class" :classes="words?.classes" required />
-    <Grading v-if="asks('facts') && words" :model-value="said" :words :number="view.number" />
+    <Classes v-if="asks('class')" v-model="formValues.class" :classes="words?.classes" required />
+    <Grading v-if="asks('facts') && words" :model-value="formValues" :words :number="view.number" />
     <div v-if="fields.length" :class="{ pair: fields.length > 1 }">
       <label v-for="{ name, required } in fields" :key="name" class="labelled">
-        {{ word('cases.ask', name) }}
-        <select v-if="choices[name]" v-model="said[name]" :name :required>
+        {{ translateValue('cases.ask', name) }}
+        <select v-if="choices[name]" v-model="formValues[name]" :name :required>
           <option v-if="!required" :value="undefined">{{ t('word.none') }}</option>
           <option v-for="c in choices[name]" :key="c.value" :value="c.value">{{ c.label }}</option>
         </select>
-        <input v-else v-model.trim="said[name]" :name :required :type="name === 'until' ? 'datetime-local' : 'text'" maxlength="200" autocomplete="off" />
+        <input v-else v-model.trim="formValues[name]" :name :required :type="name === 'until' ? 'datetime-local' : 'text'" maxlength="200" autocomplete="off" />
       </label>
     </div>
     <label v-if="q.foreign || roleOpen" class="labelled">
-      {{ roleOpen ? t('cases.ask.stated_if') : t('cases.ask.stated', { office }) }}
+      {{ roleOpen ? t('cases.ask.stated_if') : t('cases.ask.stated', { office: roleName }) }}
       <input v-model.trim="stated" name="stated" maxlength="100" :required="!roleOpen" />
       <span class="note">{{ t(q.sign ? 'cases.stated_unsigned' : 'cases.stated_help') }}</span>
     </label>
@@ -109,5 +109,5 @@ async function enter() {
     </label>
     <When v-if="!signs && !q.form && isStaff()" v-model="at" :label="t(corrects ? 'cases.when.right' : 'cases.when.title')" />
     <ErrorMessage :text="error" />
-  </Sign>
+  </SignDialog>
 </template>

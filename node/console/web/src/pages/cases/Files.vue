@@ -1,21 +1,21 @@
 <script setup lang="ts">
 import { FileDigit, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import { called, useDossier, type View } from './dossier'
-import { client, Problem, take } from '../../api/client'
-import { joined } from '../../cases'
+import { displayName, useCaseDetails, type View } from './case-details'
+import { client, Problem, unwrap } from '../../api/client'
+import { joinParts } from '../../cases'
 import { download, useAction } from '../../load'
 import PickFile from '../../parts/PickFile.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
-import { bytes } from '../../words/say'
-import { minute } from '../../words/time'
+import { formatBytes } from '../../words/format'
+import { formatMinute } from '../../words/time'
 
 /** Evidence and proof. The digest travels with the case; the content stays at the site that took it. */
 const { view } = defineProps<{ view: View; title: string }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
 const bytesMax = 8 << 20
 
@@ -31,26 +31,28 @@ const add = (files: Iterable<File> = []) =>
   run(async () => {
     const params = { path: { number: view.number } }
     for (const file of [...files]) {
-      if (file.size > bytesMax) throw new Problem('refused', t('cases.file.large', { name: file.name, size: bytes(file.size) }))
-      await dossier.change(take(client.POST('/api/v1/cases/{number}/files', { params, body: { name: file.name, content: await base64(file) } })))
+      if (file.size > bytesMax) throw new Problem('refused', t('cases.file.large', { name: file.name, size: formatBytes(file.size) }))
+      await caseDetails.change(unwrap(client.POST('/api/v1/cases/{number}/files', { params, body: { name: file.name, content: await base64(file) } })))
     }
   })
 
 const save = (sm3: string) =>
   run(async () => {
-    const { name, content } = await take(client.GET('/api/v1/cases/{number}/files/{sm3}', { params: { path: { number: view.number, sm3 } } }))
+    const { name, content } = await unwrap(client.GET('/api/v1/cases/{number}/files/{sm3}', { params: { path: { number: view.number, sm3 } } }))
     download(name, new Blob([Uint8Array.from(atob(content ?? ''), (c) => c.charCodeAt(0))], { type: 'application/octet-stream' }))
   })
 </script>
 
 <template>
-  <Topic v-if="!view.closed || view.files?.length" :title :note="view.closed ? '' : t('cases.file.limit')">
+  <ContentSection v-if="!view.closed || view.files?.length" :title :note="view.closed ? '' : t('cases.file.limit')">
     <ul v-if="view.files?.length" class="files">
       <li v-for="f in view.files" :key="f.sm3" class="case-item">
         <FileDigit class="icon" aria-hidden="true" />
         <div>
           <p>{{ f.name }}</p>
-          <p class="note">{{ joined(bytes(f.bytes), called(f.who), minute(f.at), f.text, !f.here && t('cases.file.kept', { site: nameOf(f.site) })) }}</p>
+          <p class="note">
+            {{ joinParts(formatBytes(f.bytes), displayName(f.who), formatMinute(f.at), f.text, !f.here && t('cases.file.kept', { site: nameOf(f.site) })) }}
+          </p>
           <p class="note mono clip" :title="f.sm3">SM3 {{ f.sm3 }}</p>
         </div>
         <span v-if="f.here" class="inline">
@@ -60,7 +62,7 @@ const save = (sm3: string) =>
             class="tool second"
             :aria-label="t('cases.verb.file withdrawn')"
             :title="t('cases.verb.file withdrawn')"
-            @click="dossier.beginOwn('file withdrawn', ['reason'], { said: { sm3: f.sm3 } }, f.name)"
+            @click="caseDetails.beginOwn('file withdrawn', ['reason'], { said: { sm3: f.sm3 } }, f.name)"
           >
             <X :size="14" />
           </button>
@@ -72,7 +74,7 @@ const save = (sm3: string) =>
       <PickFile v-if="!busy" @picked="add([$event])">{{ t('cases.file.pick') }}</PickFile>
     </p>
     <ErrorMessage :text="error" />
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -3,23 +3,23 @@ import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { checklistsFor } from './checklist'
 import Checklist from './Checklist.vue'
-import { client, take, type Schemas } from '../../api/client'
-import { capital, joined, levelOf, reasons } from '../../cases'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { capitalize, joinParts, levelOf, reasons } from '../../cases'
 import { useLoad } from '../../load'
-import Flag from '../../parts/Flag.vue'
+import LevelFlag from '../../parts/LevelFlag.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { readable } from '../../plan-labels'
+import { readablePlanText } from '../../plan-labels'
 
 /** The plan's questions, and the level that its table gives to the answers, with the reason. The table advises; the person decides. */
 const { words, number } = defineProps<{ words: Schemas['CaseVocabulary']; number: string }>()
-const said = defineModel<Record<string, string | undefined>>({ required: true })
+const answers = defineModel<Record<string, string | undefined>>({ required: true })
 const { t } = useI18n()
-const facts = computed(() => Object.fromEntries(words.facts.map((f) => [f.name.en, String(said.value[f.name.en] ?? '')]).filter(([, answer]) => answer)))
-const { data: advice, error } = useLoad((o) => take(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })), {
+const facts = computed(() => Object.fromEntries(words.facts.map((f) => [f.name.en, String(answers.value[f.name.en] ?? '')]).filter(([, answer]) => answer)))
+const { data: advice, error } = useLoad((o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })), {
   watch: () => facts.value,
 })
 watch(advice, (fresh, before) => {
-  if (!said.value.level || said.value.level === before?.level?.key) said.value.level = fresh?.level?.key
+  if (!answers.value.level || answers.value.level === before?.level?.key) answers.value.level = fresh?.level?.key
 })
 const yesOrNo = [
   { zh: '是', en: 'true' },
@@ -30,20 +30,20 @@ const yesOrNo = [
 <template>
   <div class="pair">
     <label v-for="f in words.facts" :key="f.name.en" class="labelled">
-      {{ capital(readable(f.name)) }}
-      <input v-if="f.kind === 'number'" v-model="said[f.name.en]" :name="f.name.en" type="number" min="0" />
-      <select v-else v-model="said[f.name.en]" :name="f.name.en">
+      {{ capitalize(readablePlanText(f.name)) }}
+      <input v-if="f.kind === 'number'" v-model="answers[f.name.en]" :name="f.name.en" type="number" min="0" />
+      <select v-else v-model="answers[f.name.en]" :name="f.name.en">
         <option :value="undefined">{{ t('cases.not_known') }}</option>
-        <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">{{ capital(readable(v)) }}</option>
+        <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">{{ capitalize(readablePlanText(v)) }}</option>
       </select>
     </label>
   </div>
-  <Checklist v-for="list in checklistsFor(words.facts)" :key="list.name" v-model="said[list.fact]" :list />
+  <Checklist v-for="list in checklistsFor(words.facts)" :key="list.name" v-model="answers[list.fact]" :list />
   <div v-if="advice?.level" class="advice case-item" role="status">
-    <Flag :level="advice.level.rank" />
+    <LevelFlag :level="advice.level.rank" />
     <div>
       <b>{{ t('cases.advice', { level: levelOf(advice.level) }) }}</b>
-      <p class="note">{{ joined(reasons(advice.because), advice.clause) }}</p>
+      <p class="note">{{ joinParts(reasons(advice.because), advice.clause) }}</p>
       <p v-if="advice.unanswered" class="note warn">{{ t('cases.unanswered', [reasons(advice.unanswered)]) }}</p>
     </div>
   </div>

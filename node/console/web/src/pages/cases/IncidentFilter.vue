@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Listing } from './listing'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { heading, levelOf } from '../../cases'
 import { useLoad } from '../../load'
 
 /** Narrows a list of incidents by class, level, addresses and asset. */
 const criteria = defineModel<Listing['criteria']>({ required: true })
 const { t } = useI18n()
-const { data: plan } = useLoad((o) => take(client.GET('/api/v1/cases/vocabulary', o)))
+const { data: plan } = useLoad((o) => unwrap(client.GET('/api/v1/cases/vocabulary', o)))
 const texts = ['source', 'target', 'asset'] as const
 </script>
 

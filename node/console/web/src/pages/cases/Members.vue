@@ -1,23 +1,23 @@
 <script setup lang="ts">
 import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import { useDossier, type View } from './dossier'
-import { client, take } from '../../api/client'
+import { useCaseDetails, type View } from './case-details'
+import { client, unwrap } from '../../api/client'
 import { heading, isStaff, terms } from '../../cases'
 import { useAction, useLoad } from '../../load'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** Who is in charge, and the working group with the numbers to dial. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const { run, error } = useAction()
 
 // A site's own plan may have neither register.
 const { data: registers } = useLoad(async (call) => {
   const ids = isStaff() && !view.closed ? ['teams', 'equipment'] : []
-  const read = await Promise.allSettled(ids.map((id) => take(client.GET('/api/v1/registers/{id}', { ...call, params: { path: { id } } }))))
+  const read = await Promise.allSettled(ids.map((id) => unwrap(client.GET('/api/v1/registers/{id}', { ...call, params: { path: { id } } }))))
   return read.flatMap((r) => (r.status === 'fulfilled' && r.value.records?.length ? r.value : []))
 })
 
@@ -25,14 +25,14 @@ function choose(e: Event) {
   const select = e.target as HTMLSelectElement
   const [register = '', record = ''] = select.value.split(' ')
   select.value = ''
-  void run(() => dossier.enter({ what: 'member joined', said: { register, record } }))
+  void run(() => caseDetails.enter({ what: 'member joined', said: { register, record } }))
 }
 </script>
 
 <template>
-  <Topic :title="t('cases.members')" :note="t('cases.people', view.members?.length ?? 0)">
+  <ContentSection :title="t('cases.members')" :note="t('cases.people', view.members?.length ?? 0)">
     <template #end>
-      <button v-if="isStaff() && !view.closed" class="link" @click="dossier.beginOwn('member joined', ['name', 'duty?', 'office?', 'phone?'])">
+      <button v-if="isStaff() && !view.closed" class="link" @click="caseDetails.beginOwn('member joined', ['name', 'duty?', 'office?', 'phone?'])">
         {{ t('cases.add') }}
       </button>
     </template>
@@ -53,7 +53,7 @@ function choose(e: Event) {
           class="tool second"
           :aria-label="t('cases.verb.member left')"
           :title="t('cases.verb.member left')"
-          @click="dossier.beginOwn('member left', [], { said: { name } }, name)"
+          @click="caseDetails.beginOwn('member left', [], { said: { name } }, name)"
         >
           <X :size="14" />
         </button>
@@ -66,7 +66,7 @@ function choose(e: Event) {
       </optgroup>
     </select>
     <ErrorMessage :text="error" />
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -1,22 +1,22 @@
 <script setup lang="ts">
 import { Ellipsis } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import { locked, lockOf, useDossier, verbOf, type View } from './dossier'
+import { isBlocked, refusalText, useCaseDetails, verbOf, type View } from './case-details'
 import { isStaff } from '../../cases'
 import Menu from '../../parts/Menu.vue'
 
 /** Everything else that the plan lets happen; what it does not let happen yet says why. */
 defineProps<{ view: View }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 </script>
 
 <template>
   <Menu v-if="isStaff() || view.offers?.length" class="button" :label="t('cases.more')">
     <template #button><Ellipsis class="icon" /></template>
-    <button v-for="(o, i) in view.offers" :key="i" :disabled="locked(o)" @click="dossier.begin(o)">
+    <button v-for="(o, i) in view.offers" :key="i" :disabled="isBlocked(o)" @click="caseDetails.begin(o)">
       {{ verbOf(o) }}…
-      <span v-if="locked(o)" class="note clip" :title="lockOf(o)">{{ lockOf(o) }}</span>
+      <span v-if="isBlocked(o)" class="note clip" :title="refusalText(o)">{{ refusalText(o) }}</span>
     </button>
     <template v-if="isStaff()">
       <hr v-if="view.offers?.length" />

@@ -3,16 +3,16 @@ import { computed, reactive, ref, toRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import Classes from './Classes.vue'
-import { formAddress, inWordsOfPlan, useVocabulary } from './dossier'
+import { formAddress, rethrowLocalized, useVocabulary } from './case-details'
 import { keepUnsent } from './unsent'
 import When from './When.vue'
-import { client, take, type Schemas } from '../../api/client'
-import { addressOf, heading, isStaff, joined, type Kind } from '../../cases'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { casePath, heading, isStaff, joinParts, type Kind } from '../../cases'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
-import { may } from '../../session'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
-import { childrenOf, everySite, pathTo, placeOf, tree } from '../../tree'
+import { childrenOf, allSites, pathTo, placeOf, tree } from '../../tree'
 import { title as titleOf, type Group } from '../alerts/group'
 import { fromBeijing } from '../people/people'
 
@@ -29,7 +29,7 @@ const sources = kind === 'ticket' ? (['weakness', 'check'] as const) : (['hand',
 const [first] = groups
 
 // Third-party platforms keep no cases, and fetch only the warnings.
-const sites = everySite().filter((s) => !s.foreign)
+const sites = allSites().filter((s) => !s.foreign)
 const below = childrenOf(tree.root).filter((s) => !s.foreign || kind === 'warning')
 /** The lowest site that all the alerts lie within. */
 const common = pathTo(first?.origin).findLast((s) => !s.foreign && groups.every((g) => pathTo(g.origin).includes(s)))
@@ -50,14 +50,14 @@ const unsent = keepUnsent([kind, !!drill, o.groups], [toRef(o, 'title'), toRef(o
 const targets = ref<string[]>([])
 
 const { data: directory } = useLoad(
-  async (call) => (descends || !isStaff() ? undefined : take(client.GET('/api/v1/directory', { ...call, params: { query: { site: o.site } } }))),
+  async (call) => (descends || !isStaff() ? undefined : unwrap(client.GET('/api/v1/directory', { ...call, params: { query: { site: o.site } } }))),
   { watch: () => o.site },
 )
 /** At a site without units, groups of accounts stand for them. */
 const noUnits = computed(() => directory.value?.units.length === 0)
-const { data: open } = useLoad(async (call) => first && take(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })))
+const { data: open } = useLoad(async (call) => first && unwrap(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })))
 const joinable = computed(() => open.value?.rows.filter((c) => pathTo(o.site).some((s) => s.site === c.site)) ?? [])
-const { data: policies } = useLoad(async (call) => (kind === 'warning' && may('policies') ? take(client.GET('/api/v1/policies', call)) : []))
+const { data: policies } = useLoad(async (call) => (kind === 'warning' && hasRight('policies') ? unwrap(client.GET('/api/v1/policies', call)) : []))
 const lists = computed(() => policies.value?.filter((p) => p.kind === 'indicators') ?? [])
 
 function send() {
@@ -70,20 +70,21 @@ function send() {
 
 const submit = () =>
   run(async () => {
-    const view = await take(send()).catch(inWordsOfPlan)
+    const view = await unwrap(send()).catch(rethrowLocalized)
     unsent.sent()
     // Who makes a case of alerts has taken them. Where that fails they go on waiting for a person, which is the safe side.
     const untaken = groups.filter((g) => g.state === 'open').map((g) => g.id)
-    if (untaken.length && may('triage')) await take(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: untaken } })).catch(() => undefined)
+    if (untaken.length && hasRight('triage'))
+      await unwrap(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: untaken } })).catch(() => undefined)
     toast(t(into.value ? 'cases.joined' : 'cases.opened', { number: view.number }))
     const form = kind !== 'incident' && !view.sent && !o.unverified && view.forms?.[0]
-    await router.push(form ? formAddress(view, form.name.en) : addressOf(view))
+    await router.push(form ? formAddress(view, form.name.en) : casePath(view))
     emit('close')
   })
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     class="case-dialog"
     :title="t(`cases.open.${kind}`)"
     :verb="t(into ? 'cases.join' : `cases.open.${kind}`)"
@@ -204,10 +205,10 @@ const submit = () =>
       {{ t('cases.or_join') }}
       <select v-model="into" name="into">
         <option value="">{{ t('cases.a_new_one') }}</option>
-        <option v-for="c in joinable" :key="c.number" :value="c.number">{{ joined(c.number, c.title) }}</option>
+        <option v-for="c in joinable" :key="c.number" :value="c.number">{{ joinParts(c.number, c.title) }}</option>
       </select>
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { View } from './dossier'
+import type { View } from './case-details'
 import type { Schemas } from '../../api/client'
-import Lead from '../../parts/Lead.vue'
-import { may } from '../../session'
-import { minute } from '../../words/time'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import { hasRight } from '../../session'
+import { formatMinute } from '../../words/time'
 
 type Hop = Schemas['CaseHop']
 
@@ -24,7 +24,7 @@ const lines = computed(() => {
   }
   return all
 })
-const most = ref(3)
+const limit = ref(3)
 const assetAt = (address: string) => (address === view.address && view.asset?.name) || hops.find((h) => h.target === address && h.asset)?.asset
 const leaves = (hop: Hop) => assetAt(hop.source) && !assetAt(hop.target)
 const stations = (line: Hop[]) => [{ address: line[0]!.source, hop: undefined }, ...line.map((hop) => ({ address: hop.target, hop }))]
@@ -32,20 +32,20 @@ const stations = (line: Hop[]) => [{ address: line[0]!.source, hop: undefined },
 
 <template>
   <ol class="path" :aria-label="t('cases.path')">
-    <li v-for="(line, i) in lines.slice(0, most)" :key="i">
+    <li v-for="(line, i) in lines.slice(0, limit)" :key="i">
       <template v-for="({ address, hop }, j) in stations(line)" :key="j">
-        <Lead v-if="hop" class="hop note second" :to="hop.group && may('alerts') ? `/alerts/${hop.group}` : undefined">
-          <span class="arrow">{{ minute(hop.at) }}</span>
+        <OptionalLink v-if="hop" class="hop note second" :to="hop.group && hasRight('alerts') ? `/alerts/${hop.group}` : undefined">
+          <span class="arrow">{{ formatMinute(hop.at) }}</span>
           <span class="clip" :title="hop.how">{{ hop.how }}</span>
-        </Lead>
+        </OptionalLink>
         <p>
           <b :class="{ bad: address === view.address }">{{ assetAt(address) ?? address }}</b>
           <span v-if="assetAt(address)" class="note">{{ address }}</span>
         </p>
       </template>
     </li>
-    <li v-if="lines.length > most">
-      <button class="link" @click="most = Infinity">{{ t('word.more', { n: lines.length - most }) }}</button>
+    <li v-if="lines.length > limit">
+      <button class="link" @click="limit = Infinity">{{ t('word.more', { n: lines.length - limit }) }}</button>
     </li>
   </ol>
 </template>

@@ -2,13 +2,13 @@
 import { Phone } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 
 /** Whom to call: the first who hold some roles of the plan, by the directory that the site keeps itself. */
 const { roles } = defineProps<{ roles: string[] }>()
 const { t } = useI18n()
-const { data } = useLoad((o) => take(client.GET('/api/v1/directory', o)))
+const { data } = useLoad((o) => unwrap(client.GET('/api/v1/directory', o)))
 const persons = computed(() => {
   const ids = data.value?.roles.filter((r) => roles.includes(r.role)).flatMap((r) => r.persons.slice(0, 3))
   return data.value?.persons.filter((p) => p.phone && ids?.some((id) => id === p.id)) ?? []

@@ -1,38 +1,39 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { View } from './dossier'
+import type { View } from './case-details'
 import type { Schemas } from '../../api/client'
-import { joined } from '../../cases'
-import { may } from '../../session'
+import { joinParts } from '../../cases'
+import { hasRight } from '../../session'
 import { nameOf, tree } from '../../tree'
-import { word } from '../../words/node'
+import { translateValue } from '../../words/node'
 
 /** Whom a ticket has reached or, before it is `sent`, whom it would. Only its own site knows the names. */
 const { view, sent } = defineProps<{ view: View; sent?: boolean }>()
 const { t } = useI18n()
 const reach = computed(() => (sent ? view.reach : view.reach_if_sent))
 const missed = computed(() => reach.value?.state === 'nobody' || reach.value?.state === 'failed')
-const says = computed(() =>
+const message = computed(() =>
   t(`tickets.reach.${reach.value ? `${sent ? 'sent' : 'unsent'}.${reach.value.state}` : 'unsent.below'}`, { unit: view.unit?.name, site: nameOf(view.site) }),
 )
 function ways(p: Schemas['CaseRecipient']): string {
-  const each = (how: 'via' | 'waiting' | 'failed') => (p[how] ?? []).map((way) => t(`tickets.reach.${sent ? how : 'via'}`, { way: word('tickets.way', way) }))
-  return joined(...each('via'), ...each('waiting'), ...each('failed')) || t('tickets.reach.no_way')
+  const each = (how: 'via' | 'waiting' | 'failed') =>
+    (p[how] ?? []).map((way) => t(`tickets.reach.${sent ? how : 'via'}`, { way: translateValue('tickets.way', way) }))
+  return joinParts(...each('via'), ...each('waiting'), ...each('failed')) || t('tickets.reach.no_way')
 }
 </script>
 
 <template>
   <div class="reach" :class="{ missed }">
     <p :class="{ bad: missed }">
-      <component :is="missed ? 'b' : 'span'">{{ says }}</component>
+      <component :is="missed ? 'b' : 'span'">{{ message }}</component>
       {{ missed && sent && !view.closed ? t('tickets.reach.advice') : '' }}
     </p>
     <p v-for="(p, i) in reach?.people" :key="i" class="person">
       <b>{{ p.name }}</b>
       <span class="second">{{ ways(p) }}</span>
     </p>
-    <template v-if="missed && may('look') && view.site === tree.root?.site">
+    <template v-if="missed && hasRight('look') && view.site === tree.root?.site">
       <RouterLink v-if="reach?.state === 'failed'" class="link" to="/duty/notices">{{ t('tickets.reach.deliveries') }}</RouterLink>
       <RouterLink v-else class="link" to="/assets/contacts">{{ t('cases.to_directory') }}</RouterLink>
     </template>

@@ -1,24 +1,24 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { called, useDossier } from './dossier'
+import { displayName, useCaseDetails } from './case-details'
 import { rollCall, type Receiver } from './receivers'
 import DataTable from '../../parts/DataTable.vue'
-import RollCall from '../../parts/RollCall.vue'
-import Topic from '../../parts/Topic.vue'
+import SiteStatusBars from '../../parts/SiteStatusBars.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import { tree } from '../../tree'
-import { minute } from '../../words/time'
+import { formatMinute } from '../../words/time'
 
 /** Who has confirmed a warning; those who have not stand first, with the way to write down what they say on the telephone. */
 const { receivers } = defineProps<{ receivers: Receiver[] }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const sorted = computed(() => receivers.toSorted((a, b) => Number(!!a.confirmed) - Number(!!b.confirmed)))
 const share = (all: { confirmed?: string }[]) => `${all.filter((r) => r.confirmed).length} / ${all.length}`
 
 function byPhone(r: Receiver) {
   const entry = { what: 'confirmed', to: [r.code], said: { via: 'phone' } }
-  dossier.begin({ name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }, r.name, t('warnings.by_phone'))
+  caseDetails.begin({ name: { zh: '确认收到', en: 'confirmed' }, entry, foreign: true }, r.name, t('warnings.by_phone'))
 }
 const columns = computed(() => [
   t('cases.ask.unit'),
@@ -30,16 +30,16 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Topic class="receivers" :title="t('warnings.who')" :note="share(receivers)">
-    <RollCall :sites="rollCall(receivers, (r) => r.confirmed)" />
+  <ContentSection class="receivers" :title="t('warnings.who')" :note="share(receivers)">
+    <SiteStatusBars :sites="rollCall(receivers, (r) => r.confirmed)" />
     <DataTable v-slot="{ row: r }" :columns :rows="sorted" row-key="code" :row-attrs="(r) => ({ class: { waits: !r.confirmed } })">
       <td class="name">{{ r.name }}</td>
       <template v-if="r.confirmed">
         <td class="second">
-          {{ called({ name: r.who }) }}
+          {{ displayName({ name: r.who }) }}
           <span v-if="r.via" class="tag">{{ t('cases.ask.phone') }}</span>
         </td>
-        <td class="second">{{ minute(r.confirmed) }}</td>
+        <td class="second">{{ formatMinute(r.confirmed) }}</td>
       </template>
       <template v-else>
         <td :class="{ bad: r.offline }">{{ t(r.delivered ? 'warnings.unconfirmed' : r.offline ? 'warnings.offline' : 'warnings.under_way') }}</td>
@@ -47,12 +47,12 @@ const columns = computed(() => [
           <button v-if="!r.unit || r.site === tree.root?.site" class="link" @click="byPhone(r)">{{ t('warnings.by_phone') }}…</button>
         </td>
       </template>
-      <td class="second">{{ r.reminded?.length ? minute(r.reminded.at(-1)!) : '' }}</td>
+      <td class="second">{{ r.reminded?.length ? formatMinute(r.reminded.at(-1)!) : '' }}</td>
       <td class="number">
         <RouterLink v-if="r.below.length" class="plain figure" :to="{ query: { scope: r.site } }" :aria-current="false">{{ share(r.below) }}</RouterLink>
       </td>
     </DataTable>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

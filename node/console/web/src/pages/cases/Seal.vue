@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
 
 /** Whether this site's copy of a closed case is that of the site that closed it. */
@@ -10,9 +10,9 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <Topic :title="t('cases.seal.title')">
+  <ContentSection :title="t('cases.seal.title')">
     <p v-if="seal.here === seal.sm3">{{ t('cases.seal.same', { n: seal.events, site: nameOf(seal.site) }) }}</p>
     <p v-else class="bad">{{ t('cases.seal.differs', { missing: seal.missing ?? 0, site: nameOf(seal.site) }) }}</p>
     <p class="note clip" :title="seal.sm3">SM3 {{ seal.sm3 }}</p>
-  </Topic>
+  </ContentSection>
 </template>

@@ -1,27 +1,27 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { called, crumbsOf, fieldNames, formAddress, useDossier, verbOf, type View } from './dossier'
+import { displayName, crumbsOf, fieldNames, formAddress, useCaseDetails, verbOf, type View } from './case-details'
 import Print from './Print.vue'
 import Sheet from './Sheet.vue'
 import Steps from './Steps.vue'
 import type { Schemas } from '../../api/client'
-import { heading, joined } from '../../cases'
+import { heading, joinParts } from '../../cases'
 import Heading from '../../parts/Heading.vue'
-import Signatures from '../../parts/Signatures.vue'
-import Topic from '../../parts/Topic.vue'
+import StepList from '../../parts/StepList.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
-import { dated } from '../../words/time'
+import { formatDateTime } from '../../words/time'
 
 /** A paper as it was sent, who approved it, and who has it. */
 const { report } = defineProps<{ view: View; report: Schemas['CaseReport'] }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const values = computed(() => Object.fromEntries(report.fields.map((f) => [f.name, f.value])))
 const receipts = computed(() =>
   (report.receipts ?? []).map((r) => ({
     what: t(r.who ? 'cases.paper.signed_for' : 'cases.paper.delivered'),
-    who: called(r.who),
+    who: displayName(r.who),
     office: nameOf(r.site),
     at: r.at,
     state: 'done' as const,
@@ -35,10 +35,10 @@ const receipts = computed(() =>
       <span class="tag">{{ t('cases.paper.version', { n: report.version }) }}</span>
     </template>
     {{
-      joined(
-        dated(report.at),
+      joinParts(
+        formatDateTime(report.at),
         heading(report.by),
-        called(report.who),
+        displayName(report.who),
         report.changed?.length && t('cases.paper.changed', { fields: fieldNames(report.changed) }),
       )
     }}
@@ -47,7 +47,7 @@ const receipts = computed(() =>
       <RouterLink v-if="view.forms?.some((f) => f.name.en === report.form.en)" class="button" :to="formAddress(view, report.form.en)">
         {{ t('cases.paper.correct') }}
       </RouterLink>
-      <button v-if="report.offer" class="button main" @click="dossier.begin(report.offer)">{{ verbOf(report.offer) }}…</button>
+      <button v-if="report.offer" class="button main" @click="caseDetails.begin(report.offer)">{{ verbOf(report.offer) }}…</button>
     </template>
   </Heading>
   <div class="case-columns">
@@ -56,11 +56,13 @@ const receipts = computed(() =>
       <Sheet :view :form="report.form" :to="report.to ?? []" :at="report.at" :values :approvals="report.approvals" :changed="report.changed" />
     </div>
     <div tabindex="0">
-      <Topic v-if="report.approvals?.length" :title="t('cases.chains')"><Steps :steps="report.approvals" :subject="heading(report.form)" /></Topic>
-      <Topic :title="t('cases.paper.receipts')">
-        <Signatures v-if="receipts.length" :steps="receipts" />
+      <ContentSection v-if="report.approvals?.length" :title="t('cases.chains')">
+        <Steps :steps="report.approvals" :subject="heading(report.form)" />
+      </ContentSection>
+      <ContentSection :title="t('cases.paper.receipts')">
+        <StepList v-if="receipts.length" :steps="receipts" />
         <p v-else class="note">{{ t('cases.clock.unproven') }}</p>
-      </Topic>
+      </ContentSection>
     </div>
   </div>
 </template>

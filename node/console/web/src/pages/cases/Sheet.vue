@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { called, type View } from './dossier'
+import { displayName, type View } from './case-details'
 import type { Schemas } from '../../api/client'
 import type { Word } from '../../cases'
-import { beijing } from '../../words/say'
+import { toBeijingTime } from '../../words/format'
 
 /** A form as it will read on paper, which is Chinese whatever the console speaks. */
 defineProps<{ view: View; form: Word; to: Word[]; at: string; values: Record<string, string>; approvals?: Schemas['CaseStep'][]; changed?: string[] }>()
 const { t } = useI18n()
-const day = (at: string) => beijing(at).replace(/^(\d+)-0?(\d+)-0?(\d+).*/, '$1 年 $2 月 $3 日')
+const day = (at: string) => toBeijingTime(at).replace(/^(\d+)-0?(\d+)-0?(\d+).*/, '$1 年 $2 月 $3 日')
 </script>
 
 <template>
@@ -29,7 +29,7 @@ const day = (at: string) => beijing(at).replace(/^(\d+)-0?(\d+)-0?(\d+).*/, '$1 
     </dl>
     <p class="spread">
       <span v-for="(s, i) in approvals" :key="i">
-        {{ s.what.zh }}：{{ s.stated || called(s.who) }}
+        {{ s.what.zh }}：{{ s.stated || displayName(s.who) }}
         <mark v-if="!s.at">{{ t('cases.paper.to_sign') }}</mark>
       </span>
     </p>

@@ -2,16 +2,16 @@
 import { SendHorizontal } from '@lucide/vue'
 import { computed, ref, watchPostEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { called, useDossier, type View } from './dossier'
-import { isStaff, joined } from '../../cases'
+import { displayName, useCaseDetails, type View } from './case-details'
+import { isStaff, joinParts } from '../../cases'
 import { useAction } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { minute } from '../../words/time'
+import { formatMinute } from '../../words/time'
 
 /** What unit and centre say to each other about a ticket. It is part of the record. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
 const title = computed(() => t(isStaff() ? 'tickets.talk_unit' : 'tickets.talk_centre'))
 const lines = computed(() => view.timeline.filter((l) => l.what.en === 'noted'))
@@ -21,7 +21,7 @@ watchPostEffect(() => newest.value && list.value?.scrollTo(0, list.value.scrollH
 
 const text = ref('')
 async function send() {
-  if (text.value && (await run(() => dossier.post({ what: 'noted', text: text.value })))) text.value = ''
+  if (text.value && (await run(() => caseDetails.post({ what: 'noted', text: text.value })))) text.value = ''
 }
 </script>
 
@@ -30,7 +30,7 @@ async function send() {
     <h2 class="region">{{ title }}</h2>
     <ol ref="list" tabindex="0" aria-live="polite">
       <li v-for="l in lines" :key="l.id" :class="{ ours: !l.of_unit === isStaff() }">
-        <span class="note">{{ joined(called(l.who), minute(l.at)) }}</span>
+        <span class="note">{{ joinParts(displayName(l.who), formatMinute(l.at)) }}</span>
         <p class="prose">{{ l.text }}</p>
       </li>
     </ol>

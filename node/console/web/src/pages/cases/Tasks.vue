@@ -2,14 +2,14 @@
 import { LockKeyhole, Square, SquareCheck } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { called, locked, lockOf, useDossier, type View } from './dossier'
+import { displayName, isBlocked, refusalText, useCaseDetails, type View } from './case-details'
 import type { Schemas } from '../../api/client'
-import { heading, isStaff, joined } from '../../cases'
+import { heading, isStaff, joinParts } from '../../cases'
 import { now } from '../../clock'
 import { useAction } from '../../load'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { minute } from '../../words/time'
+import { formatMinute } from '../../words/time'
 
 type Task = Schemas['CaseTask']
 
@@ -19,25 +19,27 @@ const textOf = (task: Task) => heading(task.do).replace(/ \[[a-z]{16}\]$/, '')
 /** What is to be done. A task that has to wait has a lock, and says for what. The slot stands below each. */
 const { view } = defineProps<{ view: View; title?: string }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const { run, error } = useAction()
 const tasks = computed(() => view.tasks ?? [])
 const note = computed(() => (tasks.value.length ? t('cases.task.count', { n: tasks.value.length, done: tasks.value.filter((task) => task.done).length }) : ''))
 
 const standing = (task: Task) =>
-  task.done ? joined(called(task.who), minute(task.done)) : joined(task.owner, task.due && t('deadline.due', { at: minute(task.due) }), lockOf(task.offer))
+  task.done
+    ? joinParts(displayName(task.who), formatMinute(task.done))
+    : joinParts(task.owner, task.due && t('deadline.due', { at: formatMinute(task.due) }), refusalText(task.offer))
 
 /** What can be taken back is done at once; a step of the plan is asked about. */
 function tick({ offer, id, do: what }: Task) {
-  if (offer?.entry.what === 'task done' && !offer.foreign) void run(() => dossier.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
-  else if (offer) dossier.begin(offer, heading(what))
+  if (offer?.entry.what === 'task done' && !offer.foreign) void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
+  else if (offer) caseDetails.begin(offer, heading(what))
 }
 </script>
 
 <template>
-  <Topic :title="title ?? t('cases.task.title')" :note>
+  <ContentSection :title="title ?? t('cases.task.title')" :note>
     <template #end>
-      <button v-if="isStaff() && !view.closed" class="link" @click="dossier.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])">
+      <button v-if="isStaff() && !view.closed" class="link" @click="caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])">
         {{ t('cases.add') }}
       </button>
     </template>
@@ -48,10 +50,10 @@ function tick({ offer, id, do: what }: Task) {
           role="checkbox"
           :aria-checked="!!task.done"
           :aria-label="textOf(task)"
-          :disabled="!!task.done || !task.offer || locked(task.offer)"
+          :disabled="!!task.done || !task.offer || isBlocked(task.offer)"
           @click="tick(task)"
         >
-          <component :is="task.done ? SquareCheck : locked(task.offer) ? LockKeyhole : Square" :size="18" :stroke-width="1.6" />
+          <component :is="task.done ? SquareCheck : isBlocked(task.offer) ? LockKeyhole : Square" :size="18" :stroke-width="1.6" />
         </button>
         <div>
           <p class="prose" :class="{ second: task.done }" :title="task.clause">{{ textOf(task) }}</p>
@@ -65,7 +67,7 @@ function tick({ offer, id, do: what }: Task) {
     </ul>
     <p v-else class="note">{{ t('cases.task.none') }}</p>
     <ErrorMessage :text="error" />
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -2,7 +2,7 @@
 import { CircleCheck, CircleDashed, CircleX } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { formAddress, stagesOf, useDossier, verbOf, type View } from './dossier'
+import { formAddress, stagesOf, useCaseDetails, verbOf, type View } from './case-details'
 import Fields from './Fields.vue'
 import Files from './Files.vue'
 import More from './More.vue'
@@ -12,28 +12,28 @@ import Seal from './Seal.vue'
 import Talk from './Talk.vue'
 import Tasks from './Tasks.vue'
 import Timeline from './Timeline.vue'
-import { heading, isStaff, joined, momentsOf } from '../../cases'
+import { heading, isStaff, joinParts, deadlineTimesOf } from '../../cases'
 import { phone } from '../../frame/phone'
 import Deadline from '../../parts/Deadline.vue'
-import Fires from '../../parts/Fires.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Stages from '../../parts/Stages.vue'
-import Topic from '../../parts/Topic.vue'
-import { minute } from '../../words/time'
+import ContentSection from '../../parts/ContentSection.vue'
+import { formatMinute } from '../../words/time'
 
 /** One ticket, for who has to mend it: what was found, what to do, the proof, the retest. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const clock = computed(() => view.clocks?.[0])
 const notice = computed(() => view.reports?.at(-1))
 const retests = computed(() => view.timeline.filter((l) => l.what.en === 'retested').map((l) => ({ ...l, passed: l.said?.['result']?.en === 'passed' })))
-const mending = computed(() => view.stage.en === 'fix')
+const isFixing = computed(() => view.stage.en === 'fix')
 const verified = computed(() => view.timeline.findLast((l) => l.what.en === 'assessed')?.said?.['result']?.en === 'passed')
 const draft = computed(() => (view.sent ? undefined : view.forms?.[0]))
 const next = computed(() =>
   isStaff()
-    ? dossier.offered(...(verified.value ? [] : ['assessed']), 'notice sent', 'closed', 'retested')
-    : mending.value && dossier.offered('retest asked for'),
+    ? caseDetails.offered(...(verified.value ? [] : ['assessed']), 'notice sent', 'closed', 'retested')
+    : isFixing.value && caseDetails.offered('retest asked for'),
 )
 const whole = ref(false)
 
@@ -50,42 +50,46 @@ const details = computed(() => {
       <div class="head">
         <div>
           <p class="inline note">
-            <Fires :severity="view.severity ?? 4" word />
-            {{ joined(view.number, view.unit?.name, view.drill && t('cases.drill'), view.outcome && heading(view.stage)) }}
+            <SeverityIcon :severity="view.severity ?? 4" word />
+            {{ joinParts(view.number, view.unit?.name, view.drill && t('cases.drill'), view.outcome && heading(view.stage)) }}
           </p>
           <component :is="phone ? 'h1' : 'h2'" class="title prose">{{ view.title }}</component>
         </div>
-        <Deadline v-if="clock && (clock.done || !clock.past)" v-bind="momentsOf(clock)" />
+        <Deadline v-if="clock && (clock.done || !clock.past)" v-bind="deadlineTimesOf(clock)" />
         <Stages :stages="stagesOf(view)" />
       </div>
-      <Topic v-if="view.sent ? view.reach : view.reach_if_sent" :title="t(view.reach ? 'tickets.reach.title' : 'tickets.reach.to')">
+      <ContentSection v-if="view.sent ? view.reach : view.reach_if_sent" :title="t(view.reach ? 'tickets.reach.title' : 'tickets.reach.to')">
         <template #end>
-          <button v-if="view.reach && view.reach.state !== 'reached' && !view.closed" class="link" @click="dossier.beginOwn('called', ['text', 'answered'])">
+          <button
+            v-if="view.reach && view.reach.state !== 'reached' && !view.closed"
+            class="link"
+            @click="caseDetails.beginOwn('called', ['text', 'answered'])"
+          >
             {{ t('tickets.reach.call') }}…
           </button>
         </template>
         <Reach :view :sent="!!view.reach" />
-      </Topic>
-      <Topic :title="t('cases.about.ticket')" :note="view.asset?.name">
+      </ContentSection>
+      <ContentSection :title="t('cases.about.ticket')" :note="view.asset?.name">
         <p v-if="view.text" class="prose reading">{{ view.text }}</p>
         <Fields v-if="details" :fields="details" />
-      </Topic>
+      </ContentSection>
       <Tasks :view :title="t('tickets.how')" />
       <Files :view :title="t('cases.file.proof')" />
-      <Topic class="foot">
+      <ContentSection class="foot">
         <div class="inline acts">
-          <button v-if="next" class="button main" @click="dossier.begin(next)">{{ verbOf(next) }}…</button>
+          <button v-if="next" class="button main" @click="caseDetails.begin(next)">{{ verbOf(next) }}…</button>
           <RouterLink v-else-if="draft" class="button main" :to="formAddress(view, draft.name.en)">{{ t('cases.paper.go_on') }}</RouterLink>
-          <button v-if="clock?.extend" class="button" @click="dossier.begin(clock.extend)">{{ verbOf(clock.extend) }}…</button>
+          <button v-if="clock?.extend" class="button" @click="caseDetails.begin(clock.extend)">{{ verbOf(clock.extend) }}…</button>
           <Print v-if="notice" :number="view.number" :paper="notice.id" left />
           <More v-if="isStaff()" :view left />
           <button class="link" :aria-expanded="whole" @click="whole = !whole">{{ t(whole ? 'word.less' : 'cases.line.title') }}</button>
         </div>
-      </Topic>
+      </ContentSection>
       <Timeline v-if="whole" :view />
     </div>
     <div class="beside">
-      <Topic :title="t('tickets.retest')" :note="t('tickets.retest_help')">
+      <ContentSection :title="t('tickets.retest')" :note="t('tickets.retest_help')">
         <ol class="retests">
           <li v-for="(r, i) in retests" :key="r.id" class="case-item">
             <component :is="r.passed ? CircleCheck : CircleX" class="icon" :class="r.passed ? 'second' : 'bad'" aria-hidden="true" />
@@ -93,14 +97,14 @@ const details = computed(() => {
               {{ t(r.passed ? 'tickets.passed' : 'tickets.failed', { n: i + 1 }) }}
               <p class="note prose">{{ r.text }}</p>
             </div>
-            <span class="note">{{ minute(r.at) }}</span>
+            <span class="note">{{ formatMinute(r.at) }}</span>
           </li>
-          <li v-if="mending || view.stage.en === 'retest'" class="case-item second">
+          <li v-if="isFixing || view.stage.en === 'retest'" class="case-item second">
             <CircleDashed class="icon" aria-hidden="true" />
-            {{ t(mending ? 'tickets.not_asked' : 'tickets.asked', { n: retests.length + 1 }) }}
+            {{ t(isFixing ? 'tickets.not_asked' : 'tickets.asked', { n: retests.length + 1 }) }}
           </li>
         </ol>
-      </Topic>
+      </ContentSection>
       <Seal v-if="view.seal" :seal="view.seal" />
       <Talk :view />
     </div>

@@ -2,30 +2,30 @@
 import { ArrowUp, Bell, Check, Phone, User } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { called, lockOf, useDossier, type Line, type View } from './dossier'
+import { displayName, refusalText, useCaseDetails, type Line, type View } from './case-details'
 import { useOneOf } from '../../address'
-import { capital, heading, isStaff, joined, term, terms } from '../../cases'
+import { capitalize, heading, isStaff, joinParts, term, terms } from '../../cases'
 import Choice from '../../parts/Choice.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf, tree } from '../../tree'
-import { dated, minute } from '../../words/time'
+import { formatDateTime, formatMinute } from '../../words/time'
 
 /** What has happened, the newest first. Its calls alone are the telephone log. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const isCall = (l: Line) => l.what.en === 'called' || l.said?.['via']?.en === 'phone'
 const signOf = (l: Line) => (isCall(l) ? Phone : l.who ? User : ({ 'alerts added': ArrowUp, notified: Bell }[l.what.en] ?? Check))
-const sieves = { all: () => true, people: (l: Line) => !!l.who, program: (l: Line) => !l.who, calls: isCall }
+const filters = { all: () => true, people: (l: Line) => !!l.who, program: (l: Line) => !l.who, calls: isCall }
 const names = ['all', 'people', 'program', 'calls'] as const
-const sieve = useOneOf('lines', names)
-const options = computed(() => names.map((value) => ({ value, label: `${t(`cases.line.${value}`)} ${view.timeline.filter(sieves[value]).length}` })))
-const lines = computed(() => view.timeline.filter(sieves[sieve.value]).reverse())
-const most = ref(200)
+const filter = useOneOf('lines', names)
+const options = computed(() => names.map((value) => ({ value, label: `${t(`cases.line.${value}`)} ${view.timeline.filter(filters[value]).length}` })))
+const lines = computed(() => view.timeline.filter(filters[filter.value]).reverse())
+const limit = ref(200)
 
 function sentence({ what, said = {}, to, text }: Line): string {
   if (what.en === 'noted') return text ?? ''
-  const deed = said['via'] ? t('cases.line.via', { via: term(said['via']), what: term(what) }) : term(what)
+  const action = said['via'] ? t('cases.line.via', { via: term(said['via']), what: term(what) }) : term(what)
   const answers = [
     'subject',
     said['colour'] ? 'colour' : 'form',
@@ -40,44 +40,44 @@ function sentence({ what, said = {}, to, text }: Line): string {
     'until',
     'reason',
   ].map((name) => said[name]?.zh !== what.zh && term(said[name]))
-  const more = joined(terms(to), ...answers, text)
-  return capital(more && more !== deed ? t('cases.colon', [deed, more]) : deed)
+  const more = joinParts(terms(to), ...answers, text)
+  return capitalize(more && more !== action ? t('cases.colon', [action, more]) : action)
 }
 
 /** What was written down later than it happened says so: it may decide whether a report was on time. */
 const source = (l: Line) =>
-  joined(
+  joinParts(
     nameOf(l.site),
     heading(l.by),
-    l.stated ? t('cases.line.stated', { who: called(l.who), stated: l.stated }) : called(l.who),
+    l.stated ? t('cases.line.stated', { who: displayName(l.who), stated: l.stated }) : displayName(l.who),
     l.said?.['answered'] && t('cases.line.answered', { who: term(l.said['answered']) }),
-    l.who && Date.parse(l.entered) - Date.parse(l.at) > 120_000 && t('cases.line.entered', { at: minute(l.entered) }),
+    l.who && Date.parse(l.entered) - Date.parse(l.at) > 120_000 && t('cases.line.entered', { at: formatMinute(l.entered) }),
     l.corrected && t('cases.line.corrected'),
   )
 /** The times that clocks are judged by. A paper is corrected by a new version. */
 const timed = ['occurred', 'discovered', 'verified', 'graded', 'regraded', 'reported', 'disposal finished']
 const correctable = (l: Line) => isStaff() && !view.closed && l.site === tree.root?.site && timed.includes(l.what.en) && !l.said?.['form']
-const correct = (l: Line) => dossier.beginOwn('corrected', ['reason'], { at: l.at, said: { event: l.id } }, sentence(l))
+const correct = (l: Line) => caseDetails.beginOwn('corrected', ['reason'], { at: l.at, said: { event: l.id } }, sentence(l))
 </script>
 
 <template>
-  <Topic :title="t('cases.line.title')">
-    <template #end><Choice v-model="sieve" :options :label="t('cases.line.title')" /></template>
+  <ContentSection :title="t('cases.line.title')">
+    <template #end><Choice v-model="filter" :options :label="t('cases.line.title')" /></template>
     <slot />
     <ol class="timeline">
-      <li v-for="l in lines.slice(0, most)" :key="l.id">
-        <time class="note second" :datetime="l.at" :title="dated(l.at)">{{ minute(l.at) }}</time>
+      <li v-for="l in lines.slice(0, limit)" :key="l.id">
+        <time class="note second" :datetime="l.at" :title="formatDateTime(l.at)">{{ formatMinute(l.at) }}</time>
         <span class="sign" :class="{ attack: signOf(l) === ArrowUp }"><component :is="signOf(l)" :size="12" aria-hidden="true" /></span>
         <div>
           <p class="prose">{{ sentence(l) }}</p>
           <p class="note">{{ source(l) }}</p>
-          <p v-if="l.objection" class="note warn">{{ t('cases.line.objection', { why: lockOf({ refusal: l.objection }) }) }}</p>
+          <p v-if="l.objection" class="note warn">{{ t('cases.line.objection', { why: refusalText({ refusal: l.objection }) }) }}</p>
         </div>
         <button v-if="correctable(l)" class="link" @click="correct(l)">{{ t('cases.verb.corrected') }}…</button>
       </li>
     </ol>
-    <button v-if="lines.length > most" class="link" @click="most += 200">{{ t('word.more', { n: lines.length - most }) }}</button>
-  </Topic>
+    <button v-if="lines.length > limit" class="link" @click="limit += 200">{{ t('word.more', { n: lines.length - limit }) }}</button>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -1,29 +1,29 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { useDossier, type View } from './dossier'
-import Topic from '../../parts/Topic.vue'
+import { useCaseDetails, type View } from './case-details'
+import ContentSection from '../../parts/ContentSection.vue'
 
 /** The vulnerabilities that an incident has used. It closes when each has passed its own retest. */
 defineProps<{ view: View }>()
 const { t } = useI18n()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 </script>
 
 <template>
-  <Topic v-if="!view.closed || view.vulnerabilities?.length" :title="t('cases.vulnerabilities')">
+  <ContentSection v-if="!view.closed || view.vulnerabilities?.length" :title="t('cases.vulnerabilities')">
     <template #end>
-      <button v-if="!view.closed" class="link" @click="dossier.beginOwn('vulnerability added', ['vulnerability'])">{{ t('cases.add') }}</button>
+      <button v-if="!view.closed" class="link" @click="caseDetails.beginOwn('vulnerability added', ['vulnerability'])">{{ t('cases.add') }}</button>
     </template>
     <p v-for="v in view.vulnerabilities" :key="v.name" class="spread">
       <span class="clip" :title="v.text">{{ v.name }}</span>
       <span class="note" :class="{ bad: v.retested && !v.passed }">
         {{ t(v.passed ? 'cases.value.passed' : v.retested ? 'cases.value.failed' : 'cases.not_retested') }}
       </span>
-      <button v-if="!view.closed" class="link" @click="dossier.beginOwn('retested', ['result'], { said: { vulnerability: v.name } }, v.name)">
+      <button v-if="!view.closed" class="link" @click="caseDetails.beginOwn('retested', ['result'], { said: { vulnerability: v.name } }, v.name)">
         {{ t('cases.verb.retested') }}…
       </button>
     </p>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -3,7 +3,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { serverTime } from '../../clock'
 import Choice from '../../parts/Choice.vue'
-import { beijing } from '../../words/say'
+import { toBeijingTime } from '../../words/format'
 
 /** When something happened, in Beijing time as typed; empty for now. A call is written down after it was made. */
 defineProps<{ label: string }>()
@@ -14,7 +14,7 @@ const mode = ref(at.value ? 'earlier' : 'now')
 
 function choose(to: string) {
   mode.value = to
-  at.value = to === 'now' ? '' : beijing(serverTime()).slice(0, 19)
+  at.value = to === 'now' ? '' : toBeijingTime(serverTime()).slice(0, 19)
 }
 </script>
 

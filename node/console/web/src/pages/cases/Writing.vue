@@ -2,35 +2,35 @@
 import { computed, nextTick, onScopeDispose, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { onBeforeRouteLeave, useRouter } from 'vue-router'
-import { called, crumbsOf, fieldNames, lockOf, nextStep, useDossier, verbOf, type Form, type Question, type View } from './dossier'
+import { displayName, crumbsOf, fieldNames, refusalText, nextStep, useCaseDetails, verbOf, type Form, type EntryPrompt, type View } from './case-details'
 import { draftOf } from './draft'
 import Print from './Print.vue'
 import Sheet from './Sheet.vue'
 import Steps from './Steps.vue'
 import { useParam } from '../../address'
-import { client, take } from '../../api/client'
-import { addressOf, heading, joined, momentsOf, partiesOf, terms } from '../../cases'
+import { client, unwrap } from '../../api/client'
+import { casePath, heading, joinParts, deadlineTimesOf, partiesOf, terms } from '../../cases'
 import Deadline from '../../parts/Deadline.vue'
 import FormFields from '../../parts/FormFields.vue'
 import Heading from '../../parts/Heading.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { fieldName, sourceName } from '../../words/fields'
-import { clock, why } from '../../words/say'
-import { minute } from '../../words/time'
+import { formatTime, describeError } from '../../words/format'
+import { formatMinute } from '../../words/time'
 
 /** An official form beside its paper. It saves itself; the one button leads to the first gap, then through the approvals, then sends. */
 const { view, form } = defineProps<{ view: View; form: Form }>()
 const { t } = useI18n()
 const router = useRouter()
-const dossier = useDossier()
+const caseDetails = useCaseDetails()
 const [error, savedAt] = [ref(''), ref('')]
 
 const params = { path: { number: view.number, form: form.name.en } }
 const draft = draftOf(
   () => form.fields,
   async (body) => {
-    const fresh = await dossier.change(take(client.PATCH('/api/v1/cases/{number}/forms/{form}', { params, body })))
+    const fresh = await caseDetails.change(unwrap(client.PATCH('/api/v1/cases/{number}/forms/{form}', { params, body })))
     savedAt.value = fresh.now
     return fresh.forms?.find((f) => f.name.en === params.path.form)?.fields ?? []
   },
@@ -38,7 +38,7 @@ const draft = draftOf(
 const { values, dirty } = draft
 
 async function save(): Promise<boolean> {
-  error.value = await draft.save().then(() => '', why)
+  error.value = await draft.save().then(() => '', describeError)
   return !error.value
 }
 const timer = setInterval(save, 15_000) // and on leaving a field: each save stays in the ledger
@@ -51,7 +51,7 @@ onScopeDispose(() => {
 onBeforeRouteLeave(async () => (await save()) || window.confirm(t('cases.paper.abandon')))
 
 const fields = computed(() =>
-  form.fields.map((f) => ({ ...f, label: fieldName(f.name), source: f.at ? `${called(f.who)} ${minute(f.at)}` : sourceName(f.source) })),
+  form.fields.map((f) => ({ ...f, label: fieldName(f.name), source: f.at ? `${displayName(f.who)} ${formatMinute(f.at)}` : sourceName(f.source) })),
 )
 const gaps = computed(() => form.fields.map((f) => f.name).filter((name) => !values.value[name]?.trim()))
 const clocks = computed(() => (view.clocks ?? []).filter((c) => !c.done && c.offer?.form === form.name.en))
@@ -59,9 +59,9 @@ const to = computed(() => clocks.value.flatMap((c) => c.to ?? []))
 const purpose = useParam('for')
 
 /** The next approval, or else the sending. A report that no clock asks for has no receiver yet. */
-const next = computed<Question>(() => {
+const next = computed<EntryPrompt>(() => {
   const step = form.approvals?.find((s) => !s.at) ?? (view.kind === 'warning' ? nextStep(view) : undefined)
-  if (step?.offer) return { ...step.offer, title: heading(step.what), about: joined(heading(form.name), heading(step.role)) }
+  if (step?.offer) return { ...step.offer, title: heading(step.what), about: joinParts(heading(form.name), heading(step.role)) }
   const offer = view.offers?.find((o) => o.form && o.entry.what === purpose.value) ?? form.send?.[0]
   if (offer && offer.entry.what !== 'reported') return { ...offer, title: verbOf(offer) }
   const owed = clocks.value.find((c) => c.from?.en === offer?.entry.by)
@@ -72,15 +72,15 @@ const next = computed<Question>(() => {
 // When the last who was owed it has been sent it, the work goes on at the case.
 watch(
   () => view.reports?.length,
-  () => form.send?.some((o) => o.entry.what === 'reported') || router.push(addressOf(view)),
+  () => form.send?.some((o) => o.entry.what === 'reported') || router.push(casePath(view)),
 )
 
 async function proceed() {
   if (gaps.value[0]) return document.getElementsByName(gaps.value[0])[0]?.focus()
   if (!(await save())) return
   await nextTick() // the saved text brings offers of its own
-  error.value = lockOf(next.value)
-  if (!error.value) dossier.question = next.value
+  error.value = refusalText(next.value)
+  if (!error.value) caseDetails.prompt = next.value
 }
 </script>
 
@@ -95,7 +95,7 @@ async function proceed() {
     <template v-else>{{ t('cases.paper.whole', { n: fields.length }) }}</template>
     {{ to.length ? t('cases.paper.goes', { to: terms(to) }) : '' }}
     <template #end>
-      <Deadline v-if="clocks[0]" class="owed" v-bind="momentsOf(clocks[0])" />
+      <Deadline v-if="clocks[0]" class="owed" v-bind="deadlineTimesOf(clocks[0])" />
       <Print :number="view.number" :paper="form.name.en" />
       <button class="button main" @click="proceed">{{ gaps.length ? t('cases.paper.fill') : `${next.title}…` }}</button>
     </template>
@@ -103,23 +103,23 @@ async function proceed() {
   <ErrorMessage :text="error" />
   <div class="case-columns">
     <div>
-      <Topic :title="t('cases.paper.fields')" :note="t('cases.paper.fields_help')">
+      <ContentSection :title="t('cases.paper.fields')" :note="t('cases.paper.fields_help')">
         <template #end>
-          <span class="note saved" role="status">{{ dirty ? t('cases.paper.unsaved') : savedAt && t('cases.paper.saved', { at: clock(savedAt) }) }}</span>
+          <span class="note saved" role="status">{{ dirty ? t('cases.paper.unsaved') : savedAt && t('cases.paper.saved', { at: formatTime(savedAt) }) }}</span>
         </template>
         <FormFields v-slot="{ field }" :model-value="values" :fields gaps @typed="draft.type" @left="save">
           <p v-if="field.merged" class="note warn">{{ t('cases.paper.merged') }}</p>
         </FormFields>
-      </Topic>
+      </ContentSection>
     </div>
     <div class="desk" tabindex="0">
-      <Topic :title="t('cases.paper.preview')" :note="form.clause">
+      <ContentSection :title="t('cases.paper.preview')" :note="form.clause">
         <Sheet :view :form="form.name" :to :at="view.now" :values :approvals="form.approvals" />
         <template v-if="form.approvals?.length">
           <Steps :steps="form.approvals" :subject="heading(form.name)" />
           <p class="note">{{ t('cases.paper.anew') }}</p>
         </template>
-      </Topic>
+      </ContentSection>
     </div>
   </div>
 </template>

@@ -1,7 +1,7 @@
 import { computed, proxyRefs, reactive, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam, useScope } from '../../address'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import type { Kind } from '../../cases'
 import { useLoad } from '../../load'
 import { lastToast } from '../../toast'
@@ -36,7 +36,7 @@ export function useListing(kind: () => Kind) {
   }))
   watch(filter, () => after.value && (after.value = ''))
   const query = () => ({ ...filter.value, after: after.value, limit: 100 })
-  const { data, error, refresh } = useLoad((o) => take(client.GET('/api/v1/cases', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+  const { data, error, refresh } = useLoad((o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: query() } })), { every: 5000, watch: query })
   watch(lastToast, refresh)
 
   return proxyRefs({

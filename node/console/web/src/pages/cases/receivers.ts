@@ -1,6 +1,6 @@
-import type { View } from './dossier'
+import type { View } from './case-details'
 import type { Schemas } from '../../api/client'
-import { childrenOf, everySite, nameOf, unheard, type TreeSite } from '../../tree'
+import { childrenOf, allSites, nameOf, isUnreachable, type TreeSite } from '../../tree'
 
 export type Receiver = Schemas['CaseReceiver'] & {
   /** As a reminder names it. */
@@ -15,10 +15,10 @@ export type Receiver = Schemas['CaseReceiver'] & {
 export function receiversAt(site: TreeSite | null, view?: View): Receiver[] {
   const all = view?.receivers ?? []
   const sites = childrenOf(site).flatMap((child) => {
-    const within = new Set(everySite(child).map((s) => s.site))
+    const within = new Set(allSites(child).map((s) => s.site))
     const own = all.find((r) => r.site === child.site && !r.unit)
     const below = all.filter((r) => r !== own && within.has(r.site))
-    return own ? { ...own, code: child.site, name: nameOf(child.site), offline: unheard(child), below } : []
+    return own ? { ...own, code: child.site, name: nameOf(child.site), offline: isUnreachable(child), below } : []
   })
   const units = all.flatMap((r) => (r.unit && r.site === site?.site ? { ...r, code: r.unit.id, name: r.unit.name, offline: false, below: [] } : []))
   return [...sites, ...units]

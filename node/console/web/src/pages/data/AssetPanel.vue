@@ -4,25 +4,25 @@ import { useI18n } from 'vue-i18n'
 import CorrectionForm from './CorrectionForm.vue'
 import { category, className, type Class } from './data'
 import Grade from './Grade.vue'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
-import Close from '../../parts/Close.vue'
-import Fires from '../../parts/Fires.vue'
-import Topic from '../../parts/Topic.vue'
+import CloseButton from '../../parts/CloseButton.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { count } from '../../words/say'
-import { dated } from '../../words/time'
+import { hasRight } from '../../session'
+import { formatCount } from '../../words/format'
+import { formatDateTime } from '../../words/time'
 
 /** One data asset: its grade and each field's class, with the reasons. */
 const { id } = defineProps<{ id: string; classes: Class[] }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
-const { data: a, error, reload } = useLoad((o) => take(client.GET('/api/v1/data/assets/{id}', { ...o, params: { path: { id } } })), { every: 10_000 })
+const { data: a, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/data/assets/{id}', { ...o, params: { path: { id } } })), { every: 10_000 })
 const correcting = ref<Schemas['DataField']>()
 
 const corrected = (fix?: Schemas['DataCorrection']) => fix && t('data.why.person', { reason: fix.reason })
-const why = (f: Schemas['DataField']) => corrected(f.correction) ?? (f.basis && t(`data.why.${f.basis}`, { n: count(f.matched ?? 1), all: f.sampled }))
+const why = (f: Schemas['DataField']) => corrected(f.correction) ?? (f.basis && t(`data.why.${f.basis}`, { n: formatCount(f.matched ?? 1), all: f.sampled }))
 
 async function changed() {
   emit('done')
@@ -31,10 +31,10 @@ async function changed() {
 </script>
 
 <template>
-  <Topic>
+  <ContentSection>
     <p class="spread second">
-      <span>{{ a && [a.source, t(`data.only.${a.kind}`), t('data.seen', { at: dated(a.seen) })].join(' · ') }}</span>
-      <Close @click="emit('close')" />
+      <span>{{ a && [a.source, t(`data.only.${a.kind}`), t('data.seen', { at: formatDateTime(a.seen) })].join(' · ') }}</span>
+      <CloseButton @click="emit('close')" />
     </p>
     <ErrorMessage :text="error" />
     <template v-if="a">
@@ -48,21 +48,21 @@ async function changed() {
         <RouterLink class="button main" :to="{ path: '/alerts', query: { span: '30d', kind: category, q: a.kind === 'file' ? a.source : a.name } }">
           {{ t('assets.alerts') }}
         </RouterLink>
-        <button v-if="may('triage')" class="button" @click="correcting = { name: '', correction: a.correction }">{{ t('data.regrade') }}</button>
+        <button v-if="hasRight('triage')" class="button" @click="correcting = { name: '', correction: a.correction }">{{ t('data.regrade') }}</button>
       </p>
     </template>
-  </Topic>
-  <Topic v-if="a?.flaws" :title="t('data.weaknesses')">
+  </ContentSection>
+  <ContentSection v-if="a?.flaws" :title="t('data.weaknesses')">
     <p v-for="f in a.flaws" :key="f.type" class="spread">
       <span class="inline">
-        <Fires :severity="f.level" />
+        <SeverityIcon :severity="f.level" />
         {{ t(`data.flaws.${f.type}`) }}
         <code class="second">{{ f.parameter }}</code>
       </span>
-      <span class="note">{{ dated(f.since) }}</span>
+      <span class="note">{{ formatDateTime(f.since) }}</span>
     </p>
-  </Topic>
-  <Topic v-if="a?.fields" :title="t('data.fields')" :note="t('data.no_values')">
+  </ContentSection>
+  <ContentSection v-if="a?.fields" :title="t('data.fields')" :note="t('data.no_values')">
     <ul>
       <li v-for="f in a.fields" :key="f.name" class="field">
         <code>{{ f.name }}</code>
@@ -71,12 +71,12 @@ async function changed() {
           <p class="note">{{ why(f) }}</p>
         </div>
         <span><Grade v-if="f.grade" :grade="f.grade" /></span>
-        <button v-if="may('triage')" class="button small quiet" :aria-label="t('data.correct_it', { name: f.name })" @click="correcting = f">
+        <button v-if="hasRight('triage')" class="button small quiet" :aria-label="t('data.correct_it', { name: f.name })" @click="correcting = f">
           {{ t('data.correct') }}
         </button>
       </li>
     </ul>
-  </Topic>
+  </ContentSection>
   <CorrectionForm v-if="a && correcting" :asset="a" :field="correcting" :classes="classes" @done="changed" @close="correcting = undefined" />
 </template>
 

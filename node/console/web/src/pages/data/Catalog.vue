@@ -4,19 +4,19 @@ import { useI18n } from 'vue-i18n'
 import AssetPanel from './AssetPanel.vue'
 import { className, classOptions, gradeOptions, type Class } from './data'
 import Grade from './Grade.vue'
-import { listOf } from '../office/office'
-import Pager from '../office/Pager.vue'
+import { listOf } from '../dispatch/dispatch'
+import Pager from '../dispatch/Pager.vue'
 import { useOneOf, useParam } from '../../address'
-import { client, take } from '../../api/client'
-import { useChosen, useOffset } from '../../list'
+import { client, unwrap } from '../../api/client'
+import { useSelectedRow, useOffset } from '../../list'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
-import Fires from '../../parts/Fires.vue'
-import Split from '../../parts/Split.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import SplitView from '../../parts/SplitView.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { tree } from '../../tree'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** The tables, files and endpoints of this site. */
 defineProps<{ classes: Class[] }>()
@@ -26,9 +26,9 @@ const filter = reactive({ q: useParam('q'), class: useParam('class'), grade: use
 const offset = useOffset(() => filter)
 const size = 100
 const query = () => ({ ...filter, grade: Number(filter.grade), only: filter.only === 'all' ? undefined : filter.only, offset: offset.value, limit: size })
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/data/assets', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/data/assets', { ...o, params: { query: query() } })), { every: 5000, watch: query })
 
-const id = useChosen('asset', () => data.value?.assets.map((a) => a.id))
+const id = useSelectedRow('asset', () => data.value?.assets.map((a) => a.id))
 const columns = computed(() => [
   { label: t('data.asset'), width: '36%' },
   { label: t('data.grade'), width: '132px' },
@@ -39,7 +39,7 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('data.asset')" :width="500">
+  <SplitView :side="t('data.asset')" :width="500">
     <div class="bar">
       <input v-model.lazy.trim="filter.q" type="search" :aria-label="t('data.find')" :placeholder="t('data.find')" />
       <select v-model="filter.only" :aria-label="t('data.type')">
@@ -62,18 +62,18 @@ const columns = computed(() => [
       <td class="second">{{ listOf(a.classes?.map((c) => className(classes, c))) }}</td>
       <td>
         <p v-for="f in a.flaws" :key="f.type">
-          <Fires :severity="f.level" />
+          <SeverityIcon :severity="f.level" />
           {{ t(`data.flaws.${f.type}`) }}
         </p>
         <span v-if="a.unread" class="warn">{{ t(`data.unread.${a.unread}`) }}</span>
       </td>
-      <td class="number second">{{ a.rows ? count(a.rows) : '' }}</td>
+      <td class="number second">{{ a.rows ? formatCount(a.rows) : '' }}</td>
     </DataTable>
     <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
     <template v-if="id" #side>
       <AssetPanel :id="id" :key="id" :classes="classes" @done="reload" @close="id = ''" />
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>

@@ -3,10 +3,10 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { className, toView, type Class } from './data'
 import Grade from './Grade.vue'
-import { listOf } from '../office/office'
+import { listOf } from '../dispatch/dispatch'
 import DataTable from '../../parts/DataTable.vue'
-import Lead from '../../parts/Lead.vue'
-import Split from '../../parts/Split.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import SplitView from '../../parts/SplitView.vue'
 
 /** The classes in force, and by what each is known. */
 defineProps<{ classes: Class[] }>()
@@ -15,11 +15,11 @@ const columns = computed(() => [{ label: t('data.class'), width: '16%' }, { labe
 </script>
 
 <template>
-  <Split :side="t('data.view.classes')">
+  <SplitView :side="t('data.view.classes')">
     <p class="bar second">{{ t('data.classes_help') }}</p>
     <DataTable v-slot="{ row: c }" class="list" :columns :rows="classes" row-key="id">
       <td>
-        <Lead :to="toView('assets', { class: c.id })">{{ className(classes, c.id) }}</Lead>
+        <OptionalLink :to="toView('assets', { class: c.id })">{{ className(classes, c.id) }}</OptionalLink>
         <p class="note">{{ t(`data.categories.${c.category}`) }}</p>
       </td>
       <td><Grade :grade="c.grade" /></td>
@@ -28,7 +28,7 @@ const columns = computed(() => [{ label: t('data.class'), width: '16%' }, { labe
         <p class="note" translate="no">{{ listOf([...(c.columns ?? []), ...(c.phrases ?? [])]) }}</p>
       </td>
     </DataTable>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>

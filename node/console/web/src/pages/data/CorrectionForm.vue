@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { classOptions, gradeOptions, type Class } from './data'
-import Edit, { type Field } from '../office/Edit.vue'
-import { client, take, type Schemas } from '../../api/client'
+import Edit, { type Field } from '../dispatch/Edit.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
 
 /** Corrects a field; one without a name stands for the whole asset. */
 const { asset, field, classes } = defineProps<{ asset: Schemas['DataAsset']; field: Schemas['DataField']; classes: Class[] }>()
@@ -16,9 +16,9 @@ const fields = (): Field[] => [
   { name: 'reason', required: true, wide: true },
 ]
 
-const withdraw = () => take(client.DELETE('/api/v1/data/corrections/{id}', { params: { path: { id: earlier!.id! } } }))
+const withdraw = () => unwrap(client.DELETE('/api/v1/data/corrections/{id}', { params: { path: { id: earlier!.id! } } }))
 async function save({ everywhere, grade, ...rest }: typeof draft) {
-  await take(client.POST('/api/v1/data/corrections', { body: { ...rest, grade: Number(grade ?? 0), field: field.name, asset: everywhere ? '' : asset.id } }))
+  await unwrap(client.POST('/api/v1/data/corrections', { body: { ...rest, grade: Number(grade ?? 0), field: field.name, asset: everywhere ? '' : asset.id } }))
   if (everywhere && earlier?.asset) await withdraw() // or it would hide the wider one
 }
 </script>

@@ -2,22 +2,22 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { category, className, sensitive, stalled, toView, type Class, type Posture } from './data'
-import { accountOf } from '../business/question'
-import { localized } from '../office/office'
+import { accountOf } from '../business/trace-query'
+import { localized } from '../dispatch/dispatch'
 import { useScope } from '../../address'
-import { sum } from '../../figures'
+import { sum } from '../../alert-stats'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
-import Fires from '../../parts/Fires.vue'
-import Lead from '../../parts/Lead.vue'
-import Opening from '../../parts/Opening.vue'
-import Ranks from '../../parts/Ranks.vue'
-import Silent from '../../parts/Silent.vue'
-import Split from '../../parts/Split.vue'
-import Topic from '../../parts/Topic.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import PageSummary from '../../parts/PageSummary.vue'
+import RankedBars from '../../parts/RankedBars.vue'
+import OfflineNotice from '../../parts/OfflineNotice.vue'
+import SplitView from '../../parts/SplitView.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf, tree } from '../../tree'
-import { word } from '../../words/node'
-import { clock, count } from '../../words/say'
+import { translateValue } from '../../words/node'
+import { formatTime, formatCount } from '../../words/format'
 
 /** Threats, assets and weaknesses of the data in a scope, and the alerts with type, level and asset. */
 const { posture, classes, span } = defineProps<{ posture: Posture; classes: Class[]; span: string }>()
@@ -42,8 +42,8 @@ const grades = computed(() =>
   posture.grades.map((n, g) => ({ label: t(`data.grades.${g}`), n, to: toAssets(g ? { grade: String(g) } : { only: 'ungraded' }) })).reverse(),
 )
 const kinds = computed(() => largest(posture.classes).map(([id, n]) => ({ label: className(classes, id), n, to: toAssets({ class: id }) })))
-const flaws = computed(() =>
-  largest(posture.flaws).map(([type, n]) => ({ label: word('data.flaws', type), n, tone: 'high' as const, to: toAssets({ only: 'weak' }) })),
+const vulnerabilities = computed(() =>
+  largest(posture.flaws).map(([type, n]) => ({ label: translateValue('data.flaws', type), n, tone: 'high' as const, to: toAssets({ only: 'weak' }) })),
 )
 const sites = computed(() => largest(bySite.value).map(([code, n]) => ({ label: nameOf(code), n, to: toView('sources', { scope: `${code}!` }) })))
 const tiles = computed(() => ({
@@ -66,49 +66,49 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('data.figures')">
-    <Opening :says="t(posture.threats ? 'data.waiting' : 'data.calm', { n: count(posture.threats) })">
+  <SplitView :side="t('data.figures')">
+    <PageSummary :text="t(posture.threats ? 'data.waiting' : 'data.calm', { n: formatCount(posture.threats) })">
       <template v-if="posture.sources.length">{{ t('data.basis', { n: posture.sources.length, sites: Object.keys(bySite).length }) }}</template>
-      <Lead v-else :to="toView('sources')">{{ t('data.no_sources') }}</Lead>
-      <Lead v-if="unsearched" class="figure warn" :to="toView('sources')">{{ t('data.unsearched', { n: unsearched }) }}</Lead>
-      <Silent />
+      <OptionalLink v-else :to="toView('sources')">{{ t('data.no_sources') }}</OptionalLink>
+      <OptionalLink v-if="unsearched" class="figure warn" :to="toView('sources')">{{ t('data.unsearched', { n: unsearched }) }}</OptionalLink>
+      <OfflineNotice />
       <span v-if="posture.partial" class="warn">{{ t('data.partial') }}</span>
-      <span v-if="posture.missed" class="warn">{{ t('data.missed', { n: count(posture.missed) }) }}</span>
-    </Opening>
+      <span v-if="posture.missed" class="warn">{{ t('data.missed', { n: formatCount(posture.missed) }) }}</span>
+    </PageSummary>
     <div class="tiles">
-      <Lead v-for="(tile, key) in tiles" :key="key" class="plain" :class="key" :to="tile.to">
+      <OptionalLink v-for="(tile, key) in tiles" :key="key" class="plain" :class="key" :to="tile.to">
         <span class="second">{{ tile.name }}</span>
-        <b class="title">{{ count(tile.n) }}</b>
+        <b class="title">{{ formatCount(tile.n) }}</b>
         <span class="note">{{ tile.note }}</span>
-      </Lead>
+      </OptionalLink>
     </div>
     <Empty v-if="!posture.alerts.length" :title="t('data.alerts')" :help="t('data.no_alerts')" />
-    <Topic v-else :title="t('data.alerts')" :note="posture.threats > posture.alerts.length ? t('data.newest', { n: posture.alerts.length }) : ''">
+    <ContentSection v-else :title="t('data.alerts')" :note="posture.threats > posture.alerts.length ? t('data.newest', { n: posture.alerts.length }) : ''">
       <DataTable v-slot="{ row: a }" class="list" :columns :rows="posture.alerts" row-key="group">
-        <td class="second">{{ clock(a.last) }}</td>
-        <td><Fires :severity="a.level" word /></td>
+        <td class="second">{{ formatTime(a.last) }}</td>
+        <td><SeverityIcon :severity="a.level" word /></td>
         <td>
           <RouterLink :to="{ path: `/alerts/${a.group}`, query: { span, kind: category } }">
-            {{ localized({ zh: a.title_zh || a.title, en: a.title }) }}{{ a.count > 1 ? ` ×${count(a.count)}` : '' }}
+            {{ localized({ zh: a.title_zh || a.title, en: a.title }) }}{{ a.count > 1 ? ` ×${formatCount(a.count)}` : '' }}
           </RouterLink>
         </td>
         <td>
-          <Lead class="plain" :to="catalogued(a) ? toView('assets', { q: a.asset }) : undefined">{{ a.asset }}</Lead>
+          <OptionalLink class="plain" :to="catalogued(a) ? toView('assets', { q: a.asset }) : undefined">{{ a.asset }}</OptionalLink>
           <p class="note">{{ nameOf(a.site) }}</p>
         </td>
         <td class="second">{{ accountOf(a.who) || a.who || '—' }}</td>
       </DataTable>
-    </Topic>
+    </ContentSection>
     <template #side>
-      <Topic :title="t('data.by_grade')"><Ranks :lines="grades" /></Topic>
-      <Topic v-if="kinds.length" :title="t('data.by_class')"><Ranks :lines="kinds" /></Topic>
-      <Topic v-if="flaws.length" :title="t('data.weaknesses')"><Ranks :lines="flaws" /></Topic>
-      <Topic v-if="below" :title="t('data.by_site')"><Ranks :lines="sites" /></Topic>
+      <ContentSection :title="t('data.by_grade')"><RankedBars :lines="grades" /></ContentSection>
+      <ContentSection v-if="kinds.length" :title="t('data.by_class')"><RankedBars :lines="kinds" /></ContentSection>
+      <ContentSection v-if="vulnerabilities.length" :title="t('data.weaknesses')"><RankedBars :lines="vulnerabilities" /></ContentSection>
+      <ContentSection v-if="below" :title="t('data.by_site')"><RankedBars :lines="sites" /></ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>
 <style scoped src="../../styles/tiles.css"></style>
 <style scoped>
 .tiles {

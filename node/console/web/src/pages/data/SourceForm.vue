@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { gradeOptions } from './data'
-import Edit, { type Field } from '../office/Edit.vue'
-import { optionsOf } from '../office/office'
-import { client, take, type Schemas } from '../../api/client'
+import Edit, { type Field } from '../dispatch/Edit.vue'
+import { optionsOf } from '../dispatch/dispatch'
+import { client, unwrap, type Schemas } from '../../api/client'
 
 type Source = Schemas['DataSource']
 
@@ -38,8 +38,8 @@ function fields({ kind }: Source): Field[] {
 }
 
 const save = (s: Source) =>
-  take(client.POST('/api/v1/data/sources', { body: { ...s, ceiling: Number(s.ceiling ?? 0), exclude: s.exclude?.map((x) => x.trim()).filter(Boolean) } }))
-const remove = () => take(client.DELETE('/api/v1/data/sources/{id}', { params: { path: { id: source.id! } } }))
+  unwrap(client.POST('/api/v1/data/sources', { body: { ...s, ceiling: Number(s.ceiling ?? 0), exclude: s.exclude?.map((x) => x.trim()).filter(Boolean) } }))
+const remove = () => unwrap(client.DELETE('/api/v1/data/sources/{id}', { params: { path: { id: source.id! } } }))
 </script>
 
 <template>

@@ -3,26 +3,26 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { sensitive, stalled, toView } from './data'
 import SourceForm from './SourceForm.vue'
-import { client, take, type Schemas } from '../../api/client'
-import { sum } from '../../figures'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { sum } from '../../alert-stats'
 import { useAction, useLoad } from '../../load'
 import AddButton from '../../parts/AddButton.vue'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
-import Lead from '../../parts/Lead.vue'
-import Split from '../../parts/Split.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import SplitView from '../../parts/SplitView.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { nameOf, tree } from '../../tree'
-import { translateServerText, word } from '../../words/node'
-import { count } from '../../words/say'
-import { dated } from '../../words/time'
+import { translateServerText, translateValue } from '../../words/node'
+import { formatCount } from '../../words/format'
+import { formatDateTime } from '../../words/time'
 
 /** Where data lies, here and below, and how the last search of each place went. */
 const { summaries } = defineProps<{ summaries: Schemas['DataSummary'][] }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
-const { data: own, error: unread, reload } = useLoad((o) => take(client.GET('/api/v1/data/sources', o)), { every: 10_000 })
+const { data: own, error: loadError, reload } = useLoad((o) => unwrap(client.GET('/api/v1/data/sources', o)), { every: 10_000 })
 const { run, error } = useAction()
 const rows = computed(() => summaries.map((s) => ({ ...s, own: own.value?.find((o) => o.id === s.name && s.site === tree.root?.site) })))
 const editing = ref<Partial<Schemas['DataSource']>>()
@@ -31,7 +31,7 @@ async function changed() {
   emit('done')
   await reload()
 }
-const search = (id: string) => run(() => take(client.POST('/api/v1/data/sources/{id}/search', { params: { path: { id } } })).then(changed))
+const search = (id: string) => run(() => unwrap(client.POST('/api/v1/data/sources/{id}/search', { params: { path: { id } } })).then(changed))
 const columns = computed(() => [
   t('data.source.id'),
   t('data.type'),
@@ -44,42 +44,42 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('data.view.sources')">
+  <SplitView :side="t('data.view.sources')">
     <div class="bar">
       <span class="second">{{ t('data.source_help') }}</span>
-      <AddButton v-if="may('triage')" class="push" @click="editing = { kind: 'postgresql', days: 7 }">{{ t('data.add') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" class="push" @click="editing = { kind: 'postgresql', days: 7 }">{{ t('data.add') }}</AddButton>
     </div>
-    <ErrorMessage :text="error || unread" />
+    <ErrorMessage :text="error || loadError" />
     <Empty v-if="!rows.length" :title="t('data.no_sources')" />
     <DataTable v-else v-slot="{ row: s }" class="list" :columns :rows :row-key="(s) => s.site + s.name">
       <td>
-        <Lead :to="s.own && toView('assets', { q: `${s.name}/` })">{{ s.name }}</Lead>
+        <OptionalLink :to="s.own && toView('assets', { q: `${s.name}/` })">{{ s.name }}</OptionalLink>
         <p class="note">{{ nameOf(s.site) }}</p>
       </td>
       <td>
-        {{ word('data.kinds', s.kind) }}
+        {{ translateValue('data.kinds', s.kind) }}
         <p class="note">{{ s.own?.address }}</p>
       </td>
       <td>
-        <p :class="stalled(s) ? 'warn' : 'second'">{{ t(`data.states.${s.state}`, { n: count(s.read) }) }}</p>
+        <p :class="stalled(s) ? 'warn' : 'second'">{{ t(`data.states.${s.state}`, { n: formatCount(s.read) }) }}</p>
         <RouterLink v-if="s.own && s.state === 'unauthorised'" to="/assets/scans" :title="translateServerText(s.error)">{{ t('data.authorise') }}</RouterLink>
-        <p v-else class="note">{{ s.ended && dated(s.ended) }} {{ translateServerText(s.error) }}</p>
+        <p v-else class="note">{{ s.ended && formatDateTime(s.ended) }} {{ translateServerText(s.error) }}</p>
       </td>
       <td class="number">
-        {{ count(s.assets) }}
-        <p v-if="s.unread" class="note warn">{{ t('data.only.unread') }} {{ count(s.unread) }}</p>
+        {{ formatCount(s.assets) }}
+        <p v-if="s.unread" class="note warn">{{ t('data.only.unread') }} {{ formatCount(s.unread) }}</p>
       </td>
-      <td class="number">{{ count(sensitive(s)) }}</td>
-      <td class="number">{{ s.kind === 'api' ? count(sum(Object.values(s.flaws ?? {}))) : '—' }}</td>
+      <td class="number">{{ formatCount(sensitive(s)) }}</td>
+      <td class="number">{{ s.kind === 'api' ? formatCount(sum(Object.values(s.flaws ?? {}))) : '—' }}</td>
       <td class="number">
-        <span v-if="s.own && may('triage')" class="inline">
+        <span v-if="s.own && hasRight('triage')" class="inline">
           <button v-if="s.kind !== 'api'" class="button small" @click="search(s.name)">{{ t('data.search') }}</button>
           <button class="button small" @click="editing = s.own">{{ t('data.edit') }}</button>
         </span>
       </td>
     </DataTable>
     <SourceForm v-if="editing" :source="editing" @done="changed" @close="editing = undefined" />
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>

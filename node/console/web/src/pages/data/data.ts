@@ -1,6 +1,6 @@
 import type { Schemas } from '../../api/client'
 import { router } from '../../router'
-import { optionsOf, localized } from '../office/office'
+import { optionsOf, localized } from '../dispatch/dispatch'
 
 export type Class = Schemas['DataClass']
 export type Posture = Schemas['DataPosture']

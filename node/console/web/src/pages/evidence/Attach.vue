@@ -3,20 +3,20 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Placed } from './evidence'
 import { transcriptFile } from './text'
-import { client, take, type Schemas } from '../../api/client'
-import { addressOf, joined } from '../../cases'
-import { base64, useAction, useLoad } from '../../load'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { casePath, joinParts } from '../../cases'
+import { readAsBase64, useAction, useLoad } from '../../load'
 import Menu from '../../parts/Menu.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
-import { inWordsOfPlan } from '../cases/dossier'
+import { rethrowLocalized } from '../cases/case-details'
 
 /** Puts capture and transcript among an incident's files: by one click where the alert is in an incident, else into the one that is chosen. */
 const { alert: a, group, fetched } = defineProps<{ alert: Placed; group: string; fetched: Schemas['Exhibit'] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const incidents = (group?: string) =>
-  useLoad((o) => take(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'incident', state: 'open', group } } })), { every: 30_000 }).data
+  useLoad((o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'incident', state: 'open', group } } })), { every: 30_000 }).data
 const [own, all] = [incidents(group), incidents()]
 const first = computed(() => own.value?.rows[0])
 const others = computed(() => all.value?.rows.filter((c) => c.number !== first.value?.number) ?? [])
@@ -28,27 +28,27 @@ const attach = (number: string) =>
     const text = new File(['\ufeff', transcriptFile(a, fetched)], '') // with the mark, Windows reads it as UTF-8
     const params = { path: { number } }
     // A case's record cannot be edited, so what it has already is not entered again.
-    const { files = [] } = await take(client.GET('/api/v1/cases/{number}', { params }))
+    const { files = [] } = await unwrap(client.GET('/api/v1/cases/{number}', { params }))
     const stored = (name: string) => files.some((f) => f.sm3 === about.sm3) && files.some((f) => f.name === name)
     for (const body of [
       { name: `${a.id}.pcapng`, content: fetched.capture, sm3: fetched.sm3, text: t('evidence.file.capture', about) },
-      { name: `${a.id}.txt`, content: await base64(text), text: t('evidence.file.transcript', about) },
+      { name: `${a.id}.txt`, content: await readAsBase64(text), text: t('evidence.file.transcript', about) },
     ])
-      if (!stored(body.name)) await take(client.POST('/api/v1/cases/{number}/files', { params, body })).catch(inWordsOfPlan)
+      if (!stored(body.name)) await unwrap(client.POST('/api/v1/cases/{number}/files', { params, body })).catch(rethrowLocalized)
     added.value = number
     toast(t('evidence.attached', { number }))
   })
 </script>
 
 <template>
-  <RouterLink v-if="added" :to="addressOf({ kind: 'incident', number: added })">{{ t('evidence.attached', { number: added }) }}</RouterLink>
+  <RouterLink v-if="added" :to="casePath({ kind: 'incident', number: added })">{{ t('evidence.attached', { number: added }) }}</RouterLink>
   <button v-else-if="first" class="button small" :disabled="busy" :title="first.title" @click="attach(first.number)">
     {{ t('evidence.attach_to', { number: first.number }) }}
   </button>
   <Menu v-if="others.length || !first" class="button small" :disabled="busy" left>
     <template #button>{{ t(first ? 'evidence.attach_other' : 'evidence.attach') }}…</template>
     <button v-for="c in others" :key="c.number" class="incident" @click="attach(c.number)">
-      <span class="clip">{{ joined(c.number, c.title) }}</span>
+      <span class="clip">{{ joinParts(c.number, c.title) }}</span>
     </button>
     <p v-if="!others.length" class="second incident">{{ t('evidence.no_incident') }}</p>
   </Menu>

@@ -5,7 +5,7 @@ import type { Placed } from './evidence'
 import { instant, visible } from './text'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 import { masked, type Row } from '../search/rows'
 
 /** The stored events of the alert's own session; then the way to all else between its two addresses. */
@@ -27,7 +27,7 @@ const kindOf = ({ fields: f }: Row) =>
   </ol>
   <p v-if="events.rows && events.partial" class="warn">{{ t('evidence.events.partial', { site: nameOf(alert.origin) }) }}</p>
   <p v-else-if="events.rows && !events.rows.length" class="second">{{ t('evidence.events.none') }}</p>
-  <p v-if="events.more" class="note">{{ t('evidence.events.more', { n: count(events.more) }) }}</p>
+  <p v-if="events.more" class="note">{{ t('evidence.events.more', { n: formatCount(events.more) }) }}</p>
   <p class="links">
     <RouterLink :to="searchSession(alert)">{{ t('evidence.events.session') }}</RouterLink>
     <RouterLink :to="searchBetween(alert)">{{ t('evidence.events.between') }}</RouterLink>

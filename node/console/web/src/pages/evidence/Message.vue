@@ -4,14 +4,14 @@ import { useI18n } from 'vue-i18n'
 import Content from './Content.vue'
 import { noteOf, visible } from './text'
 import type { Schemas } from '../../api/client'
-import { bytes } from '../../words/say'
+import { formatBytes } from '../../words/format'
 
 /** A request or a response. Where there is little room its headers are folded, unless they hold the match. */
 const { side, message: m, wide } = defineProps<{ side: 'request' | 'response'; message?: Schemas['TranscriptMessage']; wide?: boolean }>()
 const { t } = useI18n()
 const headers = ref(wide || !!m?.headers.spans.some((s) => s.match) || (side === 'response' && !m?.body.bytes))
 const facts = computed(() =>
-  [m?.body.bytes && bytes(m.body.bytes), m?.encoding && t('evidence.unpacked', { encoding: visible(m.encoding) }), m?.body.charset?.toUpperCase()]
+  [m?.body.bytes && formatBytes(m.body.bytes), m?.encoding && t('evidence.unpacked', { encoding: visible(m.encoding) }), m?.body.charset?.toUpperCase()]
     .filter(Boolean)
     .join(' · '),
 )

@@ -6,9 +6,9 @@ import { useSessionEvents } from './events'
 import { useEvidence } from './evidence'
 import Request from './Request.vue'
 import Viewer from './Viewer.vue'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
-import Fires from '../../parts/Fires.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { title } from '../alerts/group'
 import Roles from '../alerts/Roles.vue'
@@ -17,7 +17,7 @@ import Roles from '../alerts/Roles.vue'
 const { id } = defineProps<{ id: string }>()
 const { t } = useI18n()
 const router = useRouter()
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id } } })), { watch: () => id })
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id } } })), { watch: () => id })
 const alert = computed(() => data.value?.alert)
 const evidence = useEvidence(
   () => alert.value,
@@ -32,7 +32,7 @@ const back = () => (String(router.options.history.state.back).startsWith('/alert
 <template>
   <div class="evidence-page">
     <header>
-      <Fires v-if="data" :severity="data.group.level" word />
+      <SeverityIcon v-if="data" :severity="data.group.level" word />
       <h1 class="page-title">{{ data ? title(data.group) : t('evidence.title') }}</h1>
       <button class="button small" @click="back">{{ t('evidence.back') }}</button>
     </header>

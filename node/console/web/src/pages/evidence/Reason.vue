@@ -12,7 +12,7 @@ const { t } = useI18n()
 const why = ref(evidence.reason?.why ?? '')
 const shift = ref(!!evidence.reason && !evidence.reason.group)
 const field = useTemplateRef('field')
-useKeys([{ keys: ['e'], says: 'alerts.keys.evidence', does: () => field.value?.focus() }])
+useKeys([{ keys: ['e'], labelKey: 'alerts.keys.evidence', handler: () => field.value?.focus() }])
 
 function submit() {
   field.value?.blur() // the list's keys work again

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import Content from './Content.vue'
 import { instant } from './text'
 import type { Schemas } from '../../api/client'
-import { bytes, count } from '../../words/say'
+import { formatBytes, formatCount } from '../../words/format'
 
 /** What each side sent, from the alert's place on; what came before it unfolds. */
 const { chunks } = defineProps<{ chunks: Schemas['TranscriptChunk'][] }>()
@@ -21,10 +21,10 @@ const way = (c: Schemas['TranscriptChunk']) => t(c.from_client ? 'evidence.from_
 <template>
   <button v-if="from" class="link" @click="from = Math.max(from - step, 0)">{{ t('evidence.earlier', { n: from }) }}</button>
   <div v-for="(c, i) in shown" :key="from + i" class="chunk" :class="{ client: c.from_client, own: c.alert }">
-    <p v-if="c.missing" class="warn">{{ t('evidence.missing', { n: count(c.missing) }) }}</p>
+    <p v-if="c.missing" class="warn">{{ t('evidence.missing', { n: formatCount(c.missing) }) }}</p>
     <p class="note">
       <b>{{ way(c) }}</b>
-      {{ [instant(c.time), bytes(c.content.bytes), c.content.charset?.toUpperCase()].filter(Boolean).join(' · ') }}
+      {{ [instant(c.time), formatBytes(c.content.bytes), c.content.charset?.toUpperCase()].filter(Boolean).join(' · ') }}
       <span v-if="c.alert" class="tag">{{ t('evidence.raised') }}</span>
     </p>
     <Content v-if="c.content.bytes" :content="c.content" :label="way(c)" />

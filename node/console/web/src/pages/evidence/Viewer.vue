@@ -14,9 +14,9 @@ import { lineOf, noteOf, visible } from './text'
 import { download } from '../../load'
 import Choice from '../../parts/Choice.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { nameOf, siteOf, unheard } from '../../tree'
-import { minute } from '../../words/time'
+import { hasRight } from '../../session'
+import { nameOf, siteOf, isUnreachable } from '../../tree'
+import { formatMinute } from '../../words/time'
 
 /** An alert's evidence: request and response or the stream, the packets, the log lines, and the events of its session. */
 const { alert: a, evidence } = defineProps<{ alert: Placed; group: string; evidence: Evidence; events: SessionEvents; wide?: boolean }>()
@@ -61,10 +61,10 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
   <section ref="root" class="viewer" :aria-label="t('evidence.title')">
     <template v-if="!evidence.fetched">
       <p v-if="!evidence.kept" class="note">{{ t('evidence.none', { site }) }}</p>
-      <p v-else-if="!may('raw')" class="note">{{ t('evidence.not_yours', { site }) }}</p>
+      <p v-else-if="!hasRight('raw')" class="note">{{ t('evidence.not_yours', { site }) }}</p>
       <p v-else-if="evidence.busy" class="second" role="status">{{ t(evidence.waiting ? 'evidence.waiting' : 'evidence.asking', { site }) }}</p>
       <Reason v-else :evidence :site @asked="asked = true" />
-      <ErrorMessage :text="evidence.error || (evidence.kept && unheard(siteOf(a.origin)) ? t('evidence.problem.unavailable', { site }) : '')" />
+      <ErrorMessage :text="evidence.error || (evidence.kept && isUnreachable(siteOf(a.origin)) ? t('evidence.problem.unavailable', { site }) : '')" />
     </template>
     <div v-if="views.length" class="bar">
       <Choice v-if="views.length > 1" v-model="view" :options="views" :label="t('evidence.title')" />
@@ -90,7 +90,7 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
     <Decoder v-if="evidence.fetched && selection !== undefined" v-model="selection" @close="selection = undefined" />
     <template v-if="evidence.fetched">
       <div class="acts">
-        <Attach v-if="x && may('cases')" :alert="a" :group :fetched="evidence.fetched" />
+        <Attach v-if="x && hasRight('cases')" :alert="a" :group :fetched="evidence.fetched" />
         <button v-if="x" class="button small" @click="save">{{ t('evidence.save') }}</button>
         <button v-if="selection === undefined" class="button small" :title="t('evidence.decode.input')" @click="selection = ''">
           {{ t('evidence.decode.title') }}…
@@ -100,7 +100,7 @@ onScopeDispose(() => document.removeEventListener('selectionchange', selected))
         {{ t('evidence.fetched', { site }) }}
         <template v-if="evidence.reason">
           ·
-          {{ t(evidence.reason.group ? 'evidence.of_alert' : 'evidence.of_shift', { why: evidence.reason.why, until: minute(evidence.reason.until) }) }}
+          {{ t(evidence.reason.group ? 'evidence.of_alert' : 'evidence.of_shift', { why: evidence.reason.why, until: formatMinute(evidence.reason.until) }) }}
           <button class="link" @click="evidence.withdraw">{{ t('evidence.withdraw') }}</button>
         </template>
         <span v-if="wide && x" class="digest">SM3 {{ evidence.fetched.sm3 }}</span>

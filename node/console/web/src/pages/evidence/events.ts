@@ -1,10 +1,10 @@
 import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
 import { isFresh, pause, type Placed } from './evidence'
-import { quiet } from '../../api/client'
-import { whenOf } from '../../replayed'
-import { why } from '../../words/say'
+import { backgroundHeaders } from '../../api/client'
+import { listedTimeOf } from '../../replayed'
+import { describeError } from '../../words/format'
 import { oneOf } from '../search/language'
-import { ask } from '../search/question'
+import { ask } from '../search/search'
 import { masked, rowsOf, type Fields, type Row } from '../search/rows'
 
 export type SessionEvents = ReturnType<typeof useSessionEvents>
@@ -20,7 +20,7 @@ function ofSession(a: Placed): string {
   return [Number.isSafeInteger(a.flow_id) && `fengsui.flow.id:=${a.flow_id}`, between(a), ports].filter(Boolean).join(' ')
 }
 
-const around = (a: Placed, hours: number) => new Date(Date.parse(whenOf(a)) + hours * 3_600_000).toJSON()
+const around = (a: Placed, hours: number) => new Date(Date.parse(listedTimeOf(a)) + hours * 3_600_000).toJSON()
 const search = (a: Placed, q: string) => ({ name: 'search', query: { in: 'events', from: around(a, -1), to: around(a, 1), scope: a.origin, q } })
 export const searchSession = (a: Placed) => search(a, ofSession(a))
 export const searchBetween = (a: Placed) => search(a, between(a))
@@ -57,14 +57,14 @@ export function useSessionEvents(alert: () => Placed | undefined) {
     const body = { store: 'events' as const, expr: ofSession(a), scope: `${a.origin}!`, since: around(a, -1), until: around(a, 1), limit: eventsMax }
     const [answer] = await Promise.allSettled([ask(body, { signal, headers })])
     if (signal.aborted) return
-    error.value = answer.status === 'rejected' ? why(answer.reason) : ''
+    error.value = answer.status === 'rejected' ? describeError(answer.reason) : ''
     if (answer.status === 'rejected') return
     rows.value = rowsOf(answer.value).reverse()
     more.value = Math.max(answer.value.matched - rows.value.length, 0)
     partial.value = !answer.value.complete
     // The store takes a few seconds. Searches are audited, so there are no more of them than it takes.
     const settled = a.app_proto === 'http' ? request.value?.among === 1 : rows.value.length > 0
-    if (!settled && isFresh(a)) timer = window.setTimeout(() => load(a, quiet), retry)
+    if (!settled && isFresh(a)) timer = window.setTimeout(() => load(a, backgroundHeaders), retry)
   }
   const request = computed(() => {
     const a = alert()

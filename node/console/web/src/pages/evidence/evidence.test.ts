@@ -14,7 +14,7 @@ vi.hoisted(() => {
 })
 vi.mock('../../words', () => ({ i18n: { global: {} } }))
 vi.mock('../../tree', () => ({}))
-vi.mock('../search/question', () => ({}))
+vi.mock('../search/search', () => ({}))
 
 function decoded(text: string, ...steps: Encoding[]) {
   const bytes = steps.reduce<string | undefined>((b, step) => b && decoders[step](b), fromText(text))

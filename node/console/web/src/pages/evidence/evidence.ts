@@ -1,11 +1,11 @@
 import { computed, onScopeDispose, reactive, ref, shallowRef, watch } from 'vue'
 import { login, reasonFor, state, withdraw } from './reason'
-import { client, Problem, take, type Schemas } from '../../api/client'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
-import { may, session } from '../../session'
+import { hasRight, session } from '../../session'
 import { nameOf } from '../../tree'
 import { i18n } from '../../words'
-import { why } from '../../words/say'
+import { describeError } from '../../words/format'
 
 export type Placed = Schemas['PlacedAlert']
 export type Evidence = ReturnType<typeof useEvidence>
@@ -45,7 +45,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     if (!a || !reason.value) return reset()
     const { signal } = (asking = new AbortController())
     const call = client.POST('/api/v1/triage/groups/{id}/evidence', { signal, params: { path: { id: a.id } }, body: { why: reason.value.why } })
-    const [answer] = await Promise.allSettled([take(call)])
+    const [answer] = await Promise.allSettled([unwrap(call)])
     if (signal.aborted) return
     const code = answer.status === 'rejected' && answer.reason instanceof Problem ? answer.reason.code : ''
     busy.value = waiting.value = code === 'not_found' && isFresh(a) && !needsApproval()
@@ -53,7 +53,10 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
       fetched.value = answer.value
       if (needsApproval()) approved = { id: a.id, fetched: answer.value }
     } else if (waiting.value) timer = window.setTimeout(load, retry)
-    else error.value = i18n.global.te(`evidence.problem.${code}`) ? i18n.global.t(`evidence.problem.${code}`, { site: nameOf(a.origin) }) : why(answer.reason)
+    else
+      error.value = i18n.global.te(`evidence.problem.${code}`)
+        ? i18n.global.t(`evidence.problem.${code}`, { site: nameOf(a.origin) })
+        : describeError(answer.reason)
   }
 
   watch(
@@ -61,7 +64,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     (id) => {
       reset()
       if (id && id === approved?.id) fetched.value = approved.fetched
-      else if (kept.value && may('raw') && reason.value && !needsApproval()) {
+      else if (kept.value && hasRight('raw') && reason.value && !needsApproval()) {
         busy.value = true
         timer = window.setTimeout(load, pause)
       }

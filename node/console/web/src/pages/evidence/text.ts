@@ -1,6 +1,6 @@
 import type { Schemas } from '../../api/client'
 import { i18n } from '../../words'
-import { beijing, bytes, clock, count } from '../../words/say'
+import { toBeijingTime, formatBytes, formatTime, formatCount } from '../../words/format'
 
 export type Content = Schemas['TranscriptContent']
 export interface Run {
@@ -53,11 +53,11 @@ export function dump({ spans, offset = 0 }: Pick<Content, 'spans' | 'offset'>, p
 }
 
 export const noteOf = ({ code, n = 0 }: Schemas['TranscriptNote']) =>
-  t(`evidence.note.${code === 'incomplete' && n ? 'short' : code}`, { n: count(n), size: bytes(n) })
+  t(`evidence.note.${code === 'incomplete' && n ? 'short' : code}`, { n: formatCount(n), size: formatBytes(n) })
 
 /** Says which part of a content is shown; '' for all of it. */
 export const partOf = (c: Content) =>
-  c.shown < c.bytes ? t('evidence.part', { from: count((c.offset ?? 0) + 1), to: count((c.offset ?? 0) + c.shown), all: count(c.bytes) }) : ''
+  c.shown < c.bytes ? t('evidence.part', { from: formatCount((c.offset ?? 0) + 1), to: formatCount((c.offset ?? 0) + c.shown), all: formatCount(c.bytes) }) : ''
 
 function plain(c: Content): string {
   if (!c.hex) return [joined(runs(c.spans)), partOf(c) && `[${partOf(c)}]`].filter(Boolean).join('\n')
@@ -66,15 +66,15 @@ function plain(c: Content): string {
   return [...offsets.split('\n').map((at, i) => `${at}  ${d[i]?.padEnd(48)} ${l[i]}`), partOf(c) && `[${partOf(c)}]`].filter(Boolean).join('\n')
 }
 
-export const stamp = (at: string) => beijing(at).replace('T', ' ')
+export const stamp = (at: string) => toBeijingTime(at).replace('T', ' ')
 
 /** To the millisecond on any day: within a session the date alone says nothing. */
-export const instant = (at: string) => (clock(at).includes('-') ? stamp(at) : clock(at, true))
+export const instant = (at: string) => (formatTime(at).includes('-') ? stamp(at) : formatTime(at, true))
 
 /** One line for an event behind an alert. Those of the probe have no text of their own. */
 export function lineOf(e: Record<string, string>): string {
   const ends = [e['source.ip'], e['destination.ip']].filter(Boolean).join(' → ')
-  const facts = [clock(e['@timestamp'] ?? ''), e['event.dataset'], ends, e['user.name'], e['url.original'] ?? e['dns.question.name']]
+  const facts = [formatTime(e['@timestamp'] ?? ''), e['event.dataset'], ends, e['user.name'], e['url.original'] ?? e['dns.question.name']]
   return visible(e['event.original'] || e.message || facts.filter(Boolean).join(' '))
 }
 
@@ -98,7 +98,7 @@ export function transcriptFile(a: Schemas['PlacedAlert'], { transcript: x, sm3, 
     ]),
     ...(x?.stream ?? []).flatMap((c) => [
       `\n==== ${t('evidence.view.stream')} ${t(c.from_client ? 'evidence.from_client' : 'evidence.from_server')} ${stamp(c.time)} ====`,
-      ...(c.missing ? [`[${t('evidence.missing', { n: count(c.missing) })}]`] : []),
+      ...(c.missing ? [`[${t('evidence.missing', { n: formatCount(c.missing) })}]`] : []),
       plain(c.content),
     ]),
     '',

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
-import { base64, useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { readAsBase64, useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import PickFile from '../../parts/PickFile.vue'
 import { fires, items, severities } from './hosts'
 
@@ -25,14 +25,16 @@ function picked(chosen: File) {
 
 const announce = () =>
   run(async () => {
-    await take(client.POST('/api/v1/fleet/updates', { body: { ...form, fixes: items(fixes.value), content: file.value && (await base64(file.value)) } }))
+    await unwrap(
+      client.POST('/api/v1/fleet/updates', { body: { ...form, fixes: items(fixes.value), content: file.value && (await readAsBase64(file.value)) } }),
+    )
     emit('made')
     emit('close')
   })
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     :title="t('hosts.announce')"
     :then="[t('hosts.announce_then')]"
     :verb="t('hosts.announce')"
@@ -83,7 +85,7 @@ const announce = () =>
       {{ t('hosts.field.note') }}
       <input v-model="form.note" maxlength="500" />
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

@@ -1,27 +1,27 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Fires from '../../parts/Fires.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { count } from '../../words/say'
-import { localized } from '../office/office'
+import { hasRight } from '../../session'
+import { formatCount } from '../../words/format'
+import { localized } from '../dispatch/dispatch'
 import { fires } from './hosts'
 
 /** The checks that hosts are held against, those that most fail first. */
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/fleet/baseline', o)), { every: 10_000 })
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/baseline', o)), { every: 10_000 })
 const rows = computed(() => data.value?.checks.map((c) => ({ ...c, failing: data.value?.failing[c.id] ?? 0 })).sort((a, b) => b.failing - a.failing))
-const { run, error: refused } = useAction()
+const { run, error: actionError } = useAction()
 const draft = ref<Schemas['FleetOwnChecks']>()
 const example =
   'skip: [umask]\nchecks:\n- id: banner\n  severity: low\n  title: {zh: 有登录提示, en: A banner}\n  files: [/etc/ssh/sshd_config]\n  has: ^Banner'
 async function save(body: Schemas['FleetOwnChecks']) {
-  if (await run(() => take(client.PUT('/api/v1/fleet/baseline', { body })).then(reload))) draft.value = undefined
+  if (await run(() => unwrap(client.PUT('/api/v1/fleet/baseline', { body })).then(reload))) draft.value = undefined
 }
 const columns = computed(() => [
   t('hosts.column.check'),
@@ -35,7 +35,7 @@ const columns = computed(() => [
 <template>
   <div class="bar">
     <slot />
-    <button v-if="data && may('issue')" class="button small push" @click="draft = { ...data.own }">{{ t('hosts.own_checks') }}</button>
+    <button v-if="data && hasRight('issue')" class="button small push" @click="draft = { ...data.own }">{{ t('hosts.own_checks') }}</button>
   </div>
   <ErrorMessage :text="error" />
   <DataTable v-slot="{ row: c }" class="list" :columns :rows row-key="id">
@@ -45,23 +45,23 @@ const columns = computed(() => [
     </td>
     <td class="mono second">{{ c.mend }}</td>
     <td class="second">{{ c.own ? t('hosts.own_checks') : c.clause }}</td>
-    <td><Fires :severity="fires(c.severity)" word /></td>
+    <td><SeverityIcon :severity="fires(c.severity)" word /></td>
     <td class="number">
-      <RouterLink v-if="c.failing" :to="{ query: { fails: c.id } }">{{ count(c.failing) }}</RouterLink>
+      <RouterLink v-if="c.failing" :to="{ query: { fails: c.id } }">{{ formatCount(c.failing) }}</RouterLink>
       <span v-else class="note">{{ data?.checked[c.id] ? 0 : t('hosts.not_applicable') }}</span>
     </td>
   </DataTable>
-  <Ask
+  <ConfirmDialog
     v-if="draft"
     :title="t('hosts.own_checks')"
     :then="[t('hosts.own_then')]"
     :verb="t('hosts.save')"
-    :error="refused"
+    :error="actionError"
     @yes="save(draft)"
     @no="draft = undefined"
   >
     <textarea v-model="draft.text" class="mono" rows="14" spellcheck="false" aria-label="YAML" :placeholder="example" />
-  </Ask>
+  </ConfirmDialog>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>

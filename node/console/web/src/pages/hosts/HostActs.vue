@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { filed } from '../people/people'
 import { items, minuteNs } from './hosts'
@@ -19,10 +19,10 @@ const allowed = computed(() => props.host.agent.allows?.includes('isolate'))
 const params = { path: { host: props.host.name } }
 const isolation = () => ({ reason: form.reason, for_ns: form.hours * 60 * minuteNs, allow: items(form.allow) })
 const calls = {
-  isolate: () => take(client.POST('/api/v1/hosts/{host}/isolation', { params, body: isolation() })).catch(filed),
-  release: () => take(client.DELETE('/api/v1/hosts/{host}/isolation', { params })),
-  revoke: () => take(client.POST('/api/v1/hosts/{host}/revoke', { params, body: { reason: form.reason } })),
-  remove: () => take(client.DELETE('/api/v1/hosts/{host}', { params })),
+  isolate: () => unwrap(client.POST('/api/v1/hosts/{host}/isolation', { params, body: isolation() })).catch(filed),
+  release: () => unwrap(client.DELETE('/api/v1/hosts/{host}/isolation', { params })),
+  revoke: () => unwrap(client.POST('/api/v1/hosts/{host}/revoke', { params, body: { reason: form.reason } })),
+  remove: () => unwrap(client.DELETE('/api/v1/hosts/{host}', { params })),
 }
 
 async function act(what: keyof typeof calls) {
@@ -46,7 +46,7 @@ async function act(what: keyof typeof calls) {
     <button class="button" @click="asking = 'revoke'">{{ t('hosts.revoke') }}</button>
   </p>
   <p v-if="!allowed && !host.revoked" class="note">{{ t('hosts.not_allowed') }}</p>
-  <Ask
+  <ConfirmDialog
     v-if="asking"
     :title="`${t(`hosts.${asking}`)} ${host.name}`"
     :then="[t(`hosts.${asking}_then`, { pace }), t(`hosts.${asking}_after`)]"
@@ -70,6 +70,6 @@ async function act(what: keyof typeof calls) {
         <input v-model="form.allow" placeholder="10.20.0.5, 10.20.9.0/24" />
       </label>
     </template>
-  </Ask>
+  </ConfirmDialog>
   <ErrorMessage v-else :text="error" />
 </template>

@@ -3,14 +3,14 @@ import { X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam } from '../../address'
-import { client, take, type Schemas } from '../../api/client'
-import { useChosen, useOffset } from '../../list'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { useSelectedRow, useOffset } from '../../list'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { minute } from '../../words/time'
-import Pager from '../office/Pager.vue'
+import { formatMinute } from '../../words/time'
+import Pager from '../dispatch/Pager.vue'
 import { scoreTone, stateTone } from './hosts'
 import Trend from './Trend.vue'
 
@@ -22,8 +22,8 @@ const [text, lacks, fails] = [useParam('q'), useParam('lacks'), useParam('fails'
 const size = 100
 const offset = useOffset(() => [state.value, text.value, lacks.value, fails.value])
 const query = () => ({ q: text.value, state: state.value, lacks: lacks.value, fails: fails.value, offset: offset.value, limit: size })
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/hosts', { ...o, params: { query: query() } })), { every: 2000, watch: query })
-const host = useChosen('host', () => data.value?.rows?.map((h) => h.name))
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/hosts', { ...o, params: { query: query() } })), { every: 2000, watch: query })
+const host = useSelectedRow('host', () => data.value?.rows?.map((h) => h.name))
 const rest = (h: Schemas['FleetRow']) => (['failed', 'changed'] as const).filter((k) => h[k]).map((k) => t(`hosts.has.${k}`, { n: h[k] }))
 const columns = computed(() => [
   t('hosts.column.host'),
@@ -69,7 +69,7 @@ const columns = computed(() => [
     </td>
     <td>
       <span :class="stateTone[h.state]">{{ t(`hosts.state.${h.state}`) }}</span>
-      <p v-if="h.seen" class="note">{{ minute(h.seen) }}</p>
+      <p v-if="h.seen" class="note">{{ formatMinute(h.seen) }}</p>
     </td>
   </DataTable>
   <Empty v-else-if="text || state || lacks || fails" :title="t('hosts.none_found')" />
@@ -77,4 +77,4 @@ const columns = computed(() => [
   <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>

@@ -1,18 +1,18 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Close from '../../parts/Close.vue'
-import Fires from '../../parts/Fires.vue'
-import Topic from '../../parts/Topic.vue'
+import CloseButton from '../../parts/CloseButton.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { word } from '../../words/node'
-import { count } from '../../words/say'
-import { dated, minute } from '../../words/time'
+import { hasRight } from '../../session'
+import { translateValue } from '../../words/node'
+import { formatCount } from '../../words/format'
+import { formatDateTime, formatMinute } from '../../words/time'
 import { translateServerText } from '../../words/server-text'
-import { localized } from '../office/office'
+import { localized } from '../dispatch/dispatch'
 import HostActs from './HostActs.vue'
 import { fires, portsOf, stateTone } from './hosts'
 import Trend from './Trend.vue'
@@ -22,7 +22,7 @@ const props = defineProps<{ name: string; fleet: Schemas['FleetOverview'] }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const params = { path: { host: props.name } }
-const { data: host, error, reload } = useLoad((o) => take(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
+const { data: host, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/hosts/{host}', { ...o, params })), { every: 2000 })
 const checked = (state: string) => (host.value?.checks ?? []).filter((c) => c.state === state).sort((a, b) => fires(a.severity) - fires(b.severity))
 const allChanges = ref(false)
 const changes = computed(() => host.value?.changes?.slice(0, allChanges.value ? undefined : 8) ?? [])
@@ -30,15 +30,15 @@ const accepted = computed(() => host.value?.changes?.filter((c) => !c.package).s
 const wanted = ref('')
 const programs = computed(() => host.value?.inventory?.programs?.filter((p) => (wanted.value ? p.path.includes(wanted.value) : p.ports)))
 const packages = computed(() => (wanted.value ? host.value?.inventory?.packages?.filter((p) => p.name.includes(wanted.value)) : host.value?.libraries))
-const { run, error: refused } = useAction()
-const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{host}/accept', { params, body: { counted } })).then(reload))
+const { run, error: actionError } = useAction()
+const accept = (counted: number) => run(() => unwrap(client.POST('/api/v1/hosts/{host}/accept', { params, body: { counted } })).then(reload))
 </script>
 
 <template>
-  <Topic>
+  <ContentSection>
     <p class="spread second">
       {{ [host?.address, host?.os].filter(Boolean).join(' · ') }}
-      <Close @click="emit('close')" />
+      <CloseButton @click="emit('close')" />
     </p>
     <h2 class="title">{{ name }}</h2>
     <ErrorMessage :text="error" />
@@ -46,51 +46,53 @@ const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{h
       <p role="status">
         <b :class="stateTone[host.state]">{{ t(`hosts.state.${host.state}`) }}</b>
         {{ host.revoked || host.trouble }}
-        <span v-if="host.isolation" class="second">{{ t('hosts.until', { at: dated(host.isolation.until), reason: host.isolation.reason }) }}</span>
+        <span v-if="host.isolation" class="second">{{ t('hosts.until', { at: formatDateTime(host.isolation.until), reason: host.isolation.reason }) }}</span>
       </p>
       <p v-if="host.isolation?.allow" class="note">{{ t('hosts.allow') }} {{ host.isolation.allow.join(', ') }}</p>
-      <HostActs v-if="may('issue')" :host="host" :pace="Math.round(fleet.pace_ns / 1e9)" @changed="reload" @removed="emit('close')" />
+      <HostActs v-if="hasRight('issue')" :host="host" :pace="Math.round(fleet.pace_ns / 1e9)" @changed="reload" @removed="emit('close')" />
     </template>
-  </Topic>
+  </ContentSection>
   <template v-if="host">
-    <Topic v-if="host.scored" :title="`${t('hosts.column.score')} ${host.score}`">
+    <ContentSection v-if="host.scored" :title="`${t('hosts.column.score')} ${host.score}`">
       <p class="note">{{ t('hosts.costs', { ...host.costs }) }}</p>
       <Trend :points="host.trend" />
-    </Topic>
-    <Topic v-if="host.missing" class="missing" :title="t('hosts.missing')">
+    </ContentSection>
+    <ContentSection v-if="host.missing" class="missing" :title="t('hosts.missing')">
       <div v-for="m in host.missing" :key="m.update" class="item">
-        <Fires :severity="fires(m.severity)" />
+        <SeverityIcon :severity="fires(m.severity)" />
         <div>
           <RouterLink :to="{ query: { view: 'updates' } }">{{ m.name }} {{ m.restart ? '' : `${m.has ?? ''} →` }} {{ m.to }}</RouterLink>
           <p class="note">{{ m.note }} {{ m.fixes?.join(' ') }}</p>
           <p v-if="m.programs" class="bad">{{ t(m.restart ? 'hosts.restart' : 'hosts.in_use', { programs: m.programs.join(', ') }) }} {{ portsOf(m.ports) }}</p>
         </div>
       </div>
-    </Topic>
-    <Topic
+    </ContentSection>
+    <ContentSection
       v-if="host.checks"
       :title="t('hosts.view.baseline')"
       :note="t('hosts.checked', { passed: checked('passed').length, absent: checked('absent').length })"
     >
       <div v-for="c in [...checked('failed'), ...checked('unreadable')]" :key="c.id" class="item">
-        <Fires :severity="fires(c.severity)" />
+        <SeverityIcon :severity="fires(c.severity)" />
         <div>
           {{ t(`hosts.check.${c.state}`, { title: localized(c.title) }) }}
           <p class="note mono">{{ translateServerText(c.found) }}</p>
           <p v-if="c.mend" class="note mono">→ {{ c.mend }}</p>
         </div>
       </div>
-    </Topic>
-    <Topic :title="t('hosts.files')" :note="t('hosts.watched', { n: count(host.agent.watched) })">
-      <template v-if="host.changed && may('triage')" #end>
+    </ContentSection>
+    <ContentSection :title="t('hosts.files')" :note="t('hosts.watched', { n: formatCount(host.agent.watched) })">
+      <template v-if="host.changed && hasRight('triage')" #end>
         <button class="button small" @click="accept(host.counted)">{{ t('hosts.accept', { n: host.changed }) }}</button>
       </template>
-      <ErrorMessage :text="refused" />
-      <p v-if="host.agent.unwatched" class="warn">{{ t('hosts.unwatched', { n: count(host.agent.unwatched) }) }}</p>
+      <ErrorMessage :text="actionError" />
+      <p v-if="host.agent.unwatched" class="warn">{{ t('hosts.unwatched', { n: formatCount(host.agent.unwatched) }) }}</p>
       <details v-for="c in changes" :key="c.path + c.at">
         <summary>
           {{ c.path }}
-          <span class="note">{{ minute(c.at) }} · {{ c.package ? t('hosts.by_package', { name: c.package }) : word('hosts.change', c.what) }}</span>
+          <span class="note">
+            {{ formatMinute(c.at) }} · {{ c.package ? t('hosts.by_package', { name: c.package }) : translateValue('hosts.change', c.what) }}
+          </span>
           <span v-if="accepted.includes(c)" class="note">{{ ' · ' + t('hosts.change_accepted') }}</span>
         </summary>
         <p class="note mono">{{ c.before }} → {{ c.after }}</p>
@@ -98,8 +100,8 @@ const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{h
       <p v-if="changes.length < (host.changes?.length ?? 0)">
         <button class="link" @click="allChanges = true">{{ t('hosts.all_changes') }}</button>
       </p>
-    </Topic>
-    <Topic v-if="host.inventory" :title="t('hosts.software')" :note="t('hosts.packages', { n: count(host.inventory.packages?.length) })">
+    </ContentSection>
+    <ContentSection v-if="host.inventory" :title="t('hosts.software')" :note="t('hosts.packages', { n: formatCount(host.inventory.packages?.length) })">
       <input v-model.trim="wanted" type="search" :aria-label="t('hosts.find_software')" :placeholder="t('hosts.find_software')" />
       <p v-for="p in programs" :key="p.path" class="spread">
         {{ p.path }}
@@ -109,25 +111,25 @@ const accept = (counted: number) => run(() => take(client.POST('/api/v1/hosts/{h
         {{ p.name }}
         <span class="second">{{ p.version }}</span>
       </p>
-    </Topic>
-    <Topic :title="t('hosts.agent')" :note="host.agent.version">
+    </ContentSection>
+    <ContentSection :title="t('hosts.agent')" :note="host.agent.version">
       <template #end>
         <RouterLink :to="{ path: '/search', query: { in: 'logs', q: `host.name:=${JSON.stringify(host.name)}` } }">{{ t('hosts.events') }}</RouterLink>
       </template>
       <dl>
         <dt>{{ t('hosts.allows') }}</dt>
-        <dd>{{ host.agent.allows?.map((a) => word('hosts.kind', a)).join(' · ') ?? '–' }}</dd>
+        <dd>{{ host.agent.allows?.map((a) => translateValue('hosts.kind', a)).join(' · ') ?? '–' }}</dd>
         <dt>{{ t('hosts.hears') }}</dt>
-        <dd>{{ word('hosts.way', host.agent.hears || 'off') }}</dd>
+        <dd>{{ translateValue('hosts.way', host.agent.hears || 'off') }}</dd>
         <dt>{{ t('hosts.from') }}</dt>
         <dd>{{ host.from }}</dd>
         <dt>{{ t('hosts.key_until') }}</dt>
-        <dd>{{ dated(host.key_until) }}</dd>
+        <dd>{{ formatDateTime(host.key_until) }}</dd>
       </dl>
       <p v-if="!fleet.events" class="note">{{ t('hosts.no_events') }}</p>
-      <p v-if="host.agent.dropped" class="warn">{{ t('hosts.dropped', { n: count(host.agent.dropped) }) }}</p>
+      <p v-if="host.agent.dropped" class="warn">{{ t('hosts.dropped', { n: formatCount(host.agent.dropped) }) }}</p>
       <p v-for="f in host.agent.faults" :key="f" class="warn">{{ f }}</p>
-    </Topic>
+    </ContentSection>
   </template>
 </template>
 

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { download, useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
-import { dated } from '../../words/time'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { formatDateTime } from '../../words/time'
 import { minuteNs } from './hosts'
 
 /** Makes a token for hosts and shows it, once; and takes open ones back. */
@@ -13,18 +13,18 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const body = reactive({ group: '', hosts: 1, valid_ns: 24 * 60 * minuteNs })
 const token = ref<string>()
-const { data: open, reload } = useLoad((o) => take(client.GET('/api/v1/fleet/invitations', o)))
-const takeBack = (id: string) => run(() => take(client.DELETE('/api/v1/fleet/invitations/{id}', { params: { path: { id } } })).then(reload))
+const { data: open, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/invitations', o)))
+const takeBack = (id: string) => run(() => unwrap(client.DELETE('/api/v1/fleet/invitations/{id}', { params: { path: { id } } })).then(reload))
 
 async function next() {
-  if (!token.value) return run(async () => (token.value = (await take(client.POST('/api/v1/fleet/invitations', { body }))).token))
+  if (!token.value) return run(async () => (token.value = (await unwrap(client.POST('/api/v1/fleet/invitations', { body }))).token))
   download('token.txt', new Blob([token.value]))
   emit('close')
 }
 </script>
 
 <template>
-  <Ask :title="t('hosts.invite')" :verb="t(token ? 'hosts.save_token' : 'hosts.make_token')" :error="error" @yes="next" @no="emit('close')">
+  <ConfirmDialog :title="t('hosts.invite')" :verb="t(token ? 'hosts.save_token' : 'hosts.make_token')" :error="error" @yes="next" @no="emit('close')">
     <template v-if="token">
       <label class="labelled">
         {{ t('hosts.token') }}
@@ -47,9 +47,9 @@ async function next() {
         <input v-model.trim="body.group" maxlength="64" />
       </label>
       <p v-for="i in open" :key="i.id" class="spread note">
-        {{ i.group }} {{ t('hosts.token_open', { n: i.left, at: dated(i.until) }) }}
+        {{ i.group }} {{ t('hosts.token_open', { n: i.left, at: formatDateTime(i.until) }) }}
         <button type="button" class="button small" @click="takeBack(i.id!)">{{ t('hosts.withdraw') }}</button>
       </p>
     </template>
-  </Ask>
+  </ConfirmDialog>
 </template>

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useParam } from '../../address'
 import type { Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
-import { dated, minute } from '../../words/time'
+import { formatDateTime, formatMinute } from '../../words/time'
 
 /** A score from 0 to 100 over time. It holds until it changes, so it is drawn in steps. */
 const { points = [], small } = defineProps<{ points?: Schemas['FleetPoint'][]; small?: boolean }>()
@@ -21,7 +21,7 @@ const steps = computed(() => {
   <table v-if="table && !small" :aria-label="t('hosts.column.trend')">
     <tbody>
       <tr v-for="(p, i) in points" :key="i">
-        <th scope="row">{{ dated(p.at) }}</th>
+        <th scope="row">{{ formatDateTime(p.at) }}</th>
         <td class="number">{{ p.score }}</td>
       </tr>
     </tbody>
@@ -33,7 +33,7 @@ const steps = computed(() => {
       <path :d="steps" />
     </svg>
     <figcaption v-if="!small" class="spread note">
-      <span>{{ minute(points[0].at) }}</span>
+      <span>{{ formatMinute(points[0].at) }}</span>
       <span>{{ t('hosts.rules') }}</span>
       <span>{{ t('hosts.now') }}</span>
     </figcaption>

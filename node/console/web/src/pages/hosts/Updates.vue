@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import Empty from '../../parts/Empty.vue'
-import Fires from '../../parts/Fires.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Meter from '../../parts/Meter.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { filed } from '../people/people'
 import Announce from './Announce.vue'
 import { fires, items, minuteNs } from './hosts'
@@ -17,16 +17,17 @@ import { translateServerText } from '../../words/node'
 /** Patches and libraries, and how far each has come. */
 type Update = Schemas['FleetProgress']
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/fleet/updates', o)), { every: 2000 })
-const { run, error: refused } = useAction()
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/updates', o)), { every: 2000 })
+const { run, error: actionError } = useAction()
 const announcing = ref(false)
 const asking = ref<{ what: 'push' | 'withdraw'; update: Update }>()
 const form = reactive({ first: '', minutes: 30 })
 const of = (u: Update) => ({ params: { path: { id: u.id! } } })
 const calls = {
-  push: (u: Update) => take(client.POST('/api/v1/fleet/updates/{id}/push', { ...of(u), body: { first: items(form.first), soak_ns: form.minutes * minuteNs } })),
-  halt: (u: Update) => take(client.DELETE('/api/v1/fleet/updates/{id}/push', of(u))),
-  withdraw: (u: Update) => take(client.DELETE('/api/v1/fleet/updates/{id}', of(u))),
+  push: (u: Update) =>
+    unwrap(client.POST('/api/v1/fleet/updates/{id}/push', { ...of(u), body: { first: items(form.first), soak_ns: form.minutes * minuteNs } })),
+  halt: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}/push', of(u))),
+  withdraw: (u: Update) => unwrap(client.DELETE('/api/v1/fleet/updates/{id}', of(u))),
 }
 async function act(what: keyof typeof calls, update: Update) {
   if (await run(() => calls[what](update).catch(filed).then(reload))) asking.value = undefined
@@ -36,14 +37,14 @@ async function act(what: keyof typeof calls, update: Update) {
 <template>
   <div class="bar">
     <slot />
-    <button v-if="may('issue')" class="button small push" @click="announcing = true">{{ t('hosts.announce') }}</button>
+    <button v-if="hasRight('issue')" class="button small push" @click="announcing = true">{{ t('hosts.announce') }}</button>
   </div>
-  <ErrorMessage :text="error || (asking ? '' : refused)" />
+  <ErrorMessage :text="error || (asking ? '' : actionError)" />
   <table v-if="data?.length" class="list">
     <thead>
       <tr>
         <th v-for="c in ['update', 'severity', 'state', 'progress']" :key="c" :class="`of-${c}`">{{ t(`hosts.column.${c}`) }}</th>
-        <td v-if="may('issue')" class="of-acts" />
+        <td v-if="hasRight('issue')" class="of-acts" />
       </tr>
     </thead>
     <tbody>
@@ -52,7 +53,7 @@ async function act(what: keyof typeof calls, update: Update) {
           {{ u.name }} {{ u.to }}
           <p class="note">{{ [t(`hosts.kind.${u.kind}`), u.system, u.note, ...(u.fixes ?? [])].filter(Boolean).join(' · ') }}</p>
         </td>
-        <td><Fires :severity="fires(u.severity)" word /></td>
+        <td><SeverityIcon :severity="fires(u.severity)" word /></td>
         <td>
           <span :class="{ bad: u.state === 'halted' }">{{ t(`hosts.stage.${u.state}`) }}</span>
           <p v-if="u.first" class="note">{{ u.why || t('hosts.went_first', { hosts: Object.keys(u.first).join(', ') }) }}</p>
@@ -63,7 +64,7 @@ async function act(what: keyof typeof calls, update: Update) {
           <Meter :part="u.done / (u.done + u.pending + u.declines + u.failed)" tone="accent" />
           <p v-for="f in u.failures" :key="f.host" class="note bad">{{ f.host }}: {{ translateServerText(f.error) }}</p>
         </td>
-        <td v-if="may('issue')" class="number">
+        <td v-if="hasRight('issue')" class="number">
           <span class="inline">
             <button v-if="u.state === 'trial' || u.state === 'general'" class="button small" @click="act('halt', u)">{{ t('hosts.halt') }}</button>
             <button v-else-if="u.file" class="button small" @click="asking = { what: 'push', update: u }">{{ t('hosts.push') }}</button>
@@ -75,12 +76,12 @@ async function act(what: keyof typeof calls, update: Update) {
   </table>
   <Empty v-else-if="data" :title="t('hosts.no_updates')" :help="t('hosts.announce_then')" />
   <Announce v-if="announcing" @made="reload" @close="announcing = false" />
-  <Ask
+  <ConfirmDialog
     v-if="asking"
     :title="`${t(`hosts.${asking.what}`)} ${asking.update.name} ${asking.update.to}`"
     :then="[t(`hosts.${asking.what}_then`), t('hosts.stays')]"
     :verb="t(`hosts.${asking.what}`)"
-    :error="refused"
+    :error="actionError"
     @yes="act(asking.what, asking.update)"
     @no="asking = undefined"
   >
@@ -94,10 +95,10 @@ async function act(what: keyof typeof calls, update: Update) {
         <input v-model.number="form.minutes" type="number" min="0" max="10080" required />
       </label>
     </template>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>
 <style scoped>
 .of-severity {
   width: 110px;

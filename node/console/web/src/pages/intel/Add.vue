@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { decide, trimmed, types } from './intel'
-import Edit, { type Field } from '../office/Edit.vue'
+import Edit, { type Field } from '../dispatch/Edit.vue'
 import type { Schemas } from '../../api/client'
 
 /** The form for one indicator. */

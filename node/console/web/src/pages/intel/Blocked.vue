@@ -1,22 +1,22 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
-import RollCall from '../../parts/RollCall.vue'
-import Topic from '../../parts/Topic.vue'
-import { may } from '../../session'
-import { nameOf, siteOf, unheard, type State } from '../../tree'
-import { some } from '../../words/say'
+import SiteStatusBars from '../../parts/SiteStatusBars.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import { hasRight } from '../../session'
+import { nameOf, siteOf, isUnreachable, type LinkState } from '../../tree'
+import { formatNames } from '../../words/format'
 
 /** A line of a block list: where it is in force, and who has met the indicator since. */
 const { block, seen = [] } = defineProps<{ block: Schemas['IntelBlock']; seen?: Schemas['IntelSighting'][] }>()
 const { t } = useI18n()
 const params = { path: { kind: 'blocklist', name: block.list }, query: { issuer: block.issuer } }
-const { data } = useLoad(async (o) => (may('policies') ? take(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params })) : undefined), {
+const { data } = useLoad(async (o) => (hasRight('policies') ? unwrap(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params })) : undefined), {
   every: 5000,
 })
-const stateOf = (s: Schemas['PolicySite']): State => (s.state === 'applied' ? 'well' : unheard(siteOf(s.site)) ? 'offline' : 'none')
+const stateOf = (s: Schemas['PolicySite']): LinkState => (s.state === 'applied' ? 'well' : isUnreachable(siteOf(s.site)) ? 'offline' : 'none')
 const roll = computed(
   () => data.value?.sites.filter((s) => (block.site ?? s.site) === s.site).map((s) => ({ code: s.site, name: nameOf(s.site), state: stateOf(s) })) ?? [],
 )
@@ -25,25 +25,25 @@ const since = computed(() => seen.filter((s) => Date.parse(s.last) > Date.parse(
 </script>
 
 <template>
-  <Topic :title="t('intel.block.title')" :note="t('intel.block.note', block)">
+  <ContentSection :title="t('intel.block.title')" :note="t('intel.block.note', block)">
     <template v-if="data" #end>
       <RouterLink :to="{ path: `/policies/blocklist/${block.list}`, query: params.query }">{{ t('intel.block.open') }}</RouterLink>
     </template>
     <p v-if="roll.length" class="inline">
-      <RollCall v-if="roll.length <= 30" :sites="roll" />
+      <SiteStatusBars v-if="roll.length <= 30" :sites="roll" />
       {{ t('intel.block.applied', { n: roll.length - lacking.length, of: roll.length }) }}
     </p>
     <ul class="facts">
       <li v-if="lacking.length">
         <span class="second">{{ t('intel.block.lacking') }}</span>
-        <span class="bad">{{ some(lacking) }}</span>
+        <span class="bad">{{ formatNames(lacking) }}</span>
       </li>
       <li>
         <span class="second">{{ t('intel.block.since') }}</span>
-        {{ since.length ? t('intel.block.still', { sites: some(since) }) : t('intel.block.quiet') }}
+        {{ since.length ? t('intel.block.still', { sites: formatNames(since) }) : t('intel.block.quiet') }}
       </li>
     </ul>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped src="./facts.css"></style>

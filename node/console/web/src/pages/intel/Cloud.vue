@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { translateServerText } from '../../words/node'
 
 /** What the cloud services say. They are asked only when a person wants it. */
@@ -13,11 +13,11 @@ const { value } = defineProps<{ value: string }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const answers = shallowRef<Schemas['IntelCloudAnswer'][]>()
-const ask = async () => (answers.value = await take(client.POST('/api/v1/intel/cloud', { body: { key: value } })))
+const ask = async () => (answers.value = await unwrap(client.POST('/api/v1/intel/cloud', { body: { key: value } })))
 </script>
 
 <template>
-  <Topic v-if="may('triage')" :title="t('intel.cloud.title')" :note="t('intel.cloud.note')">
+  <ContentSection v-if="hasRight('triage')" :title="t('intel.cloud.title')" :note="t('intel.cloud.note')">
     <template #end>
       <button class="link" :disabled="busy" @click="run(ask)">{{ t(busy ? 'intel.cloud.asking' : 'intel.cloud.ask') }}</button>
     </template>
@@ -36,7 +36,7 @@ const ask = async () => (answers.value = await take(client.POST('/api/v1/intel/c
         {{ f.values.join(', ') }}
       </li>
     </ul>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped src="./facts.css"></style>

@@ -2,8 +2,8 @@
 import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Outcome from './Outcome.vue'
-import { client, take, type Schemas } from '../../api/client'
-import { base64 } from '../../load'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { readAsBase64 } from '../../load'
 import ImportDialog from '../../parts/ImportDialog.vue'
 import { usePreview } from '../../preview'
 import { toast } from '../../toast'
@@ -12,7 +12,7 @@ import { toast } from '../../toast'
 const { file } = defineProps<{ file: File }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
-const content = base64(file)
+const content = readAsBase64(file)
 const source = file.name
   .split('.')[0]!
   .replace(/[^\p{L}\p{N}_-]+/gu, '-')
@@ -20,7 +20,7 @@ const source = file.name
 const how = reactive({ source, as: '' as Schemas['IntelImport']['as'], replace: false, share: false })
 
 type Request = Omit<Schemas['IntelImport'], 'body'>
-const send = async (request: Request) => take(client.POST('/api/v1/intel/import', { body: { ...request, file: file.name, body: await content } }))
+const send = async (request: Request) => unwrap(client.POST('/api/v1/intel/import', { body: { ...request, file: file.name, body: await content } }))
 const preview = usePreview(
   () => how,
   (request) => send({ ...request, trial: true }),

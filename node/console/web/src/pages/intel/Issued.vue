@@ -5,8 +5,8 @@ import { kindOf } from './intel'
 import { addressOf } from '../policies/policy'
 import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
-import Lead from '../../parts/Lead.vue'
-import { may } from '../../session'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import { hasRight } from '../../session'
 import { nameOf } from '../../tree'
 
 /** Indicators that came as policies. They raise alerts, and are changed in their policy. */
@@ -23,9 +23,9 @@ const columns = computed(() => [t('intel.indicator'), t('intel.issued.name'), t(
     </td>
     <td class="clip second">{{ r.name || '—' }}</td>
     <td class="clip">
-      <Lead :to="may('policies') ? addressOf({ issuer: r.issuer, kind: 'indicators', name: r.policy }) : undefined">
+      <OptionalLink :to="hasRight('policies') ? addressOf({ issuer: r.issuer, kind: 'indicators', name: r.policy }) : undefined">
         {{ nameOf(r.issuer) }} · {{ r.policy }}
-      </Lead>
+      </OptionalLink>
     </td>
     <td>
       <RouterLink :to="{ path: '/alerts', query: { q: r.value.slice(0, 200) } }">{{ t('assets.alerts') }}</RouterLink>

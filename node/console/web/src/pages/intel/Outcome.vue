@@ -4,7 +4,7 @@ import type { Schemas } from '../../api/client'
 import RowList from '../../parts/RowList.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { translateServerText } from '../../words/node'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** What an import or a pull changes, and what it could not carry. */
 defineProps<{ update: Schemas['IntelUpdate'] }>()
@@ -32,7 +32,7 @@ function reason(why: string): string {
   </details>
   <ul v-if="update.losses" tabindex="0" :aria-label="t('intel.losses')">
     <li v-for="(l, i) in update.losses" :key="i">
-      <span class="number">{{ count(l.count) }}</span>
+      <span class="number">{{ formatCount(l.count) }}</span>
       <span>
         {{ l.what }}: {{ reason(l.why) }}
         <span class="note">{{ l.example }}</span>

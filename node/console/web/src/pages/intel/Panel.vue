@@ -7,21 +7,21 @@ import Cloud from './Cloud.vue'
 import { day, decide, expiry, kindOf, share, sourceName, toEntry, trimmed, valueOf } from './intel'
 import Trail from './Trail.vue'
 import { title } from '../alerts/group'
-import Edit from '../office/Edit.vue'
+import Edit from '../dispatch/Edit.vue'
 import { useScope } from '../../address'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useAction, useLoad, type CallOptions } from '../../load'
-import Close from '../../parts/Close.vue'
-import Fires from '../../parts/Fires.vue'
+import CloseButton from '../../parts/CloseButton.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Meter from '../../parts/Meter.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { nameOf, tree } from '../../tree'
-import { clock, count, some } from '../../words/say'
-import { minute } from '../../words/time'
+import { formatTime, formatCount, formatNames } from '../../words/format'
+import { formatMinute } from '../../words/time'
 
 /** One indicator: who says so, where it was seen first, what blocks it, and what it has raised. */
 type Decision = Schemas['IntelDecision']
@@ -30,12 +30,12 @@ const emit = defineEmits<{ walk: [by: number]; done: []; close: [] }>()
 const { t } = useI18n()
 const { scope } = useScope()
 const { run, error } = useAction()
-const entry = (o: CallOptions) => take(client.GET('/api/v1/intel/entry', { ...o, params: { query: { key: id, scope: scope.value } } }))
-const { data: d, error: unread, reload } = useLoad(entry, { every: 2000, watch: () => scope.value })
+const entry = (o: CallOptions) => unwrap(client.GET('/api/v1/intel/entry', { ...o, params: { query: { key: id, scope: scope.value } } }))
+const { data: d, error: loadError, reload } = useLoad(entry, { every: 2000, watch: () => scope.value })
 
 const value = valueOf(id)
 async function alerts(o: CallOptions) {
-  const { groups } = await take(client.GET('/api/v1/triage/groups', { ...o, params: { query: { scope: scope.value, q: value.slice(0, 200), limit: 1000 } } }))
+  const { groups } = await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { scope: scope.value, q: value.slice(0, 200), limit: 1000 } } }))
   return groups.filter((g) => g.indicator === id || g.source === value || g.target === value).sort((a, b) => a.level - b.level)
 }
 const { data: groups } = useLoad(alerts, { every: 5000, watch: () => d.value?.sightings })
@@ -53,16 +53,16 @@ async function save(draft: Decision) {
 }
 const report = () => share({ key: id }).then(() => toast(t('sharing.shared')))
 async function withdraw() {
-  const { site, source, trust, weight, ...said } = ours.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- the rest is the decision
+  const { site, source, trust, weight, ...decision } = ours.value! // eslint-disable-line @typescript-eslint/no-unused-vars -- the rest is the decision
   await save({ act: 'withdraw', value: id })
-  toast(t('intel.withdrawn'), () => save({ ...said, act: said.benign ? 'dismiss' : said.confidence ? 'add' : 'tag', value }))
+  toast(t('intel.withdrawn'), () => save({ ...decision, act: decision.benign ? 'dismiss' : decision.confidence ? 'add' : 'tag', value }))
   if (d.value?.voices.length === 1) emit('close')
   else await reload()
 }
 </script>
 
 <template>
-  <Topic>
+  <ContentSection>
     <p class="spread second">
       <span class="inline wrap">
         {{ d && kindOf(d) }}
@@ -73,14 +73,20 @@ async function withdraw() {
         <span class="note">{{ place }}</span>
         <button class="tool" :aria-label="t('intel.previous')" @click="emit('walk', -1)"><ChevronUp class="icon" /></button>
         <button class="tool" :aria-label="t('intel.next')" @click="emit('walk', 1)"><ChevronDown class="icon" /></button>
-        <Close @click="emit('close')" />
+        <CloseButton @click="emit('close')" />
       </span>
     </p>
     <h2 class="title">{{ value }}</h2>
     <template v-if="d">
       <p class="second verdict">
         <b v-if="first" class="bad">
-          {{ t(days > 0 ? 'intel.first_days' : 'intel.first_at', { n: days, at: minute(first), sites: some(d.sightings!.map((s) => nameOf(s.site!))) }) }}
+          {{
+            t(days > 0 ? 'intel.first_days' : 'intel.first_at', {
+              n: days,
+              at: formatMinute(first),
+              sites: formatNames(d.sightings!.map((s) => nameOf(s.site!))),
+            })
+          }}
         </b>
         <template v-else>{{ t('intel.unseen') }}</template>
         {{ t(`intel.means.${d.state}`, { why: d.why }) }}
@@ -88,7 +94,7 @@ async function withdraw() {
       </p>
       <p class="inline wrap">
         <RouterLink v-if="d.search" class="button main" :to="search">{{ t('intel.traffic') }}</RouterLink>
-        <template v-if="may('triage')">
+        <template v-if="hasRight('triage')">
           <button v-if="d.state !== 'dismissed'" class="button" @click="deciding = { act: 'dismiss', value: id }">{{ t('intel.dismiss') }}…</button>
           <button class="button" @click="deciding = { act: 'tag', value: id, tags: ours?.tags }">{{ t('intel.tag') }}…</button>
           <button v-if="ours?.confidence && !ours.benign && ours.tlp !== 'tlp:red'" class="button" @click="run(report)">{{ t('sharing.share') }}</button>
@@ -96,10 +102,10 @@ async function withdraw() {
         </template>
       </p>
     </template>
-    <ErrorMessage :text="error || unread" />
-  </Topic>
+    <ErrorMessage :text="error || loadError" />
+  </ContentSection>
   <div v-if="d" class="rest">
-    <Topic>
+    <ContentSection>
       <div class="inline">
         <h2 class="region">{{ t('intel.field.confidence') }}</h2>
         <b class="title">{{ d.confidence ?? 0 }}</b>
@@ -115,23 +121,23 @@ async function withdraw() {
         </div>
         <span class="number">{{ v.weight }}</span>
         <Meter :part="v.weight / 100" />
-        <span class="note number">{{ minute(v.seen!) }}</span>
+        <span class="note number">{{ formatMinute(v.seen!) }}</span>
       </div>
-    </Topic>
+    </ContentSection>
     <Trail :d />
     <Blocked v-for="block in d.blocks?.slice(0, 3)" :key="Object.values(block).join()" :block :seen="d.sightings" />
-    <Topic v-if="groups?.length" :title="t('intel.alerts')" :note="t('assets.day', { n: groups.length })">
+    <ContentSection v-if="groups?.length" :title="t('intel.alerts')" :note="t('assets.day', { n: groups.length })">
       <template #end>
         <RouterLink :to="{ path: '/alerts', query: { q: value.slice(0, 200) } }">{{ t('intel.view.all') }}</RouterLink>
       </template>
       <RouterLink v-for="g in groups.slice(0, 4)" :key="g.id" class="plain inline raised" :to="`/alerts/${g.id}`">
-        <span class="second">{{ clock(g.last) }}</span>
-        <Fires :severity="g.level" />
+        <span class="second">{{ formatTime(g.last) }}</span>
+        <SeverityIcon :severity="g.level" />
         <span class="clip grow">{{ title(g) }}</span>
-        <span class="second">{{ nameOf(g.origin) }} ×{{ count(g.count) }}</span>
+        <span class="second">{{ nameOf(g.origin) }} ×{{ formatCount(g.count) }}</span>
       </RouterLink>
-    </Topic>
-    <Topic :title="t('intel.about')">
+    </ContentSection>
+    <ContentSection :title="t('intel.about')">
       <ul class="facts">
         <li>
           <span class="second">{{ t('intel.field.type') }}</span>
@@ -152,7 +158,7 @@ async function withdraw() {
           </span>
         </li>
       </ul>
-    </Topic>
+    </ContentSection>
     <Cloud :value="id" />
   </div>
   <Edit

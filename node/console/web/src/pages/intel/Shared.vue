@@ -1,33 +1,33 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { count } from '../../words/say'
+import { hasRight } from '../../session'
+import { formatCount } from '../../words/format'
 
 /** What this site reports to the sites above. */
 const { t } = useI18n()
-const { run, busy, error: refused } = useAction()
+const { run, busy, error: actionError } = useAction()
 const q = ref('')
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/intel/shared', { ...o, params: { query: { q: q.value, limit: 20 } } })), {
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/shared', { ...o, params: { query: { q: q.value, limit: 20 } } })), {
   every: 5000,
   watch: () => q.value,
 })
-const note = computed(() => data.value && t(data.value.parent ? 'sharing.total' : 'sharing.no_parent', { n: count(data.value.total) }))
-const withdraw = (key: string) => run(() => take(client.POST('/api/v1/intel/shared', { body: { key, withdraw: true } })).then(reload))
+const note = computed(() => data.value && t(data.value.parent ? 'sharing.total' : 'sharing.no_parent', { n: formatCount(data.value.total) }))
+const withdraw = (key: string) => run(() => unwrap(client.POST('/api/v1/intel/shared', { body: { key, withdraw: true } })).then(reload))
 </script>
 
 <template>
-  <Topic :title="t('sharing.ours')" :note>
+  <ContentSection :title="t('sharing.ours')" :note>
     <input v-if="q || (data?.total ?? 0) > 20" v-model.lazy.trim="q" type="search" :aria-label="t('sharing.find_ours')" :placeholder="t('sharing.find_ours')" />
-    <ErrorMessage :text="error || refused" />
+    <ErrorMessage :text="error || actionError" />
     <p v-if="data?.left_out" class="warn">{{ t('sharing.left_out', { n: data.left_out }) }}</p>
     <p v-for="r in data?.rows" :key="r.key" class="spread">
       <span class="clip" :title="r.value">{{ r.value }} · {{ t(`sharing.basis.${r.evidence.basis}`) }}</span>
-      <button v-if="may('triage')" class="link" :disabled="busy" @click="withdraw(r.key)">{{ t('sharing.withdraw') }}</button>
+      <button v-if="hasRight('triage')" class="link" :disabled="busy" @click="withdraw(r.key)">{{ t('sharing.withdraw') }}</button>
     </p>
-  </Topic>
+  </ContentSection>
 </template>

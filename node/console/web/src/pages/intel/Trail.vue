@@ -1,17 +1,17 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Dossier } from './intel'
+import type { IndicatorDetails } from './intel'
 import { useScope } from '../../address'
-import { sum } from '../../figures'
+import { sum } from '../../alert-stats'
 import DataTable from '../../parts/DataTable.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
-import { count, some } from '../../words/say'
-import { minute } from '../../words/time'
+import { formatCount, formatNames } from '../../words/format'
+import { formatMinute } from '../../words/time'
 
 /** Where an indicator was seen, in order. The stops are evenly spaced, for a month and a minute may lie side by side. */
-const { d } = defineProps<{ d: Dossier }>()
+const { d } = defineProps<{ d: IndicatorDetails }>()
 const { t } = useI18n()
 const { codes } = useScope()
 const asTable = ref(false)
@@ -24,7 +24,11 @@ const stops = computed(() => {
   if (d.blocks) list.push({ label: t('intel.block.issued'), at: Date.parse(d.blocks[0]!.issued), sort: 'block' })
   return list.sort((a, b) => a.at - b.at)
 })
-const totals = computed(() => ({ n: seen.value.length, hits: count(sum(seen.value.map((s) => s.hits))), stored: count(sum(seen.value.map((s) => s.stored))) }))
+const totals = computed(() => ({
+  n: seen.value.length,
+  hits: formatCount(sum(seen.value.map((s) => s.hits))),
+  stored: formatCount(sum(seen.value.map((s) => s.stored))),
+}))
 const columns = computed(() => [
   t('intel.site'),
   t('intel.first_seen'),
@@ -35,28 +39,28 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Topic class="trail" :title="t('intel.trail')" :note="seen.length ? t('intel.trail_note', totals) : ''">
+  <ContentSection class="trail" :title="t('intel.trail')" :note="seen.length ? t('intel.trail_note', totals) : ''">
     <template v-if="seen.length" #end>
       <button class="link" :aria-pressed="asTable" @click="asTable = !asTable">{{ t('intel.as_table') }}</button>
     </template>
     <DataTable v-if="asTable" v-slot="{ row: s }" :columns :rows="seen" row-key="site">
       <td>{{ nameOf(s.site!) }}</td>
-      <td>{{ minute(s.first) }}</td>
-      <td>{{ minute(s.last) }}</td>
-      <td class="number">{{ count(s.stored) }}</td>
-      <td class="number">{{ count(s.hits) }}</td>
+      <td>{{ formatMinute(s.first) }}</td>
+      <td>{{ formatMinute(s.last) }}</td>
+      <td class="number">{{ formatCount(s.stored) }}</td>
+      <td class="number">{{ formatCount(s.hits) }}</td>
     </DataTable>
     <ol v-else-if="seen.length">
       <li v-for="(s, i) in stops" :key="i" :class="s.sort">
         {{ s.label }}
         <i aria-hidden="true" />
-        <span class="note">{{ minute(s.at) }}</span>
+        <span class="note">{{ formatMinute(s.at) }}</span>
       </li>
     </ol>
     <p v-if="!d.search" class="note">{{ t('intel.unhuntable') }}</p>
-    <p v-else-if="unsearched.length" class="note warn">{{ t('intel.unsearched', { sites: some(unsearched) }) }}</p>
+    <p v-else-if="unsearched.length" class="note warn">{{ t('intel.unsearched', { sites: formatNames(unsearched) }) }}</p>
     <p v-else class="note">{{ t('intel.searched', { n: codes.length }) }}</p>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

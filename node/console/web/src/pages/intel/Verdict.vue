@@ -1,27 +1,27 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { gist, toEntry } from './intel'
-import { client, take } from '../../api/client'
+import { summaryOf, toEntry } from './intel'
+import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
-import { some } from '../../words/say'
+import { formatNames } from '../../words/format'
 
 /** What the library says of a value, for other pages. */
 const { value } = defineProps<{ value: string }>()
 const { t } = useI18n()
-const { data, error } = useLoad((o) => take(client.POST('/api/v1/intel/lookup', { ...o, body: { values: [value] } })), { watch: () => value })
+const { data, error } = useLoad((o) => unwrap(client.POST('/api/v1/intel/lookup', { ...o, body: { values: [value] } })), { watch: () => value })
 </script>
 
 <template>
   <ErrorMessage :text="error" />
   <p v-for="e in data?.[0]?.entries" :key="e.key" class="spread">
-    <RouterLink :to="toEntry(e.key)">{{ e.value }} · {{ gist(e) }}{{ e.actor ? ` · ${e.actor}` : '' }}</RouterLink>
+    <RouterLink :to="toEntry(e.key)">{{ e.value }} · {{ summaryOf(e) }}{{ e.actor ? ` · ${e.actor}` : '' }}</RouterLink>
     <span :class="e.state === 'active' ? 'bad' : 'second'">{{ t('intel.field.confidence') }} {{ e.confidence ?? 0 }} · {{ t(`intel.state.${e.state}`) }}</span>
   </p>
   <p v-for="c in data?.[0]?.candidates?.filter((c) => c.state === 'new')" :key="c.key" class="spread">
     <RouterLink :to="{ path: '/intel/candidates', query: { q: c.value, key: c.key } }">
-      {{ c.value }} · {{ some(c.reports.map((r) => nameOf(r.origin))) }}
+      {{ c.value }} · {{ formatNames(c.reports.map((r) => nameOf(r.origin))) }}
     </RouterLink>
     <span class="second">{{ t('sharing.state.new') }}</span>
   </p>

@@ -1,22 +1,22 @@
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { nameOf } from '../../tree'
 import { i18n } from '../../words'
-import { beijing } from '../../words/say'
+import { toBeijingTime } from '../../words/format'
 
 export type Entry = Schemas['IntelEntry']
-export type Dossier = Schemas['IntelDossier']
+export type IndicatorDetails = Schemas['IntelDossier']
 export type Source = Schemas['IntelSourceState']
 
 const { t, te } = i18n.global
 export const day = 86_400_000
 export const types = ['rat', 'apt', 'ransomware', 'hacktool', 'rogueware', 'stealer', 'worm', 'botnet', 'malware'] as const
 
-export const decide = (body: Schemas['IntelDecision']) => take(client.POST('/api/v1/intel', { body }))
+export const decide = (body: Schemas['IntelDecision']) => unwrap(client.POST('/api/v1/intel', { body }))
 export const toEntry = (key: string) => ({ path: '/intel', query: { key } })
 export const valueOf = (key: string) => key.replace(/^\w+:(port:)?/, '')
 export const trimmed = (texts: string[] = []) => texts.map((text) => text.trim()).filter(Boolean)
-export const share = (body: Schemas['IntelShare']) => take(client.POST('/api/v1/intel/shared', { body }))
+export const share = (body: Schemas['IntelShare']) => unwrap(client.POST('/api/v1/intel/shared', { body }))
 
 export function sourceName(site: string, name: string): string {
   if (name === '@adopted' || name === '@unconfirmed') return t(`sharing.source.${name.slice(1)}`, { site: nameOf(site) })
@@ -29,10 +29,10 @@ export function kindOf({ kind = '' }: Pick<Entry, 'kind'>): string {
 }
 
 /** What it is, in a few words. */
-export const gist = (e: Entry) =>
+export const summaryOf = (e: Entry) =>
   [...new Set([e.name || e.description, e.family, !(e.name && e.type === 'malware') && t(`intel.type.${e.type}`)])].filter(Boolean).join(t('intel.comma'))
 
 export const daysLeft = (e: Entry) => (e.expires ? (Date.parse(e.expires) - serverTime()) / day : Infinity)
 
 /** Without its year while that cannot be mistaken. */
-export const expiry = (e: Entry) => (e.expires ? beijing(e.expires).slice(Math.abs(daysLeft(e)) < 183 ? 5 : 0, 10) : t('intel.never'))
+export const expiry = (e: Entry) => (e.expires ? toBeijingTime(e.expires).slice(Math.abs(daysLeft(e)) < 183 ? 5 : 0, 10) : t('intel.never'))

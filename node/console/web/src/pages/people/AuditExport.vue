@@ -2,9 +2,9 @@
 import { Download } from '@lucide/vue'
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { download, useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import Choice from '../../parts/Choice.vue'
 import { fromBeijing } from './people'
 
@@ -21,7 +21,7 @@ const begin = () => Object.assign(form, { open: true, first: { day, month: `${da
 const save = () =>
   run(async () => {
     const body = { format: format.value, site, why: form.why, since: fromBeijing(`${form.first}T00:00`), until: fromBeijing(`${form.last}T24:00`) }
-    const file: unknown = await take(client.POST('/api/v1/audit/export', { body, parseAs: 'blob' }))
+    const file: unknown = await unwrap(client.POST('/api/v1/audit/export', { body, parseAs: 'blob' }))
     download(`audit-${form.first}.${format.value}`, file as Blob)
     form.open = false
   })
@@ -39,7 +39,14 @@ const save = () =>
       </button>
     </p>
     <p class="note">{{ t('audit.export_help') }}</p>
-    <Ask v-if="form.open" :title="t('call.export-audit')" :verb="t(busy ? 'word.loading' : 'audit.export')" :error="error" @yes="save" @no="form.open = false">
+    <ConfirmDialog
+      v-if="form.open"
+      :title="t('call.export-audit')"
+      :verb="t(busy ? 'word.loading' : 'audit.export')"
+      :error="error"
+      @yes="save"
+      @no="form.open = false"
+    >
       <label class="labelled">
         {{ t('users.why') }}
         <input v-model="form.why" maxlength="160" required />
@@ -54,6 +61,6 @@ const save = () =>
           <input v-model="form.last" type="date" :min="form.first" required />
         </label>
       </div>
-    </Ask>
+    </ConfirmDialog>
   </section>
 </template>

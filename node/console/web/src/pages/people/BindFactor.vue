@@ -2,11 +2,11 @@
 import qrcode from 'qrcode-generator'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Digits from '../../parts/Digits.vue'
+import CodeInput from '../../parts/CodeInput.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { look } from '../../session'
+import { refreshSession } from '../../session'
 import FactorTabs, { type Way } from './FactorTabs.vue'
 import { makePasskey, passkeysWork } from './passkey'
 
@@ -20,7 +20,7 @@ const shown = ref(false)
 const code = ref('')
 
 const kind = computed(() => (national.value ? 'totp-sm3' : 'totp'))
-const { data: offer, error: noOffer } = useLoad((o) => take(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })), {
+const { data: offer, error: offerError } = useLoad((o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })), {
   watch: () => kind.value,
 })
 const square = computed(() => {
@@ -34,14 +34,14 @@ const square = computed(() => {
 })
 
 const binders = {
-  code: () => take(client.POST('/api/v1/me/factors', { body: { kind: kind.value, secret: offer.value?.secret, code: code.value } })),
-  certificate: () => take(client.POST('/api/v1/me/factors/certificate', { body: {} })),
-  passkey: async () => take(client.POST('/api/v1/me/passkeys', { body: await makePasskey(await take(client.POST('/api/v1/me/passkeys/offer'))) })),
+  code: () => unwrap(client.POST('/api/v1/me/factors', { body: { kind: kind.value, secret: offer.value?.secret, code: code.value } })),
+  certificate: () => unwrap(client.POST('/api/v1/me/factors/certificate', { body: {} })),
+  passkey: async () => unwrap(client.POST('/api/v1/me/passkeys', { body: await makePasskey(await unwrap(client.POST('/api/v1/me/passkeys/offer'))) })),
 }
 async function bind() {
   await run(async () => {
     emit('bound', (await binders[way.value]()).codes)
-    await look()
+    await refreshSession()
   })
   code.value = ''
 }
@@ -54,7 +54,7 @@ async function bind() {
       <svg :viewBox="`-3 -3 ${square.size + 6} ${square.size + 6}`" role="img" :aria-label="t('welcome.square')"><path :d="square.path" /></svg>
       <div>
         <p>{{ t('welcome.help.code') }}</p>
-        <Digits v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @whole="bind" />
+        <CodeInput v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @whole="bind" />
         <code v-if="shown" class="secret">{{ offer.secret }}</code>
         <button v-else type="button" class="link" @click="shown = true">{{ t('welcome.cannot_scan') }}</button>
         <label class="inline note">
@@ -70,7 +70,7 @@ async function bind() {
         <button type="button" class="button main" :disabled="busy" @click="bind">{{ t(`welcome.bind.${way}`) }}</button>
       </p>
     </template>
-    <ErrorMessage :text="error || noOffer" />
+    <ErrorMessage :text="error || offerError" />
   </div>
 </template>
 

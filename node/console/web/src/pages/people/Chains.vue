@@ -1,17 +1,17 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { clock, count, some } from '../../words/say'
+import { formatTime, formatCount, formatNames } from '../../words/format'
 
 /** How far the audit is written, checked and signed for: this site's, and those below. */
 const { own, below } = defineProps<{ own: Schemas['AuditChain']; below: Schemas['AuditChain'][] }>()
 const emit = defineEmits<{ checked: [] }>()
 const { t } = useI18n()
-const { data: proof, error, busy, reload } = useLoad(async (o) => ({ ...(await take(client.GET('/api/v1/audit/proof', o))), at: serverTime() }))
+const { data: proof, error, busy, reload } = useLoad(async (o) => ({ ...(await unwrap(client.GET('/api/v1/audit/proof', o))), at: serverTime() }))
 watch(proof, () => emit('checked')) // or more would seem checked than written
 
 const linksShown = 22
@@ -21,7 +21,7 @@ const disputed = computed(() => below.filter((c) => c.disputed).map((c) => c.nam
 const verdict = computed(() => {
   const p = proof.value
   if (!p) return t('audit.checking')
-  return t(!p.holds ? 'audit.broken' : p.given_up ? 'audit.gaps' : 'audit.holds', { n: count(p.lines), gone: count(p.given_up), fault: p.fault })
+  return t(!p.holds ? 'audit.broken' : p.given_up ? 'audit.gaps' : 'audit.holds', { n: formatCount(p.lines), gone: formatCount(p.given_up), fault: p.fault })
 })
 </script>
 
@@ -37,34 +37,34 @@ const verdict = computed(() => {
     <dl class="facts">
       <dt>{{ t('audit.written') }}</dt>
       <dd>
-        <b>{{ count(own.written) }}</b>
+        <b>{{ formatCount(own.written) }}</b>
         <span class="note">{{ own.name }}</span>
       </dd>
       <template v-if="proof?.holds">
         <dt>{{ t('audit.checked') }}</dt>
         <dd>
-          <b>{{ count(proof.lines) }}</b>
-          <span class="note">{{ clock(proof.at) }} · SM3</span>
+          <b>{{ formatCount(proof.lines) }}</b>
+          <span class="note">{{ formatTime(proof.at) }} · SM3</span>
         </dd>
       </template>
       <template v-if="own.receipt">
         <dt>{{ t('audit.receipt') }}</dt>
         <dd>
-          <b>{{ count(own.receipt.through) }}</b>
-          <span class="note">{{ clock(own.receipt.at) }} · {{ own.receipt.by }} SM2</span>
+          <b>{{ formatCount(own.receipt.through) }}</b>
+          <span class="note">{{ formatTime(own.receipt.at) }} · {{ own.receipt.by }} SM2</span>
         </dd>
       </template>
     </dl>
-    <p class="note">{{ t(own.top ? 'audit.top' : own.written > anchored ? 'audit.unsigned' : 'audit.signed', { n: count(own.written - anchored) }) }}</p>
+    <p class="note">{{ t(own.top ? 'audit.top' : own.written > anchored ? 'audit.unsigned' : 'audit.signed', { n: formatCount(own.written - anchored) }) }}</p>
   </section>
   <section v-if="below.length" class="block">
     <header class="head">
       <h2 class="region">{{ t('audit.below') }}</h2>
-      <span class="note end">{{ t('audit.lines', { n: count(below.reduce((n, c) => n + c.written, 0)) }) }}</span>
+      <span class="note end">{{ t('audit.lines', { n: formatCount(below.reduce((n, c) => n + c.written, 0)) }) }}</span>
     </header>
     <p class="roll">
-      <i v-for="c in below" :key="c.site" :class="{ disputed: c.disputed }" :title="`${c.name} ${count(c.written)}`" />
-      <b v-if="disputed.length" class="bad">{{ t('audit.disputed', { names: some(disputed) }) }}</b>
+      <i v-for="c in below" :key="c.site" :class="{ disputed: c.disputed }" :title="`${c.name} ${formatCount(c.written)}`" />
+      <b v-if="disputed.length" class="bad">{{ t('audit.disputed', { names: formatNames(disputed) }) }}</b>
       <span v-else>{{ t('audit.agree', { n: below.length }) }}</span>
     </p>
   </section>

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import DataTable from '../../parts/DataTable.vue'
-import { may } from '../../session'
-import { called, filed, listOf, offices, rolesOf, type User } from './people'
+import { hasRight } from '../../session'
+import { displayName, filed, listOf, exclusiveRoles, rolesOf, type User } from './people'
 import Ticks from './Ticks.vue'
 
 const { users } = defineProps<{ groups: Schemas['Group'][]; users: User[]; roles: string[] }>()
@@ -15,7 +15,7 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const form = ref<{ name: string; roles: string[]; external: string; networks: string; known: boolean }>()
 const removing = ref('')
-const members = (name: string) => users.filter((u) => u.groups.includes(name)).map(called)
+const members = (name: string) => users.filter((u) => u.groups.includes(name)).map(displayName)
 
 function edit(g?: Schemas['Group']) {
   form.value = { name: g?.name ?? '', roles: g?.roles ?? [], external: g?.external ?? '', networks: g?.networks?.join(' ') ?? '', known: !!g }
@@ -28,14 +28,14 @@ function close() {
 function save() {
   const { name, roles, external, networks } = form.value!
   return run(() =>
-    take(client.POST('/api/v1/groups', { body: { name, roles, external, networks: networks.match(/[^\s,，]+/g) ?? [] } }))
+    unwrap(client.POST('/api/v1/groups', { body: { name, roles, external, networks: networks.match(/[^\s,，]+/g) ?? [] } }))
       .catch(filed)
       .then(close),
   )
 }
 const remove = () =>
   run(() =>
-    take(client.DELETE('/api/v1/groups/{name}', { params: { path: { name: removing.value } } }))
+    unwrap(client.DELETE('/api/v1/groups/{name}', { params: { path: { name: removing.value } } }))
       .catch(filed)
       .then(close),
   )
@@ -45,7 +45,7 @@ const remove = () =>
   <header class="head">
     <h2 class="region">{{ t('groups.title') }}</h2>
     <span class="note clip">{{ t('groups.help') }}</span>
-    <button v-if="may('users')" class="link end" @click="edit()">{{ t('groups.add') }}…</button>
+    <button v-if="hasRight('users')" class="link end" @click="edit()">{{ t('groups.add') }}…</button>
   </header>
   <DataTable v-if="groups.length" v-slot="{ row: g }" :rows="groups" row-key="name">
     <td>{{ g.name }}</td>
@@ -53,19 +53,19 @@ const remove = () =>
     <td class="second">{{ listOf(members(g.name)) || '—' }}</td>
     <td class="second">{{ [g.external, ...(g.networks ?? [])].join(' ') }}</td>
     <td class="number">
-      <span v-if="may('users')" class="inline">
+      <span v-if="hasRight('users')" class="inline">
         <button class="button small" @click="edit(g)">{{ t('users.change') }}</button>
         <button class="button small" @click="removing = g.name">{{ t('groups.remove') }}…</button>
       </span>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('groups.none') }}</p>
-  <Ask v-if="form" :title="form.known ? form.name : t('groups.add')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
+  <ConfirmDialog v-if="form" :title="form.known ? form.name : t('groups.add')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
     <label v-if="!form.known" class="labelled">
       {{ t('groups.name') }}
       <input v-model.trim="form.name" required />
     </label>
-    <Ticks v-model="form.roles" :title="t('users.roles')" :values="roles.filter((r) => !offices.includes(r))" words="users.role" />
+    <Ticks v-model="form.roles" :title="t('users.roles')" :values="roles.filter((r) => !exclusiveRoles.includes(r))" words="users.role" />
     <label class="labelled">
       {{ t('groups.networks') }}
       <input v-model="form.networks" placeholder="10.101.8.0/24" />
@@ -74,8 +74,8 @@ const remove = () =>
       {{ t('groups.external') }}
       <input v-model.trim="form.external" />
     </label>
-  </Ask>
-  <Ask
+  </ConfirmDialog>
+  <ConfirmDialog
     v-if="removing"
     :title="t('groups.remove_ask', { name: removing })"
     :then="[t('groups.remove_then', { n: members(removing).length })]"

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
-import { may } from '../../session'
-import { word } from '../../words/node'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { hasRight } from '../../session'
+import { translateValue } from '../../words/node'
 import { filed, listOf } from './people'
 import Ticks from './Ticks.vue'
 
@@ -16,7 +16,7 @@ const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
 const form = ref<Rules>()
-const { data: directories } = useLoad((o) => take(client.GET('/api/v1/directories', o)))
+const { data: directories } = useLoad((o) => unwrap(client.GET('/api/v1/directories', o)))
 const sources = computed(() => [t('directories.own'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(Boolean))
 
 function close() {
@@ -26,7 +26,7 @@ function close() {
 }
 const save = () =>
   run(() =>
-    take(client.PUT('/api/v1/roles/rules', { body: form.value! }))
+    unwrap(client.PUT('/api/v1/roles/rules', { body: form.value! }))
       .catch(filed)
       .then(close),
   )
@@ -36,7 +36,7 @@ const save = () =>
   <section class="block">
     <header class="head">
       <h2 class="region">{{ t('users.rules') }}</h2>
-      <button v-if="may('roles')" class="link end" @click="form = { ...list.rules }">{{ t('users.change') }}</button>
+      <button v-if="hasRight('roles')" class="link end" @click="form = { ...list.rules }">{{ t('users.change') }}</button>
     </header>
     <dl class="facts">
       <template v-for="rule in ['password', 'failures', 'idle', 'unused']" :key="rule">
@@ -44,13 +44,13 @@ const save = () =>
         <dd>{{ t(`users.ruled.${rule}`, list.rules) }}</dd>
       </template>
       <dt>{{ t('users.bound.second') }}</dt>
-      <dd>{{ listOf(list.rules.second.map((m) => word('users.matter', m))) || t('word.none') }}</dd>
+      <dd>{{ listOf(list.rules.second.map((m) => translateValue('users.matter', m))) || t('word.none') }}</dd>
       <dt>{{ t('directories.title') }}</dt>
       <dd>
         {{ listOf(sources) }}
       </dd>
     </dl>
-    <Ask v-if="form" :title="t('users.rules')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
+    <ConfirmDialog v-if="form" :title="t('users.rules')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
       <p class="note">{{ t('users.floors') }}</p>
       <div class="two">
         <label v-for="b in list.bounds" :key="b.name" class="labelled">
@@ -63,6 +63,6 @@ const save = () =>
       </div>
       <Ticks v-model="form.second" :title="t('users.bound.second')" :values="list.matters" words="users.matter" />
       <p v-if="form.second.length" class="note">{{ t('users.second_help') }}</p>
-    </Ask>
+    </ConfirmDialog>
   </section>
 </template>

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { look, session } from '../../session'
+import { refreshSession, session } from '../../session'
 
 const emit = defineEmits<{ set: [] }>()
 const { t } = useI18n()
@@ -17,9 +17,9 @@ async function save() {
     return
   }
   await run(async () => {
-    await take(client.PUT('/api/v1/me/password', { body: { old: typed.old, new: typed.fresh } }))
+    await unwrap(client.PUT('/api/v1/me/password', { body: { old: typed.old, new: typed.fresh } }))
     emit('set')
-    await look()
+    await refreshSession()
   })
 }
 </script>

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useOwnAlerts } from './own-alerts'
 import DataTable from '../../parts/DataTable.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { clock, count, some } from '../../words/say'
+import { formatTime, formatCount, formatNames } from '../../words/format'
 
 /** The alerts about the networks and assets of the user's unit, a page at a time. */
 const { t, locale } = useI18n()
@@ -20,7 +20,7 @@ const emptyText = computed(() => {
 <template>
   <header class="head">
     <h2 class="region">{{ t('me.alerts') }}</h2>
-    <span class="note clip">{{ some(networks) }}</span>
+    <span class="note clip">{{ formatNames(networks) }}</span>
     <input
       v-if="networks.length"
       v-model.lazy.trim="search"
@@ -33,9 +33,9 @@ const emptyText = computed(() => {
   </header>
   <ErrorMessage :text="error" />
   <p v-if="own?.partial" class="notice warn">{{ t('me.alerts_partial') }}</p>
-  <p v-if="own?.truncated" class="notice warn">{{ t('me.alerts_truncated', { at: clock(own.since) }) }}</p>
+  <p v-if="own?.truncated" class="notice warn">{{ t('me.alerts_truncated', { at: formatTime(own.since) }) }}</p>
   <DataTable v-if="own?.alerts.length" v-slot="{ row: a }" :rows="own.alerts" row-key="id">
-    <td class="second">{{ clock(a.time) }}</td>
+    <td class="second">{{ formatTime(a.time) }}</td>
     <td colspan="3">{{ (locale === 'zh' && a.msg_zh) || a.msg }}</td>
     <td colspan="2" class="second number">{{ a.source }} → {{ a.target }}</td>
   </DataTable>
@@ -43,7 +43,7 @@ const emptyText = computed(() => {
   <p v-if="own && (own.next || pageNumber > 1)" class="pages inline second">
     <button class="button small" :disabled="busy || pageNumber === 1" @click="showPreviousPage">{{ t('office.previous') }}</button>
     <button class="button small" :disabled="busy || !own.next" @click="showNextPage">{{ t('office.next') }}</button>
-    {{ t('me.alerts_page', { page: pageNumber, n: count(own.total) }) }}
+    {{ t('me.alerts_page', { page: pageNumber, n: formatCount(own.total) }) }}
   </p>
 </template>
 

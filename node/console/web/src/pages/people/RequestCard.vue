@@ -2,14 +2,14 @@
 import { Check, X } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { now } from '../../clock'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may, session } from '../../session'
-import { word } from '../../words/node'
-import { ago, bytes, clock } from '../../words/say'
+import { hasRight, session } from '../../session'
+import { translateValue } from '../../words/node'
+import { formatAge, formatBytes, formatTime } from '../../words/format'
 import { fetchAnswer, fieldsOf, whole } from './call'
 import { rolesOf } from './people'
 import Secret from './Secret.vue'
@@ -20,29 +20,29 @@ const emit = defineEmits<{ moved: [number: number] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const params = { path: { number: request.number } }
-const { data } = useLoad((o) => take(client.GET('/api/v1/requests/{number}', { ...o, params })))
+const { data } = useLoad((o) => unwrap(client.GET('/api/v1/requests/{number}', { ...o, params })))
 const call = computed(() => data.value?.call)
 const mine = computed(() => request.asked.number === session.me?.number)
 const asking = ref<'decline' | 'explain'>()
 const text = ref('')
 const secret = ref('')
 
-async function step(does: () => Promise<unknown>) {
+async function step(action: () => Promise<unknown>) {
   emit('moved', request.number) // so that this card stays when the request is no longer open
-  if (await run(does)) asking.value = undefined
+  if (await run(action)) asking.value = undefined
   emit('moved', request.number)
 }
 const move = (verb: 'agree' | 'decline' | 'explain' | 'withdraw') =>
-  step(() => take(client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: asking.value && text.value } })))
+  step(() => unwrap(client.POST(`/api/v1/requests/{number}/${verb}`, { params, body: { text: asking.value && text.value } })))
 const carryOut = () => step(async () => (secret.value = await fetchAnswer(call.value!)))
 
 const signatures = computed(() => {
   const { asked, decided, state } = request
-  const signed = (by: Schemas['Signature']) => ({ who: by.number ? by.name : t('audit.operator'), office: rolesOf(by.roles), when: clock(by.at) })
+  const signed = (by: Schemas['Signature']) => ({ who: by.number ? by.name : t('audit.operator'), office: rolesOf(by.roles), when: formatTime(by.at) })
   const awaited = {
-    who: may('roles') && !mine.value ? t('requests.you') : '',
+    who: hasRight('roles') && !mine.value ? t('requests.you') : '',
     office: rolesOf(['security']),
-    when: state === 'waiting' ? t('requests.waited', { time: ago(asked.at, now.value) }) : '',
+    when: state === 'waiting' ? t('requests.waited', { time: formatAge(asked.at, now.value) }) : '',
   }
   const marks: Record<string, string> = { agreed: 'now', done: 'signed', failed: 'no' }
   return [
@@ -63,7 +63,7 @@ const signatures = computed(() => {
 
 <template>
   <div>
-    <h3 class="lead">{{ t('requests.wants', { who: request.asked.name, what: word('call', request.operation) }) }}</h3>
+    <h3 class="lead">{{ t('requests.wants', { who: request.asked.name, what: translateValue('call', request.operation) }) }}</h3>
     <p class="second">{{ request.why ? t('requests.why', { why: request.why }) : t('requests.no_why') }}</p>
   </div>
   <div v-if="call" class="well" tabindex="0" role="group" :aria-label="t('requests.then')">
@@ -71,7 +71,7 @@ const signatures = computed(() => {
       <b>{{ t('requests.then') }}</b>
       <code class="note target">{{ call.method }} {{ call.target.replace('/api/v1', '') }}</code>
     </p>
-    <p v-if="!whole(call)" class="warn target">{{ t('requests.cut', { size: bytes(call.bytes), digest: call.digest }) }}</p>
+    <p v-if="!whole(call)" class="warn target">{{ t('requests.cut', { size: formatBytes(call.bytes), digest: call.digest }) }}</p>
     <dl class="facts">
       <template v-if="data?.whom">
         <dt>{{ t('audit.object') }}</dt>
@@ -89,7 +89,7 @@ const signatures = computed(() => {
     <span v-else class="second">{{ t('requests.again') }}</span>
     <button class="button" :disabled="busy" @click="move('withdraw')">{{ t('requests.withdraw') }}</button>
   </p>
-  <p v-else-if="call && request.state === 'waiting' && may('roles')" class="acts">
+  <p v-else-if="call && request.state === 'waiting' && hasRight('roles')" class="acts">
     <button class="button main" :disabled="busy" @click="move('agree')">
       <Check class="icon" aria-hidden="true" />
       {{ t('requests.agree') }}
@@ -108,12 +108,12 @@ const signatures = computed(() => {
     </li>
   </ol>
   <p class="note">{{ t('requests.rule') }}</p>
-  <Ask v-if="asking" :title="t(`requests.${asking}`)" :verb="t(`requests.${asking}`)" :error="error" @yes="move(asking)" @no="asking = undefined">
+  <ConfirmDialog v-if="asking" :title="t(`requests.${asking}`)" :verb="t(`requests.${asking}`)" :error="error" @yes="move(asking)" @no="asking = undefined">
     <label class="labelled">
       {{ t('users.why') }}
       <input v-model="text" maxlength="500" required />
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

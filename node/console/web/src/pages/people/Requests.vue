@@ -2,23 +2,23 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../../address'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may, session } from '../../session'
-import { word } from '../../words/node'
-import { clock } from '../../words/say'
+import { hasRight, session } from '../../session'
+import { translateValue } from '../../words/node'
+import { formatTime } from '../../words/format'
 import RequestCard from './RequestCard.vue'
 
 /** What waits for a second person, on top; what became of earlier requests, at the end. The page's other regions stand between. */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/requests', o)), { every: 5000 })
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/requests', o)), { every: 5000 })
 const chosen = useParam('request')
 
 const all = computed(() => data.value ?? [])
 const mine = (r: { asked: { number: number } }) => r.asked.number === session.me?.number
-const open = computed(() => all.value.filter((r) => (r.state === 'waiting' && (mine(r) || may('roles'))) || (r.state === 'agreed' && mine(r))))
+const open = computed(() => all.value.filter((r) => (r.state === 'waiting' && (mine(r) || hasRight('roles'))) || (r.state === 'agreed' && mine(r))))
 const shown = computed(() => all.value.find((r) => String(r.number) === chosen.value) ?? open.value.at(-1))
 const listed = computed(() => all.value.filter((r, i) => i < 8 || open.value.includes(r)))
 
@@ -30,9 +30,9 @@ async function moved(number: number) {
 </script>
 
 <template>
-  <section v-if="shown || may('roles')" class="block">
+  <section v-if="shown || hasRight('roles')" class="block">
     <header class="head">
-      <h2 class="region">{{ t(may('roles') && !(shown && mine(shown)) ? 'requests.for_you' : 'requests.for_another') }}</h2>
+      <h2 class="region">{{ t(hasRight('roles') && !(shown && mine(shown)) ? 'requests.for_you' : 'requests.for_another') }}</h2>
       <span class="note">{{ t('requests.count', { n: open.length }) }}</span>
     </header>
     <RequestCard v-if="shown" :key="shown.number" :request="shown" @moved="moved" />
@@ -48,8 +48,8 @@ async function moved(number: number) {
     <ul>
       <li v-for="r in listed" :key="r.number">
         <button class="head" @click="chosen = String(r.number)">
-          <span class="note">{{ clock(r.asked.at) }}</span>
-          <span class="clip">{{ r.asked.name }} {{ word('call', r.operation) }}</span>
+          <span class="note">{{ formatTime(r.asked.at) }}</span>
+          <span class="clip">{{ r.asked.name }} {{ translateValue('call', r.operation) }}</span>
           <span class="note end" :class="{ bad: r.state === 'declined' || r.state === 'failed' }">{{ t(`requests.state.${r.state}`) }}</span>
         </button>
       </li>

@@ -3,19 +3,19 @@ import { Check } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { word } from '../../words/node'
-import { offices } from './people'
+import { translateValue } from '../../words/node'
+import { exclusiveRoles } from './people'
 
 /** What each built-in role may do, as the node decides it. A right to read shares its row with the right to change. */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const { t } = useI18n()
 const reading: Record<string, string> = { users: 'people', issue: 'policies', triage: 'alerts', sites: 'look' }
-const matters: Record<string, string> = { users: 'users', issue: 'policies', sites: 'sites', system: 'system', raw: 'raw' }
+const approvalClasses: Record<string, string> = { users: 'users', issue: 'policies', sites: 'sites', system: 'system', raw: 'raw' }
 const roles = computed(() => list.roles.filter((r) => !r.custom))
 const rows = computed(() => list.rights.filter((r) => !Object.values(reading).includes(r)))
 
 function cell(right: string, held: string[]) {
-  const two = right === 'roles' ? list.rules.second.length > 0 : list.rules.second.includes(matters[right] ?? '')
+  const two = right === 'roles' ? list.rules.second.length > 0 : list.rules.second.includes(approvalClasses[right] ?? '')
   if (held.includes(right)) return two ? 'two' : 'may'
   if (two && held.includes('roles')) return 'agrees'
   return held.includes(reading[right] ?? '') ? 'reads' : 'not'
@@ -39,16 +39,16 @@ function cell(right: string, held: string[]) {
     <thead>
       <tr>
         <td />
-        <th v-for="{ role } in roles" :key="role" scope="col" :class="{ tint: offices.includes(role) }">
-          {{ word('users.role', role) }}
+        <th v-for="{ role } in roles" :key="role" scope="col" :class="{ tint: exclusiveRoles.includes(role) }">
+          {{ translateValue('users.role', role) }}
           <span class="note">{{ holders(role) }}</span>
         </th>
       </tr>
     </thead>
     <tbody>
       <tr v-for="right in rows" :key="right">
-        <th scope="row">{{ word('users.right', right) }}</th>
-        <td v-for="{ role, rights } in roles" :key="role" :class="{ tint: offices.includes(role) }">
+        <th scope="row">{{ translateValue('users.right', right) }}</th>
+        <td v-for="{ role, rights } in roles" :key="role" :class="{ tint: exclusiveRoles.includes(role) }">
           <i v-if="cell(right, rights) === 'may'" class="is-may" role="img" :aria-label="t('users.cell.may')"><Check aria-hidden="true" /></i>
           <i v-else :class="`is-${cell(right, rights)}`">{{ t(`users.cell.${cell(right, rights)}`) }}</i>
         </td>

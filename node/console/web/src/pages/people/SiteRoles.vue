@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import DataTable from '../../parts/DataTable.vue'
-import { may, session } from '../../session'
-import { word } from '../../words/node'
+import { hasRight, session } from '../../session'
+import { translateValue } from '../../words/node'
 import { filed, listOf, withRightsInWords } from './people'
 import Ticks from './Ticks.vue'
 
@@ -32,7 +32,7 @@ function save() {
   if (!known && list.roles.some((r) => r.role === role)) return void (error.value = t('site_roles.taken'))
   if (!rights.length) return void (error.value = t('site_roles.no_rights'))
   return run(() =>
-    take(client.POST('/api/v1/roles', { body: { role, rights, description } }))
+    unwrap(client.POST('/api/v1/roles', { body: { role, rights, description } }))
       .catch(filed)
       .catch(withRightsInWords)
       .then(close),
@@ -40,7 +40,7 @@ function save() {
 }
 const remove = () =>
   run(() =>
-    take(client.DELETE('/api/v1/roles/{role}', { params: { path: { role: removing.value } } }))
+    unwrap(client.DELETE('/api/v1/roles/{role}', { params: { path: { role: removing.value } } }))
       .catch(filed)
       .then(close),
   )
@@ -50,22 +50,22 @@ const remove = () =>
   <header class="head">
     <h2 class="region">{{ t('site_roles.title') }}</h2>
     <span class="note clip">{{ t('site_roles.help') }}</span>
-    <button v-if="may('roles')" class="link end" @click="edit()">{{ t('site_roles.add') }}…</button>
+    <button v-if="hasRight('roles')" class="link end" @click="edit()">{{ t('site_roles.add') }}…</button>
   </header>
   <DataTable v-if="roles.length" v-slot="{ row: r }" :rows="roles" row-key="role">
     <td>{{ r.role }}</td>
-    <td>{{ listOf(r.rights.map((right) => word('users.right', right))) }}</td>
+    <td>{{ listOf(r.rights.map((right) => translateValue('users.right', right))) }}</td>
     <td class="second">{{ r.description || '—' }}</td>
     <td class="second">{{ t('site_roles.holders', { n: holders(r.role) }) }}</td>
     <td class="number">
-      <span v-if="may('roles') && !session.me?.roles.includes(r.role)" class="inline">
+      <span v-if="hasRight('roles') && !session.me?.roles.includes(r.role)" class="inline">
         <button class="button small" @click="edit(r)">{{ t('users.change') }}</button>
         <button class="button small" @click="removing = r.role">{{ t('groups.remove') }}…</button>
       </span>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('site_roles.none') }}</p>
-  <Ask v-if="form" :title="form.known ? form.role : t('site_roles.add')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
+  <ConfirmDialog v-if="form" :title="form.known ? form.role : t('site_roles.add')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
     <label v-if="!form.known" class="labelled">
       {{ t('site_roles.name') }}
       <input v-model.trim="form.role" required />
@@ -76,8 +76,8 @@ const remove = () =>
       {{ t('site_roles.description') }}
       <input v-model.trim="form.description" maxlength="200" />
     </label>
-  </Ask>
-  <Ask
+  </ConfirmDialog>
+  <ConfirmDialog
     v-if="removing"
     :title="t('site_roles.remove_ask', { name: removing })"
     :then="[t('site_roles.remove_then')]"

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { word } from '../../words/node'
+import { translateValue } from '../../words/node'
 
 /** Some of a few. `words` is the group in which the values have their words; without one they are names. */
 defineProps<{ title: string; values: string[]; words?: string }>()
@@ -11,7 +11,7 @@ const ticked = defineModel<string[]>({ required: true })
     <legend>{{ title }}</legend>
     <label v-for="v in values" :key="v" class="inline">
       <input v-model="ticked" type="checkbox" :value="v" />
-      {{ words ? word(words, v) : v }}
+      {{ words ? translateValue(words, v) : v }}
     </label>
   </fieldset>
 </template>

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { download, useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import DataTable from '../../parts/DataTable.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { word } from '../../words/node'
-import { clock } from '../../words/say'
+import { translateValue } from '../../words/node'
+import { formatTime } from '../../words/format'
 import { listOf } from './people'
 import Ticks from './Ticks.vue'
 
@@ -16,18 +16,18 @@ defineProps<{ rights: string[] }>()
 const emit = defineEmits<{ made: [token: string] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const { data: tokens, reload } = useLoad((o) => take(client.GET('/api/v1/me/tokens', o)))
+const { data: tokens, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/tokens', o)))
 const form = ref<{ name: string; rights: string[]; days: number; request?: string }>()
 
 const make = () =>
   run(async () => {
-    const { token, certificate } = await take(client.POST('/api/v1/me/tokens', { body: form.value! }))
+    const { token, certificate } = await unwrap(client.POST('/api/v1/me/tokens', { body: form.value! }))
     if (token) emit('made', token)
     if (certificate) download(`${form.value!.name}.pem`, new Blob([certificate]))
     form.value = undefined
     await reload()
   })
-const end = (id: string) => run(() => take(client.DELETE('/api/v1/me/tokens/{id}', { params: { path: { id } } })).then(reload))
+const end = (id: string) => run(() => unwrap(client.DELETE('/api/v1/me/tokens/{id}', { params: { path: { id } } })).then(reload))
 </script>
 
 <template>
@@ -41,14 +41,14 @@ const end = (id: string) => run(() => take(client.DELETE('/api/v1/me/tokens/{id}
       {{ token.name }}
       <span v-if="token.certificate" class="tag">{{ t('factor.certificate') }}</span>
     </td>
-    <td class="second">{{ listOf(token.rights.map((r) => word('users.right', r))) }}</td>
-    <td class="second">{{ t('users.ends', { at: clock(token.until) }) }}</td>
+    <td class="second">{{ listOf(token.rights.map((r) => translateValue('users.right', r))) }}</td>
+    <td class="second">{{ t('users.ends', { at: formatTime(token.until) }) }}</td>
     <td class="number">
       <button class="button small" @click="end(token.id)">{{ t('me.end') }}</button>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('me.no_tokens') }}</p>
-  <Ask v-if="form" :title="t('me.make_token')" :verb="t('me.make_token')" :error="error" @yes="make" @no="form = undefined">
+  <ConfirmDialog v-if="form" :title="t('me.make_token')" :verb="t('me.make_token')" :error="error" @yes="make" @no="form = undefined">
     <label class="labelled">
       {{ t('me.token_for') }}
       <input v-model.trim="form.name" maxlength="64" required />
@@ -62,6 +62,6 @@ const end = (id: string) => run(() => take(client.DELETE('/api/v1/me/tokens/{id}
       {{ t('me.token_request') }}
       <textarea v-model.trim="form.request" class="mono" />
     </label>
-  </Ask>
+  </ConfirmDialog>
   <ErrorMessage v-else :text="error" />
 </template>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
-import { beijing } from '../../words/say'
-import { called, filed, fromBeijing, type User } from './people'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { toBeijingTime } from '../../words/format'
+import { displayName, filed, fromBeijing, type User } from './people'
 import Ticks from './Ticks.vue'
 
 /** A new account, or changes to one. Only what was changed is sent: that is what the audit, and a second person, get to read. */
@@ -20,7 +20,7 @@ const before = {
   phone: user?.phone ?? '',
   roles: user?.own_roles ?? [],
   groups: user?.groups ?? [],
-  until: user?.until ? beijing(user.until).slice(0, 16) : '',
+  until: user?.until ? toBeijingTime(user.until).slice(0, 16) : '',
 }
 const form = reactive({ ...before })
 const never = '0001-01-01T00:00:00Z'
@@ -31,14 +31,14 @@ const save = () =>
       Object.entries(form).filter(([name, value]) => String(value) !== String(before[name as keyof typeof before])),
     )
     if ('until' in body) body.until = form.until ? fromBeijing(form.until) : never
-    if (!user) return emit('done', await take(client.POST('/api/v1/users', { body: { ...body, name: form.name } })).catch(filed))
-    if (Object.keys(body).length) await take(client.PATCH('/api/v1/users/{number}', { params: { path: { number: user.number } }, body })).catch(filed)
+    if (!user) return emit('done', await unwrap(client.POST('/api/v1/users', { body: { ...body, name: form.name } })).catch(filed))
+    if (Object.keys(body).length) await unwrap(client.PATCH('/api/v1/users/{number}', { params: { path: { number: user.number } }, body })).catch(filed)
     emit('done')
   })
 </script>
 
 <template>
-  <Ask :title="user ? called(user) : t('users.add')" :verb="t(user ? 'users.save' : 'users.add')" :error="error" @yes="save" @no="emit('done')">
+  <ConfirmDialog :title="user ? displayName(user) : t('users.add')" :verb="t(user ? 'users.save' : 'users.add')" :error="error" @yes="save" @no="emit('done')">
     <label v-if="!user" class="labelled">
       {{ t('users.name') }}
       <input v-model.trim="form.name" autocomplete="off" required />
@@ -56,5 +56,5 @@ const save = () =>
         <input v-model="form.until" type="datetime-local" />
       </label>
     </template>
-  </Ask>
+  </ConfirmDialog>
 </template>

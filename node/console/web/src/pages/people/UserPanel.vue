@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
-import { clock } from '../../words/say'
-import { called, filed, listOf, past, rolesOf, type User } from './people'
+import { formatTime } from '../../words/format'
+import { displayName, filed, listOf, past, rolesOf, type User } from './people'
 
 /** One account, and what an administrator does with it. */
 const { user } = defineProps<{ user: User }>()
@@ -16,7 +16,7 @@ const emit = defineEmits<{ changed: [made?: Schemas['FirstPassword']]; edit: [] 
 const { t } = useI18n()
 const { run, error } = useAction()
 const params = { path: { number: user.number } }
-const { data: sessions } = useLoad((o) => take(client.GET('/api/v1/users/{number}/sessions', { ...o, params })), { watch: () => user.sessions })
+const { data: sessions } = useLoad((o) => unwrap(client.GET('/api/v1/users/{number}/sessions', { ...o, params })), { watch: () => user.sessions })
 const asking = ref<'reset' | 'stop'>()
 const why = ref('')
 
@@ -29,20 +29,20 @@ const facts = computed(() =>
     'users.roles': rolesOf(user.roles),
     'groups.title': listOf(user.groups),
     'users.vouched': user.source && t(`users.source.${user.source}`),
-    'users.sessions': listOf(sessions.value?.map((s) => `${s.from} (${clock(s.began)})`) ?? []),
+    'users.sessions': listOf(sessions.value?.map((s) => `${s.from} (${formatTime(s.began)})`) ?? []),
   }).filter(([, value]) => value),
 )
 
 const calls = {
-  unlock: () => take(client.POST('/api/v1/users/{number}/unlock', { params })),
-  out: () => take(client.DELETE('/api/v1/users/{number}/sessions', { params })),
-  stop: () => take(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: why.value } })),
-  resume: () => take(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: '' } })),
-  reset: async () => emit('changed', await take(client.POST('/api/v1/users/{number}/reset', { params }))),
+  unlock: () => unwrap(client.POST('/api/v1/users/{number}/unlock', { params })),
+  out: () => unwrap(client.DELETE('/api/v1/users/{number}/sessions', { params })),
+  stop: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: why.value } })),
+  resume: () => unwrap(client.PATCH('/api/v1/users/{number}', { params, body: { stopped: '' } })),
+  reset: async () => emit('changed', await unwrap(client.POST('/api/v1/users/{number}/reset', { params }))),
 }
 async function act(verb: keyof typeof calls) {
-  const told = () => toast(t(`users.did.${verb}`, { name: called(user) }))
-  if (await run(() => calls[verb]().then(told, filed))) asking.value = undefined
+  const showToast = () => toast(t(`users.did.${verb}`, { name: displayName(user) }))
+  if (await run(() => calls[verb]().then(showToast, filed))) asking.value = undefined
   emit('changed')
 }
 </script>
@@ -50,7 +50,7 @@ async function act(verb: keyof typeof calls) {
 <template>
   <section class="block">
     <header class="head">
-      <h2 class="lead">{{ called(user) }}</h2>
+      <h2 class="lead">{{ displayName(user) }}</h2>
       <RouterLink class="link end" :to="{ path: '/admin/users', query: $route.query }">{{ t('word.close') }}</RouterLink>
     </header>
     <dl class="facts">
@@ -59,7 +59,7 @@ async function act(verb: keyof typeof calls) {
         <dd>{{ value }}</dd>
       </template>
     </dl>
-    <p v-if="may('users')" class="acts">
+    <p v-if="hasRight('users')" class="acts">
       <span v-if="watches" class="note">{{ t('users.by_operator') }}</span>
       <template v-else>
         <button v-if="user.unused || (user.locked && !past(user.locked))" class="button main" @click="act('unlock')">{{ t('users.unlock') }}</button>
@@ -70,9 +70,9 @@ async function act(verb: keyof typeof calls) {
         <button v-else class="button danger" @click="asking = 'stop'">{{ t('users.stop') }}…</button>
       </template>
     </p>
-    <Ask
+    <ConfirmDialog
       v-if="asking"
-      :title="t(`users.${asking}_ask`, { name: called(user) })"
+      :title="t(`users.${asking}_ask`, { name: displayName(user) })"
       :then="[t('users.sessions_end'), t(`users.${asking}_then`)]"
       :verb="t(`users.${asking}`)"
       :error="error"
@@ -84,7 +84,7 @@ async function act(verb: keyof typeof calls) {
         {{ t('users.why') }}
         <input v-model="why" maxlength="200" required />
       </label>
-    </Ask>
+    </ConfirmDialog>
     <ErrorMessage v-else :text="error" />
   </section>
 </template>

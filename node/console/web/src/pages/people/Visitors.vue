@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import DataTable from '../../parts/DataTable.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { beijing, clock } from '../../words/say'
+import { hasRight } from '../../session'
+import { toBeijingTime, formatTime } from '../../words/format'
 import { filed, fromBeijing, rolesOf } from './people'
 import Ticks from './Ticks.vue'
 
@@ -15,35 +15,35 @@ import Ticks from './Ticks.vue'
 const { parent } = defineProps<{ parent: string; roles: string[] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
-const { data: admissions, reload } = useLoad((o) => take(client.GET('/api/v1/admissions', o)), { every: 10_000 })
+const { data: admissions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/admissions', o)), { every: 10_000 })
 const form = ref<{ site: string; name: string; roles: string[]; until: string }>()
 const shift = 8 * 3_600_000
 
-const begin = () => (form.value = { site: parent, name: '', roles: [], until: beijing(Date.now() + shift).slice(0, 16) })
+const begin = () => (form.value = { site: parent, name: '', roles: [], until: toBeijingTime(Date.now() + shift).slice(0, 16) })
 async function admit() {
   const body = { ...form.value!, until: fromBeijing(form.value!.until) }
-  if (await run(() => take(client.POST('/api/v1/admissions', { body })).catch(filed).then(reload))) form.value = undefined
+  if (await run(() => unwrap(client.POST('/api/v1/admissions', { body })).catch(filed).then(reload))) form.value = undefined
 }
-const end = (id = '') => run(() => take(client.DELETE('/api/v1/admissions/{id}', { params: { path: { id } } })).then(reload))
+const end = (id = '') => run(() => unwrap(client.DELETE('/api/v1/admissions/{id}', { params: { path: { id } } })).then(reload))
 </script>
 
 <template>
   <header class="head">
     <h2 class="region">{{ t('visitors.title') }}</h2>
     <span class="note clip">{{ t('visitors.help') }}</span>
-    <button v-if="may('users')" class="link end" @click="begin">{{ t('visitors.admit') }}…</button>
+    <button v-if="hasRight('users')" class="link end" @click="begin">{{ t('visitors.admit') }}…</button>
   </header>
   <DataTable v-if="admissions?.length" v-slot="{ row: a }" :rows="admissions" row-key="id">
     <td>{{ a.name || t('visitors.whoever') }}</td>
     <td>{{ rolesOf(a.roles) }}</td>
     <td class="second">{{ a.site }}</td>
-    <td class="second">{{ t('users.ends', { at: clock(a.until) }) }}</td>
+    <td class="second">{{ t('users.ends', { at: formatTime(a.until) }) }}</td>
     <td class="number">
-      <button v-if="may('users')" class="button small" @click="end(a.id)">{{ t('visitors.end') }}</button>
+      <button v-if="hasRight('users')" class="button small" @click="end(a.id)">{{ t('visitors.end') }}</button>
     </td>
   </DataTable>
   <p v-else class="nothing">{{ t('visitors.none') }}</p>
-  <Ask v-if="form" :title="t('visitors.admit')" :verb="t('visitors.admit')" :error="error" @yes="admit" @no="form = undefined">
+  <ConfirmDialog v-if="form" :title="t('visitors.admit')" :verb="t('visitors.admit')" :error="error" @yes="admit" @no="form = undefined">
     <label class="labelled">
       {{ t('visitors.site') }}
       <input v-model.trim="form.site" required />
@@ -57,6 +57,6 @@ const end = (id = '') => run(() => take(client.DELETE('/api/v1/admissions/{id}',
       {{ t('visitors.until') }}
       <input v-model="form.until" type="datetime-local" required />
     </label>
-  </Ask>
+  </ConfirmDialog>
   <ErrorMessage v-else :text="error" />
 </template>

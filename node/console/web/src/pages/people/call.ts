@@ -1,7 +1,7 @@
-import { language, take, type Schemas } from '../../api/client'
+import { language, unwrap, type Schemas } from '../../api/client'
 import { download } from '../../load'
 import { i18n } from '../../words'
-import { word } from '../../words/node'
+import { translateValue } from '../../words/node'
 import { listOf, rolesOf } from './people'
 
 type Call = Schemas['Call']
@@ -12,21 +12,21 @@ const textOf = (base64?: string) => new TextDecoder().decode(bytesOf(base64))
 /** Whether the node has kept all of a call. */
 export const whole = (call: Call) => bytesOf(call.body).length === call.bytes
 
-function said(name: string, value: unknown): string {
+function formatField(name: string, value: unknown): string {
   if (name === 'body') return textOf(value as string).trimEnd() // of a policy
   if (name === 'roles') return rolesOf(value as string[])
-  if (name === 'rights') return listOf((value as string[]).map((r) => word('users.right', r)))
-  if (name === 'kind') return word('requests.kind', value as string)
-  if (name === 'second') return listOf((value as string[]).map((m) => word('users.matter', m)))
+  if (name === 'rights') return listOf((value as string[]).map((r) => translateValue('users.right', r)))
+  if (name === 'kind') return translateValue('requests.kind', value as string)
+  if (name === 'second') return listOf((value as string[]).map((m) => translateValue('users.matter', m)))
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
 
 /** Every field of a call, in words where there are some. None is left out: the second person agrees to all of them. */
 export function fieldsOf(call: Call): [name: string, value: string][] {
   const text = textOf(call.body) || '{}'
-  const label = (name: string) => word(i18n.global.te(`users.bound.${name}`) ? 'users.bound' : 'requests.field', name)
+  const label = (name: string) => translateValue(i18n.global.te(`users.bound.${name}`) ? 'users.bound' : 'requests.field', name)
   try {
-    return Object.entries(JSON.parse(text) as object).map(([name, value]) => [label(name), said(name, value) || '—'])
+    return Object.entries(JSON.parse(text) as object).map(([name, value]) => [label(name), formatField(name, value) || '—'])
   } catch {
     return [[label('body'), text]] // not what the call takes
   }
@@ -39,7 +39,7 @@ export async function fetchAnswer(call: Call): Promise<string> {
     body: bytesOf(call.body),
     headers: { 'Accept-Language': language(), 'Content-Type': 'application/json' },
   })
-  const answer = await take(asking.then(async (response) => ({ response, data: response, error: response.ok ? undefined : await response.json() })))
+  const answer = await unwrap(asking.then(async (response) => ({ response, data: response, error: response.ok ? undefined : await response.json() })))
   const content = await answer.blob()
   if (call.operation.endsWith('-user')) {
     const { password, link } = JSON.parse(await content.text()) as { password: string; link?: string }

@@ -6,9 +6,9 @@ type Query = { q?: string; after?: string }
 const asked = vi.hoisted(() => [] as Query[])
 
 vi.mock('../../session', () => ({ session: {} }))
-vi.mock('../../words/say', () => ({}))
+vi.mock('../../words/format', () => ({}))
 vi.mock('../../api/client', () => ({
-  take: (answer: unknown) => answer,
+  unwrap: (answer: unknown) => answer,
   client: {
     GET(_: string, { params }: { params: { query: Query } }) {
       asked.push(params.query)

@@ -1,5 +1,5 @@
 import { computed, ref, watch } from 'vue'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 
 const pageSize = 20
@@ -14,7 +14,7 @@ export function useOwnAlerts() {
   const query = computed(() => ({ q: search.value || undefined, after: cursors.value.at(-1), limit: pageSize }))
   const schedule = { every: 60_000, watch: () => query.value }
   const { data, error, busy } = useLoad(async (o) => {
-    const page = await take(client.GET('/api/v1/me/alerts', { ...o, params: { query: query.value } }))
+    const page = await unwrap(client.GET('/api/v1/me/alerts', { ...o, params: { query: query.value } }))
     // The node usually completes a partial list within seconds.
     schedule.every = page.partial ? 5000 : 60_000
     return page

@@ -4,8 +4,8 @@ import { Problem } from '../../api/client'
 
 vi.mock('../../toast', () => ({}))
 vi.mock('../../words', () => ({}))
-vi.mock('../../words/say', () => ({}))
-vi.mock('../../words/node', () => ({ word: (_: string, right: string) => ({ raw: '查看原始报文', alerts: '查看告警' })[right] }))
+vi.mock('../../words/format', () => ({}))
+vi.mock('../../words/node', () => ({ translateValue: (_: string, right: string) => ({ raw: '查看原始报文', alerts: '查看告警' })[right] }))
 
 const inChinese = (en: string, detail: string) =>
   Promise.reject(new Problem('bad_request', en, '', 400, { detail }))

@@ -2,8 +2,8 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import Flag from '../../parts/Flag.vue'
-import { planWord, readable } from '../../plan-labels'
+import LevelFlag from '../../parts/LevelFlag.vue'
+import { planWord, readablePlanText } from '../../plan-labels'
 
 /** Levels rise from left to right. The column of the example is tinted, the cell that decided is framed, and its steps stand below. */
 const { outline, trial } = defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
@@ -14,7 +14,7 @@ const levels = computed(() => (outline.levels ?? []).map((name, i) => ({ name, r
 const groups = computed(() => ({ criteria: outline.criteria, times: outline.times?.filter((r) => r.timed || allTimes.value), chains: outline.chains }))
 const procedures = computed(() => outline.procedures?.filter((p) => allSteps.value || trial?.procedures?.includes(p.id)))
 const cells = (row: Schemas['PlanRow'], rank: number) => row.cells.filter((c) => c.level === rank)
-const says = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(row, rank).map((c) => readable(c.say)))].join(' / ') || '–'
+const cellText = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(row, rank).map((c) => readablePlanText(c.say)))].join(' / ') || '–'
 </script>
 
 <template>
@@ -29,15 +29,15 @@ const says = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(row, r
         </th>
         <th v-for="l in levels" :key="l.rank" :class="{ applies: l.rank === trial?.level }">
           <b :class="group === 'criteria' ? 'inline' : 'visually-hidden'">
-            <Flag :level="l.rank" />
-            {{ readable(l.name, 'level') }}
+            <LevelFlag :level="l.rank" />
+            {{ readablePlanText(l.name, 'level') }}
           </b>
         </th>
       </tr>
       <tr v-for="(row, i) in rows" :key="i">
         <td>
-          {{ readable(row.name) }}
-          <span class="note">{{ readable(row.note) }}</span>
+          {{ readablePlanText(row.name) }}
+          <span class="note">{{ readablePlanText(row.note) }}</span>
         </td>
         <td
           v-for="l in levels"
@@ -46,7 +46,7 @@ const says = (row: Schemas['PlanRow'], rank: number) => [...new Set(cells(row, r
           :title="cells(row, l.rank)[0]?.clause"
           :class="{ applies: l.rank === trial?.level, decides: cells(row, l.rank).some((c) => c.rule && c.rule === trial?.rule) }"
         >
-          {{ says(row, l.rank) }}
+          {{ cellText(row, l.rank) }}
         </td>
       </tr>
     </tbody>

@@ -2,11 +2,11 @@
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { worded } from '../../words/wording'
+import { localizedWording } from '../../words/wording'
 
 defineProps<{ title: string; changes: Schemas['PlanChange'][] }>()
 const { t } = useI18n()
-const most = ref(6)
+const limit = ref(6)
 </script>
 
 <template>
@@ -16,11 +16,11 @@ const most = ref(6)
         <span class="region">{{ title }}</span>
         <span class="note">{{ t('plan.places', { n: changes.length }) }}</span>
       </h2>
-      <button v-if="changes.length > most" class="link note" @click="most = Infinity">{{ t('plan.all_changes') }}</button>
+      <button v-if="changes.length > limit" class="link note" @click="limit = Infinity">{{ t('plan.all_changes') }}</button>
     </div>
-    <p v-for="c in changes.slice(0, most)" :key="c.where" class="spread" :class="c.old ? (c.new ? 'changed' : 'removed') : 'added'">
+    <p v-for="c in changes.slice(0, limit)" :key="c.where" class="spread" :class="c.old ? (c.new ? 'changed' : 'removed') : 'added'">
       <span>
-        {{ c.about && worded(c.about) }}
+        {{ c.about && localizedWording(c.about) }}
         <del v-if="c.old" class="second">{{ c.old }}</del>
         <b>{{ c.new }}</b>
       </span>

@@ -1,64 +1,64 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import Flag from '../../parts/Flag.vue'
-import Region from '../../parts/Region.vue'
-import { readable } from '../../plan-labels'
-import { beijing } from '../../words/say'
-import { minute } from '../../words/time'
+import LevelFlag from '../../parts/LevelFlag.vue'
+import SideSection from '../../parts/SideSection.vue'
+import { readablePlanText } from '../../plan-labels'
+import { toBeijingTime } from '../../words/format'
+import { formatMinute } from '../../words/time'
 import { translateServerText } from '../../words/server-text'
-import { worded } from '../../words/wording'
+import { localizedWording } from '../../words/wording'
 
 defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
 const example = defineModel<Schemas['PlanExample']>({ required: true })
 const { t } = useI18n()
-const moments = ['occurred', 'verified'] as const
+const timeFields = ['occurred', 'verified'] as const
 const valueOf = (e: Event) => (e.target as HTMLInputElement).value
 const answer = (fact: string, e: Event) => (example.value = { ...example.value, facts: { ...example.value.facts, [fact]: valueOf(e) } })
 const setTime = (moment: string, e: Event) => valueOf(e) && (example.value = { ...example.value, [moment]: `${valueOf(e)}:00+08:00` })
 </script>
 
 <template>
-  <Region :title="t('plan.try')">
+  <SideSection :title="t('plan.try')">
     <div class="example">
       <label v-if="outline.classes">
         <span>{{ t('plan.what') }}</span>
         <select name="class" :value="example.facts['class']" @change="answer('class', $event)">
-          <optgroup v-for="g in outline.classes" :key="g.name.en" :label="worded(g.name)">
-            <option v-for="v in g.values" :key="v.en" :value="v.en">{{ worded(v) }}</option>
+          <optgroup v-for="g in outline.classes" :key="g.name.en" :label="localizedWording(g.name)">
+            <option v-for="v in g.values" :key="v.en" :value="v.en">{{ localizedWording(v) }}</option>
           </optgroup>
         </select>
       </label>
       <label v-for="f in outline.facts" :key="f.name.en">
-        <span>{{ readable(f.name) }}</span>
+        <span>{{ readablePlanText(f.name) }}</span>
         <select v-if="f.values" :name="f.name.en" :value="example.facts[f.name.en] ?? ''" @change="answer(f.name.en, $event)">
           <option value="">–</option>
-          <option v-for="v in f.values" :key="v.en" :value="v.en">{{ readable(v) }}</option>
+          <option v-for="v in f.values" :key="v.en" :value="v.en">{{ readablePlanText(v) }}</option>
         </select>
         <input v-else type="number" min="0" @change="answer(f.name.en, $event)" />
       </label>
-      <label v-for="m in moments" :key="m">
+      <label v-for="m in timeFields" :key="m">
         <span>{{ t(`plan.${m}`) }}</span>
-        <input type="datetime-local" :value="beijing(example[m]).slice(0, 16)" @change="setTime(m, $event)" />
+        <input type="datetime-local" :value="toBeijingTime(example[m]).slice(0, 16)" @change="setTime(m, $event)" />
       </label>
       <p v-if="trial?.refused" class="bad" role="status">{{ translateServerText(trial.refused) }}</p>
       <template v-else-if="trial">
         <div class="verdict" role="status">
-          <Flag :level="trial.level" />
+          <LevelFlag :level="trial.level" />
           <div>
-            <p class="page-title">{{ trial.level ? readable(outline.levels![trial.level - 1]!, 'level') : t('flag.none') }}</p>
+            <p class="page-title">{{ trial.level ? readablePlanText(outline.levels![trial.level - 1]!, 'level') : t('flag.none') }}</p>
             <p v-if="trial.clause" class="note">{{ t('plan.because', { clause: trial.clause }) }}</p>
           </div>
         </div>
         <h3 class="region">{{ t('plan.clocks') }}</h3>
-        <p v-for="(c, i) in trial.clocks" :key="i" class="owed" :title="worded(c.to)">
-          <span>{{ worded(c.what) }}</span>
-          <b>{{ c.due ? minute(c.due) : worded(c.soon) }}</b>
-          <span class="note number">{{ worded(c.from) }}</span>
+        <p v-for="(c, i) in trial.clocks" :key="i" class="owed" :title="localizedWording(c.to)">
+          <span>{{ localizedWording(c.what) }}</span>
+          <b>{{ c.due ? formatMinute(c.due) : localizedWording(c.soon) }}</b>
+          <span class="note number">{{ localizedWording(c.from) }}</span>
         </p>
       </template>
     </div>
-  </Region>
+  </SideSection>
 </template>
 
 <style scoped>

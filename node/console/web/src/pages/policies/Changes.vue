@@ -3,11 +3,11 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { nameOf, tree } from '../../tree'
-import { count, some } from '../../words/say'
+import { formatCount, formatNames } from '../../words/format'
 import { differing } from './text'
 
 /** Lines that came, changed and went. */
-const { changes, most = Infinity } = defineProps<{ changes: Schemas['PolicyChanges']; most?: number }>()
+const { changes, limit = Infinity } = defineProps<{ changes: Schemas['PolicyChanges']; limit?: number }>()
 const { t } = useI18n()
 const signs = { added: '+', changed: '~', removed: '−' }
 
@@ -15,10 +15,10 @@ const signs = { added: '+', changed: '~', removed: '−' }
 function effectOf({ held_by, held_at }: Schemas['PolicyChange'], how: keyof typeof signs) {
   if (!held_by) return t(`policies.how.${how}`)
   const lists = held_by.map((key) => key.split('/')).map(([issuer, name]) => (issuer === tree.root?.site ? name! : `${nameOf(issuer!)} ${name}`))
-  return t(`covers.held.${how}`, { lists: some(lists, 2) }) + (held_at ? t('covers.held.at', { sites: some(held_at.map(nameOf), 2) }) : '')
+  return t(`covers.held.${how}`, { lists: formatNames(lists, 2) }) + (held_at ? t('covers.held.at', { sites: formatNames(held_at.map(nameOf), 2) }) : '')
 }
 const rows = computed(() =>
-  changes.changes.slice(0, most).map((c) => {
+  changes.changes.slice(0, limit).map((c) => {
     const text = c.new ?? c.old ?? ''
     const how: keyof typeof signs = !c.old ? 'added' : c.new ? 'changed' : 'removed'
     return {
@@ -49,7 +49,7 @@ const more = computed(() => changes.added + changes.changed + changes.removed - 
     </li>
   </ul>
   <p v-else class="second">{{ t('policies.same') }}</p>
-  <p v-if="more" class="note">{{ t('word.more', { n: count(more) }) }}</p>
+  <p v-if="more" class="note">{{ t('word.more', { n: formatCount(more) }) }}</p>
 </template>
 
 <style scoped>

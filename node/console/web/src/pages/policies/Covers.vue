@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { nameOf } from '../../tree'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** The home networks and registered assets that a block would cut off. With `act` it asks for a confirmation. */
 const { covers } = defineProps<{ covers: Schemas['Coverage']; act?: 'block' | 'isolate' }>()
@@ -12,11 +12,11 @@ const { t } = useI18n()
 const heading = computed(() => {
   const [first] = covers.entries
   if (first && !first.line) return t('covers.one', { address: first.entry })
-  return t(covers.asset_count ? 'covers.assets' : 'covers.networks', { entries: count(covers.entry_count), assets: count(covers.asset_count) })
+  return t(covers.asset_count ? 'covers.assets' : 'covers.networks', { entries: formatCount(covers.entry_count), assets: formatCount(covers.asset_count) })
 })
 const assetsOf = ({ assets = [], asset_count }: Schemas['CoveredEntry']) => [
   ...assets.map((a) => t('covers.asset', { ...a, site: nameOf(a.site) })),
-  ...(asset_count > assets.length ? [t('covers.more_assets', { n: count(asset_count) })] : []),
+  ...(asset_count > assets.length ? [t('covers.more_assets', { n: formatCount(asset_count) })] : []),
 ]
 const networksOf = ({ networks = [] }: Schemas['CoveredEntry']) => networks.map((n) => t(`covers.network.${n.kind}`, { ...n, site: nameOf(n.site ?? '') }))
 </script>
@@ -35,7 +35,7 @@ const networksOf = ({ networks = [] }: Schemas['CoveredEntry']) => networks.map(
         <p v-if="e.asset_count" class="bad">{{ assetsOf(e).join(' · ') }}</p>
         <p v-if="e.networks" class="second">{{ networksOf(e).join(' · ') }}</p>
       </div>
-      <p v-if="covers.entry_count > covers.entries.length">{{ t('covers.more_entries', { n: count(covers.entry_count - covers.entries.length) }) }}</p>
+      <p v-if="covers.entry_count > covers.entries.length">{{ t('covers.more_entries', { n: formatCount(covers.entry_count - covers.entries.length) }) }}</p>
     </div>
     <label v-if="act" class="inline bad">
       <input v-model="confirmed" type="checkbox" />

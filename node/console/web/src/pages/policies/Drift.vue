@@ -1,41 +1,43 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { placeOf } from '../../tree'
 import { translateServerText } from '../../words/node'
 import { repair } from './policy'
 
 /** What nodes run when they are asked, where that is not what was issued. */
 const { t } = useI18n()
-const { data: drift, error } = useLoad((o) => take(client.GET('/api/v1/policy-drift', { ...o })), { every: 15_000 })
+const { data: drift, error } = useLoad((o) => unwrap(client.GET('/api/v1/policy-drift', { ...o })), { every: 15_000 })
 const astray = computed(() => [...new Set(drift.value?.findings.filter((f) => f.finding !== 'unknown').map((f) => f.site))])
-const { run, busy, error: unrepaired } = useAction()
+const { run, busy, error: repairError } = useAction()
 const columns = computed(() => [t('policies.site'), t('policies.name'), t('policies.state'), t('rollout.why')])
 </script>
 
 <template>
-  <Topic
+  <ContentSection
     class="drift"
     :title="t('rollout.drift')"
     :note="drift ? t('rollout.drift_sum', { nodes: drift.nodes, n: drift.findings.length }) : t('rollout.asking')"
   >
     <template #end>
-      <button v-if="astray.length && may('issue')" class="button small" :disabled="busy" @click="run(() => repair(astray))">{{ t('rollout.retry') }}</button>
+      <button v-if="astray.length && hasRight('issue')" class="button small" :disabled="busy" @click="run(() => repair(astray))">
+        {{ t('rollout.retry') }}
+      </button>
     </template>
-    <ErrorMessage :text="error || unrepaired" />
+    <ErrorMessage :text="error || repairError" />
     <DataTable v-if="drift?.findings.length" v-slot="{ row: f }" :columns :rows="drift.findings">
       <td>{{ placeOf(f.site) }} {{ f.node }}</td>
       <td>{{ f.document }}</td>
       <td :class="{ bad: ['untrue', 'stray'].includes(f.finding) }">{{ t(`rollout.finding.${f.finding}`) }}</td>
       <td class="second detail">{{ translateServerText(f.detail) }}</td>
     </DataTable>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -1,25 +1,25 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { translateServerText } from '../../words/node'
-import { count, some } from '../../words/say'
+import { formatCount, formatNames } from '../../words/format'
 
 /** What the sites say of a draft before it is signed, and what it makes of their recent traffic. */
 const { request } = defineProps<{ request: Schemas['PolicyRequest'] }>()
 const { t } = useI18n()
 const dry_run = ['ruleset', 'indicators', 'blocklist'].includes(request.kind)
-const { data: check, error, busy } = useLoad((o) => take(client.POST('/api/v1/policy-check', { ...o, body: { ...request, dry_run } })))
+const { data: check, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/policy-check', { ...o, body: { ...request, dry_run } })))
 const verdicts = computed(() =>
   (['accepts', 'refuses', 'holds', 'unknown'] as const)
     .map((state) => ({ state, sites: check.value?.sites.filter((s) => s.state === state) ?? [] }))
     .filter((v) => v.sites.length),
 )
 const runs = computed(() => check.value?.sites.flatMap((s) => (s.dry_run?.packets ? s.dry_run : [])) ?? [])
-const sum = (of: 'packets' | 'before' | 'after') => count(runs.value.reduce((n, r) => n + r[of], 0))
+const sum = (of: 'packets' | 'before' | 'after') => formatCount(runs.value.reduce((n, r) => n + r[of], 0))
 const hits = computed(() => {
   const changes = new Map<string, number>()
   for (const h of runs.value.flatMap((r) => r.hits ?? [])) changes.set(h.what, (changes.get(h.what) ?? 0) + h.after - h.before)
@@ -32,13 +32,19 @@ const hits = computed(() => {
     <p v-if="busy" class="second">{{ t('rollout.trying') }}</p>
     <ErrorMessage :text="error" />
     <p v-for="v in verdicts" :key="v.state" :class="{ bad: v.state === 'refuses' }">
-      {{ t(`rollout.verdict.${v.state}`, { n: v.sites.length, names: some(v.sites.map((s) => nameOf(s.site))), why: translateServerText(v.sites[0]?.reason) }) }}
+      {{
+        t(`rollout.verdict.${v.state}`, {
+          n: v.sites.length,
+          names: formatNames(v.sites.map((s) => nameOf(s.site))),
+          why: translateServerText(v.sites[0]?.reason),
+        })
+      }}
     </p>
     <p v-if="runs.length">{{ t('rollout.tried', { n: runs.length, packets: sum('packets'), before: sum('before'), after: sum('after') }) }}</p>
     <p v-else-if="check && dry_run" class="second">{{ t('rollout.no_traffic') }}</p>
     <p v-for="[what, more] in hits" :key="what" class="spread second">
       {{ what }}
-      <b>{{ more > 0 ? '+' : '' }}{{ count(more) }}</b>
+      <b>{{ more > 0 ? '+' : '' }}{{ formatCount(more) }}</b>
     </p>
   </div>
 </template>

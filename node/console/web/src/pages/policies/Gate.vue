@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import Meter from '../../parts/Meter.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf, tree } from '../../tree'
-import { some } from '../../words/say'
+import { formatNames } from '../../words/format'
 import { fails, paramsOf, type Policy, type Rollout } from './policy'
 
 /** What a wave has to stay within: as the sites tell it now or, once the gate has decided, as it was then. */
@@ -15,7 +15,7 @@ const { policy, rollout } = defineProps<{ policy: Policy; rollout: Rollout }>()
 const { t } = useI18n()
 const live = computed(() => policy.issuer === tree.root?.site && ['running', 'paused'].includes(rollout.state) && !rollout.gate.some(fails))
 const { data: now, error } = useLoad(
-  async (o) => (live.value ? take(client.GET('/api/v1/policies/{kind}/{name}/gate', { ...o, params: { path: paramsOf(policy).path } })) : undefined),
+  async (o) => (live.value ? unwrap(client.GET('/api/v1/policies/{kind}/{name}/gate', { ...o, params: { path: paramsOf(policy).path } })) : undefined),
   { every: 5000, watch: () => [live.value, rollout.version] },
 )
 const readings = computed(() => now.value ?? rollout.gate)
@@ -23,7 +23,7 @@ const rounded = (n: number) => Number(n.toFixed(n < 1 ? 2 : 1))
 </script>
 
 <template>
-  <Topic v-if="readings.length || error" :title="t('rollout.gate')">
+  <ContentSection v-if="readings.length || error" :title="t('rollout.gate')">
     <template #end>
       <span class="note">{{ t(`rollout.on_failure.${rollout.on_failure}`) }}</span>
     </template>
@@ -36,10 +36,10 @@ const rounded = (n: number) => Number(n.toFixed(n < 1 ? 2 : 1))
         </p>
         <Meter :part="r.value / r.limit" :tone="fails(r) ? 'critical' : 'low'" />
         <p class="note">{{ t('rollout.at_most', { limit: t(`rollout.value.${r.measure}`, { v: r.limit }) }) }}</p>
-        <p v-if="fails(r)" class="note bad">{{ some((r.sites ?? []).map(nameOf)) }}</p>
+        <p v-if="fails(r)" class="note bad">{{ formatNames((r.sites ?? []).map(nameOf)) }}</p>
       </li>
     </ul>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { localized } from '../office/office'
+import { localized } from '../dispatch/dispatch'
 
 /** What a built-in detection means, and what to do about its alerts. */
 defineProps<{ detection: Schemas['BuiltinDetection'] }>()

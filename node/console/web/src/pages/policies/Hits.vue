@@ -3,7 +3,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** Where a rule matched in a capture, as it was and as drafted. */
 const { trial } = defineProps<{ trial: Schemas['Trial'] }>()
@@ -27,7 +27,7 @@ const columns = computed(() => [
 
 <template>
   <DataTable v-if="trial.hits.length" v-slot="{ row: h }" class="hits" :columns :rows="shown">
-    <td class="second">{{ count(h.packet) }}</td>
+    <td class="second">{{ formatCount(h.packet) }}</td>
     <td class="bytes">
       <p class="note clip">{{ h.src }} → {{ h.dest }}</p>
       <p class="mono clip">

@@ -3,10 +3,10 @@ import { X } from '@lucide/vue'
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { decodeText } from '../../decode'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import PickFile from '../../parts/PickFile.vue'
 import RowList from '../../parts/RowList.vue'
 import TablePreview from '../../parts/TablePreview.vue'
@@ -14,9 +14,9 @@ import TemplateMenu from '../../parts/TemplateMenu.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
 import { toast } from '../../toast'
-import { everySite, nameOf, placeOf } from '../../tree'
+import { allSites, nameOf, placeOf } from '../../tree'
 import { translateServerText } from '../../words/node'
-import { bytes, count, some, why } from '../../words/say'
+import { formatBytes, formatCount, formatNames, describeError } from '../../words/format'
 import Changes from './Changes.vue'
 import Covers from './Covers.vue'
 import Foresight from './Foresight.vue'
@@ -64,7 +64,7 @@ const choose = (file: File) => (files.value = [...files.value.filter((f) => f.na
 const submitted = shallowRef<Schemas['PolicyRequest']>()
 const preview = usePreview(
   () => submitted.value,
-  async (request) => ({ request, changes: await take(client.POST('/api/v1/policy-preview', { body: request })) }),
+  async (request) => ({ request, changes: await unwrap(client.POST('/api/v1/policy-preview', { body: request })) }),
 )
 const draft = computed(() => preview.answer)
 const meant = ref(false)
@@ -79,11 +79,13 @@ if (base && base.bytes <= editableBytes)
     form.text = decodeText(await contentOf(base)) ?? '' // else it is packed
   })
 
-const reach = (targets: string[]) => (targets.length ? t('policies.below', { names: some(targets.map(nameOf)) }) : t('policies.everywhere'))
+const reach = (targets: string[]) => (targets.length ? t('policies.below', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere'))
 const consequences = computed(() => {
   const c = draft.value?.changes
   const where = [reach(form.targets), ...termsOf(terms.value)].join(' · ')
-  return c && !refusal.value ? [t('policies.sum', { ...c, n: count(c.entries_after) }), t(plan.value ? 'rollout.goes' : 'policies.goes', { where })] : undefined
+  return c && !refusal.value
+    ? [t('policies.sum', { ...c, n: formatCount(c.entries_after) }), t(plan.value ? 'rollout.goes' : 'policies.goes', { where })]
+    : undefined
 })
 const loses = computed(() => !!draft.value?.changes.shrinks || !!draft.value?.changes.leaves)
 const refusal = computed(() => draft.value?.changes.refusal ?? '')
@@ -112,7 +114,7 @@ async function submit() {
 async function issue() {
   if (!signable.value) return
   const { request, changes } = draft.value!
-  const p = await take(
+  const p = await unwrap(
     client.POST('/api/v1/policies', { body: { ...request, replaces: base?.version ?? changes.from, shrink: meant.value, empty: meant.value } }),
   )
   toast(t('policies.done', { n: p.version }))
@@ -122,13 +124,13 @@ async function issue() {
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     class="issue"
     :title="draft ? t('policies.ask', { name: labelOf({ ...form, issuer: '' }) }) : base ? labelOf(base) : t('policies.fresh')"
     :then="consequences"
     :verb="t(draft ? 'policies.sign' : 'policies.preview')"
     :ready="ready"
-    :error="preview.error ? why(preview.error) : error"
+    :error="preview.error ? describeError(preview.error) : error"
     :danger="loses || !!covers"
     @yes="run(draft ? issue : submit)"
     @no="emit('done')"
@@ -146,7 +148,7 @@ async function issue() {
           {{ translateServerText(row.text) }}
         </RowList>
       </template>
-      <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :most="6" />
+      <Changes v-if="!refusal || draft.changes.changes.length" :changes="draft.changes" :limit="6" />
       <p v-if="!refusal && listKinds.includes(form.kind)" class="note">{{ t('covers.adds_up') }}</p>
       <Covers v-if="covers" v-model="cutMeant" :covers act="block" />
       <ErrorMessage
@@ -154,7 +156,10 @@ async function issue() {
         :key="m.line"
         :text="t('word.place', m) + t('policies.mistake', { what: `${m.keyword ?? ''} ${translateServerText(m.reason)}` })"
       />
-      <ErrorMessage v-if="refusal" :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: translateServerText(refusal) })" />
+      <ErrorMessage
+        v-if="refusal"
+        :text="draft.changes.mistakes?.length ? t('updates.not_signed') : t('updates.refusal', { why: translateServerText(refusal) })"
+      />
       <p v-if="mayConfirm">
         <button type="button" class="button small" :disabled="preview.busy" @click="confirmColumns">{{ t('imports.confirm') }}</button>
       </p>
@@ -171,7 +176,7 @@ async function issue() {
       </label>
       <label v-if="draft.changes.leaves" class="inline bad">
         <input v-model="meant" type="checkbox" />
-        {{ t('policies.leaves', { names: some(draft.changes.leaves.map(nameOf)) }) }}
+        {{ t('policies.leaves', { names: formatNames(draft.changes.leaves.map(nameOf)) }) }}
       </label>
       <p>
         <button type="button" class="link" :disabled="busy" @click="submitted = undefined">{{ t('policies.edit') }}</button>
@@ -195,7 +200,7 @@ async function issue() {
         <select v-model="form.targets">
           <option :value="[]">{{ reach([]) }}</option>
           <option v-if="base?.targets.length" :value="base.targets">{{ reach(base.targets) }}</option>
-          <option v-for="s in everySite().slice(1)" :key="s.site" :value="[s.site]">{{ placeOf(s.site) }}</option>
+          <option v-for="s in allSites().slice(1)" :key="s.site" :value="[s.site]">{{ placeOf(s.site) }}</option>
         </select>
       </label>
       <label v-if="!files.length" class="labelled">
@@ -209,15 +214,15 @@ async function issue() {
       </div>
       <p v-if="files.length" class="inline files">
         <button v-for="f in files" :key="f.name" type="button" class="button small" @click="files = files.filter((other) => other !== f)">
-          {{ f.name }} · {{ bytes(f.size) }}
+          {{ f.name }} · {{ formatBytes(f.size) }}
           <X class="icon" role="img" :aria-label="t('rollout.remove')" />
         </button>
       </p>
-      <ErrorMessage :text="tooLarge ? t('updates.too_large', { size: bytes(uploadBytesMax) }) : ''" />
+      <ErrorMessage :text="tooLarge ? t('updates.too_large', { size: formatBytes(uploadBytesMax) }) : ''" />
       <Planner v-model:terms="terms" v-model:plan="plan" />
     </template>
     <Working v-if="preview.busy || (busy && draft)" :title="t(preview.busy ? 'updates.checking' : 'updates.signing')" />
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

@@ -3,12 +3,12 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../../address'
 import { useAction } from '../../load'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { nameOf, placeOf } from '../../tree'
 import { translateServerText } from '../../words/node'
-import { ago, clock, some } from '../../words/say'
+import { formatAge, formatTime, formatNames } from '../../words/format'
 import Cell from './Cell.vue'
 import { repair, those, type Reached } from './policy'
 
@@ -40,7 +40,7 @@ function reasonOf({ state, reason }: Reached) {
   if (!reason) return t(state === 'unknown' ? 'policies.next.offline' : 'policies.next.pending')
   for (const [saying, pattern] of Object.entries(sayings)) {
     const [whole, what = ''] = pattern.exec(reason) ?? []
-    if (whole && state !== 'held') return t(`rollout.because.${saying}`, { what: ['until', 'expired'].includes(saying) ? clock(what) : nameOf(what) })
+    if (whole && state !== 'held') return t(`rollout.because.${saying}`, { what: ['until', 'expired'].includes(saying) ? formatTime(what) : nameOf(what) })
   }
   return translateServerText(reason)
 }
@@ -48,26 +48,26 @@ const { run, busy, error } = useAction()
 </script>
 
 <template>
-  <Topic :title="t('policies.lagging')" :note="String(lagging.length)">
+  <ContentSection :title="t('policies.lagging')" :note="String(lagging.length)">
     <template #end>
       <button v-if="lagging.length > groups.length && !table" class="link" @click="table = '1'">{{ t('rollout.list') }}</button>
     </template>
     <p v-if="!lagging.length" class="second">{{ t(sites.length ? 'policies.whole' : 'policies.nobody') }}</p>
     <ErrorMessage :text="error" />
-  </Topic>
-  <Topic v-for="g in groups" :key="g.site" class="lagging">
+  </ContentSection>
+  <ContentSection v-for="g in groups" :key="g.site" class="lagging">
     <p class="spread">
       <RouterLink class="inline plain" :to="`/sites/${g.site}`">
         <Cell :state="g.state" />
-        <b>{{ g.codes.length > 1 ? some(g.codes.map(nameOf), 2) : placeOf(g.site) }}</b>
+        <b>{{ g.codes.length > 1 ? formatNames(g.codes.map(nameOf), 2) : placeOf(g.site) }}</b>
       </RouterLink>
-      <span class="note when">{{ t(`policies.said.${g.state}`) }} {{ g.at && (g.state === 'unknown' ? ago(g.at) : clock(g.at)) }}</span>
+      <span class="note when">{{ t(`policies.said.${g.state}`) }} {{ g.at && (g.state === 'unknown' ? formatAge(g.at) : formatTime(g.at)) }}</span>
     </p>
     <p class="second">{{ g.holds && t('policies.holds', g) }}{{ reasonOf(g) }}</p>
-    <p v-if="g.state === 'refused' && may('issue')">
+    <p v-if="g.state === 'refused' && hasRight('issue')">
       <button class="button small main" :disabled="busy" @click="run(() => repair(g.codes))">{{ t('rollout.retry') }}</button>
     </p>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -1,16 +1,16 @@
 <script setup lang="ts">
 import { ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, Problem, take, type Schemas } from '../../api/client'
-import { base64, useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
+import { readAsBase64, useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import PickFile from '../../parts/PickFile.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { bytes } from '../../words/say'
-import { dated } from '../../words/time'
-import Edit from '../office/Edit.vue'
+import { hasRight } from '../../session'
+import { formatBytes } from '../../words/format'
+import { formatDateTime } from '../../words/time'
+import Edit from '../dispatch/Edit.vue'
 import { resultOf } from './updates'
 import Working from './Working.vue'
 
@@ -30,7 +30,7 @@ const refusal = ref('')
 async function upload() {
   refusal.value = ''
   try {
-    results.value = await take(client.POST('/api/v1/updates/package', { body: { body: await base64(file.value!), shrink: shrink.value } }))
+    results.value = await unwrap(client.POST('/api/v1/updates/package', { body: { body: await readAsBase64(file.value!), shrink: shrink.value } }))
   } catch (e) {
     refusal.value = Object.entries(refusals).find(([text]) => e instanceof Problem && e.message.includes(text))?.[1] ?? ''
     throw e
@@ -43,30 +43,30 @@ function close() {
   shrink.value = false
   error.value = refusal.value = ''
 }
-const trust = (body: Schemas['UpdateKey']) => take(client.POST('/api/v1/updates/keys', { body }))
+const trust = (body: Schemas['UpdateKey']) => unwrap(client.POST('/api/v1/updates/keys', { body }))
 const distrust = (fingerprint: string) =>
-  take(client.DELETE('/api/v1/updates/keys/{fingerprint}', { params: { path: { fingerprint } } })).then(() => emit('changed'))
+  unwrap(client.DELETE('/api/v1/updates/keys/{fingerprint}', { params: { path: { fingerprint } } })).then(() => emit('changed'))
 </script>
 
 <template>
-  <Topic :title="t('updates.offline')">
+  <ContentSection :title="t('updates.offline')">
     <template #end>
-      <PickFile v-if="may('issue')" @picked="file = $event">{{ t('updates.upload') }}</PickFile>
+      <PickFile v-if="hasRight('issue')" @picked="file = $event">{{ t('updates.upload') }}</PickFile>
     </template>
     <p class="second">{{ t('updates.offline_help') }}</p>
     <code class="long">fengsui updates pack et-open sigmahq cisa-kev epss --key updates.key --out updates.tar.zst</code>
     <dl v-if="updates.package">
       <dt>{{ t('updates.package') }}</dt>
-      <dd>{{ dated(updates.package) }}</dd>
+      <dd>{{ formatDateTime(updates.package) }}</dd>
     </dl>
     <dl v-for="r in results" :key="r.source">
       <dt>{{ r.source }}</dt>
       <dd :class="{ bad: r.state === 'failed' }">{{ resultOf(r) }}</dd>
     </dl>
-    <Ask
+    <ConfirmDialog
       v-if="file"
       :title="t('updates.upload_ask')"
-      :then="[`${file.name} · ${bytes(file.size)}`, t('updates.upload_then')]"
+      :then="[`${file.name} · ${formatBytes(file.size)}`, t('updates.upload_then')]"
       :verb="t('overrides.import_verb')"
       :ready="!busy && file.size <= packageBytesMax"
       :error="refusal ? t(`updates.package_is.${refusal}`) : error"
@@ -77,19 +77,19 @@ const distrust = (fingerprint: string) =>
         <input v-model="shrink" type="checkbox" />
         {{ t('updates.allow_shrink') }}
       </label>
-      <ErrorMessage :text="file.size > packageBytesMax ? t('updates.too_large', { size: bytes(packageBytesMax) }) : ''" />
+      <ErrorMessage :text="file.size > packageBytesMax ? t('updates.too_large', { size: formatBytes(packageBytesMax) }) : ''" />
       <Working v-if="busy" :title="t('updates.checking')" />
-    </Ask>
-  </Topic>
-  <Topic :title="t('updates.keys')">
+    </ConfirmDialog>
+  </ContentSection>
+  <ContentSection :title="t('updates.keys')">
     <template #end>
-      <button v-if="may('issue')" class="button small" @click="trusting = true">{{ t('updates.trust') }}</button>
+      <button v-if="hasRight('issue')" class="button small" @click="trusting = true">{{ t('updates.trust') }}</button>
     </template>
     <p v-if="!updates.keys.length" class="second">{{ t('updates.no_key') }}</p>
     <div v-for="k in updates.keys" :key="k.fingerprint">
       <p class="spread">
         <span>{{ k.note }}</span>
-        <button v-if="may('issue')" class="link" :disabled="busy" @click="run(() => distrust(k.fingerprint))">{{ t('updates.distrust') }}</button>
+        <button v-if="hasRight('issue')" class="link" :disabled="busy" @click="run(() => distrust(k.fingerprint))">{{ t('updates.distrust') }}</button>
       </p>
       <code class="note long">{{ k.fingerprint }}</code>
     </div>
@@ -108,7 +108,7 @@ const distrust = (fingerprint: string) =>
       @done="emit('changed')"
       @close="trusting = false"
     />
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

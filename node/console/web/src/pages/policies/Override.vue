@@ -3,9 +3,9 @@ import { computed, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 import { change, levels, type Action } from './overrides'
 import Working from './Working.vue'
 
@@ -36,14 +36,14 @@ async function add() {
   const threshold = `type ${form.type}, track ${form.track}, count ${form.count}, seconds ${form.seconds}`
   const value = { disable: '', enable: '', level: form.level, threshold }[form.action]
   const [added] = (await change({ add: [`${form.action} "${form.selector.replace(/[\\"]/g, '\\$&')}" ${value} # ${form.note}`] })).added
-  toast(added?.matched ? t('overrides.added', { n: count(added.matched - (added.failed ?? 0)) }) : t('overrides.added_none'))
+  toast(added?.matched ? t('overrides.added', { n: formatCount(added.matched - (added.failed ?? 0)) }) : t('overrides.added_none'))
   emit('done')
   emit('close')
 }
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     class="override"
     :title="rule ? t(`overrides.ask.${action}`) : t('overrides.add')"
     :then="[t('overrides.reach'), t('overrides.lasts')]"
@@ -98,7 +98,7 @@ async function add() {
       <input v-model.trim="form.note" name="note" maxlength="200" autocomplete="off" />
     </label>
     <Working v-if="busy" :title="t('updates.signing')" />
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

@@ -3,8 +3,8 @@ import { X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { everySite, nameOf, placeOf } from '../../tree'
-import { beijing } from '../../words/say'
+import { allSites, nameOf, placeOf } from '../../tree'
+import { toBeijingTime } from '../../words/format'
 import { lasting, minute, usualPlan } from './policy'
 
 /** The terms of a draft, and its waves. Labels, needs and a beginning stay as the version before had them. */
@@ -16,10 +16,10 @@ const staged = computed({
   set: (on) => (plan.value = on ? usualPlan() : undefined),
 })
 const until = computed({
-  get: () => (terms.value.until ? beijing(terms.value.until).slice(0, 16) : ''),
+  get: () => (terms.value.until ? toBeijingTime(terms.value.until).slice(0, 16) : ''),
   set: (at) => (terms.value = { ...terms.value, until: at ? `${at}:00+08:00` : undefined }),
 })
-const others = computed(() => everySite().filter((s) => !s.foreign && !plan.value?.canaries?.includes(s.site)))
+const others = computed(() => allSites().filter((s) => !s.foreign && !plan.value?.canaries?.includes(s.site)))
 
 function addCanary(event: Event) {
   const select = event.target as HTMLSelectElement

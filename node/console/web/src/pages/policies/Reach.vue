@@ -3,12 +3,12 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useParam } from '../../address'
 import type { Schemas } from '../../api/client'
-import AsTable from '../../parts/AsTable.vue'
+import TableToggle from '../../parts/TableToggle.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Topic from '../../parts/Topic.vue'
-import { everySite, nameOf, placeOf, tree } from '../../tree'
-import { word } from '../../words/node'
-import { clock } from '../../words/say'
+import ContentSection from '../../parts/ContentSection.vue'
+import { allSites, nameOf, placeOf, tree } from '../../tree'
+import { translateValue } from '../../words/node'
+import { formatTime } from '../../words/format'
 import Cell from './Cell.vue'
 import { states, those, type Reached } from './policy'
 
@@ -19,27 +19,27 @@ const table = useParam('table')
 const branches = computed(() => {
   const byCode = new Map(sites.map((s) => [s.site, s]))
   const tops = tree.root ? [{ ...tree.root, children: [] }, ...tree.root.children] : []
-  return tops.map((top) => ({ code: top.site, sites: everySite(top).flatMap((s) => byCode.get(s.site) ?? []) })).filter((b) => b.sites.length)
+  return tops.map((top) => ({ code: top.site, sites: allSites(top).flatMap((s) => byCode.get(s.site) ?? []) })).filter((b) => b.sites.length)
 })
 const legend = computed(() => states.filter((s) => s === 'applied' || those(sites, s).length))
-const said = (s: Reached) => `${nameOf(s.site)} ${t(`policies.said.${s.state}`)}`
+const describeState = (s: Reached) => `${nameOf(s.site)} ${t(`policies.said.${s.state}`)}`
 const nodesOf = (s: Reached) =>
   nodes
     .filter((n) => n.site === s.site)
-    .map((n) => `${n.node} v${n.version} ${word('policies.said', n.state)}`)
+    .map((n) => `${n.node} v${n.version} ${translateValue('policies.said', n.state)}`)
     .join(' · ')
 const columns = computed(() => [t('policies.site'), t('policies.state'), t('policies.nodes'), { label: t('word.time'), number: true }])
 </script>
 
 <template>
-  <Topic :title="t('policies.sites')" :note="table ? '' : t('policies.cells')">
+  <ContentSection :title="t('policies.sites')" :note="table ? '' : t('policies.cells')">
     <template #end>
       <span v-for="s in legend" :key="s" class="inline note legend">
         <Cell :state="s" />
         {{ t(`policies.said.${s}`) }}
         <b>{{ those(sites, s).length }}</b>
       </span>
-      <AsTable />
+      <TableToggle />
     </template>
     <DataTable v-if="table" v-slot="{ row: s }" :columns :rows="sites" row-key="site">
       <td>
@@ -52,19 +52,19 @@ const columns = computed(() => [t('policies.site'), t('policies.state'), t('poli
         </span>
       </td>
       <td class="second">{{ nodesOf(s) }}</td>
-      <td class="number second">{{ s.at && clock(s.at, true) }}</td>
+      <td class="number second">{{ s.at && formatTime(s.at, true) }}</td>
     </DataTable>
     <ul v-else class="branches">
       <li v-for="b in branches" :key="b.code">
         <RouterLink class="plain" :to="`/sites/${b.code}`">{{ nameOf(b.code) }}</RouterLink>
-        <span class="cells" role="img" :aria-label="b.sites.map(said).join(', ')">
-          <Cell v-for="s in b.sites" :key="s.site" :state="s.state" :wide="s.site === b.code" :title="said(s)" />
+        <span class="cells" role="img" :aria-label="b.sites.map(describeState).join(', ')">
+          <Cell v-for="s in b.sites" :key="s.site" :state="s.state" :wide="s.site === b.code" :title="describeState(s)" />
         </span>
         <span v-if="b.sites.every((s) => s.state === 'unknown')" class="note bad">{{ t('policies.said.unknown') }}</span>
         <span v-else class="note" :class="{ bad: those(b.sites, 'refused').length }">{{ those(b.sites, 'applied').length }}/{{ b.sites.length }}</span>
       </li>
     </ul>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 import Covers from './Covers.vue'
 import { paramsOf, type Policy } from './policy'
 
@@ -15,31 +15,31 @@ const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
 const { path, query } = paramsOf(props.policy)
 const [from, to] = [props.policy.version, props.to] // what was asked about, whatever is issued meanwhile
-const { data: changes, error: unknown } = useLoad((o) =>
-  take(client.GET('/api/v1/policies/{kind}/{name}/changes', { ...o, params: { path, query: { ...query, from, to } } })),
+const { data: changes, error: loadError } = useLoad((o) =>
+  unwrap(client.GET('/api/v1/policies/{kind}/{name}/changes', { ...o, params: { path, query: { ...query, from, to } } })),
 )
 const consequences = computed(
-  () => changes.value && [t('policies.back_as', { to, next: from + 1 }), t('policies.sum', { ...changes.value, n: count(changes.value.entries_after) })],
+  () => changes.value && [t('policies.back_as', { to, next: from + 1 }), t('policies.sum', { ...changes.value, n: formatCount(changes.value.entries_after) })],
 )
 const meant = ref(false)
 const cutMeant = ref(false)
 const { run, busy, error } = useAction()
 
 async function rollback() {
-  const p = await take(client.POST('/api/v1/policies/{kind}/{name}/rollback', { params: { path }, body: { to, replaces: from, shrink: meant.value } }))
+  const p = await unwrap(client.POST('/api/v1/policies/{kind}/{name}/rollback', { params: { path }, body: { to, replaces: from, shrink: meant.value } }))
   toast(t('policies.done', { n: p.version }))
   emit('done')
 }
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     danger
     :title="t('policies.back_ask', { to })"
     :then="consequences"
     :verb="t('policies.back', { to })"
     :ready="!!changes && !busy && (!changes.shrinks || meant) && (!changes.covers || cutMeant)"
-    :error="error || unknown"
+    :error="error || loadError"
     @yes="run(rollback)"
     @no="emit('done')"
   >
@@ -48,5 +48,5 @@ async function rollback() {
       <input v-model="meant" type="checkbox" />
       {{ t('policies.shrinks', changes) }}
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>

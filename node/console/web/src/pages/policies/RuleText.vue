@@ -16,7 +16,7 @@ const lines = computed(() =>
     parts: mistake?.line === i + 1 ? around(line, mistake.column) : [line, '', ''],
   })),
 )
-function mend() {
+function applyFix() {
   text.value = lines.value.map(({ parts: [before, word, after] }) => `${before}${word && mistake!.instead}${after}`).join('\n')
 }
 </script>
@@ -37,7 +37,7 @@ function mend() {
       <CircleAlert class="icon" aria-hidden="true" />
       <b>{{ t('word.place', mistake) }}</b>
       <span>{{ mistake.instead ? t('rules.instead', mistake) : [mistake.keyword, translateServerText(mistake.reason)].filter(Boolean).join(': ') }}</span>
-      <button v-if="mistake.instead" class="button small" @click="mend">{{ t('rules.mend', mistake) }}</button>
+      <button v-if="mistake.instead" class="button small" @click="applyFix">{{ t('rules.mend', mistake) }}</button>
     </p>
   </div>
 </template>

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useLoad } from '../../load'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
-import { clock } from '../../words/say'
+import { formatTime } from '../../words/format'
 import { addressOf, contentOf, type Policy } from './policy'
 
 /** Where a rule raises no alert: the suppressions of this site and those above that name it. */
@@ -22,18 +22,18 @@ async function entriesOf(policy: Policy) {
   })
 }
 const { data: entries, error } = useLoad(async (o) => {
-  const all = await take(client.GET('/api/v1/policies', { ...o }))
+  const all = await unwrap(client.GET('/api/v1/policies', { ...o }))
   return (await Promise.all(all.filter((p) => p.kind === 'suppress').map(entriesOf))).flat()
 })
 </script>
 
 <template>
-  <Topic :title="t('rules.silenced')">
+  <ContentSection :title="t('rules.silenced')">
     <ErrorMessage :text="error" />
     <p v-if="entries?.length === 0" class="second">{{ t('rules.not_silenced') }}</p>
     <div v-for="(e, i) in entries" :key="i">
       <RouterLink class="plain" :to="addressOf(e.policy)">{{ e.ends }}</RouterLink>
-      <p class="note">{{ nameOf(e.site) || t('policies.everywhere') }} · {{ e.until ? t('rules.until', { at: clock(e.until) }) : t('rules.for_ever') }}</p>
+      <p class="note">{{ nameOf(e.site) || t('policies.everywhere') }} · {{ e.until ? t('rules.until', { at: formatTime(e.until) }) : t('rules.for_ever') }}</p>
     </div>
-  </Topic>
+  </ContentSection>
 </template>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** The rules that were left out, and why. */
 defineProps<{ skipped?: Schemas['SkippedRules'] }>()
@@ -10,7 +10,7 @@ const { t } = useI18n()
 
 <template>
   <details v-if="skipped">
-    <summary class="warn">{{ t('updates.skipped', { n: count(skipped.count) }) }}</summary>
+    <summary class="warn">{{ t('updates.skipped', { n: formatCount(skipped.count) }) }}</summary>
     <p v-for="reason in skipped.reasons" :key="reason" class="note">{{ reason }}</p>
   </details>
 </template>

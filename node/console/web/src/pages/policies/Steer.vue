@@ -2,11 +2,11 @@
 import { Pause, Play } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { fails, labelOf, mayChange, paramsOf, type Policy } from './policy'
 
@@ -25,7 +25,7 @@ const verbs = computed(() => {
     pause: own && state === 'running',
     resume: own && state === 'paused',
   }
-  return may('issue') && !policy.withdrawn ? (Object.keys(offered) as Verb[]).filter((v) => offered[v]) : []
+  return hasRight('issue') && !policy.withdrawn ? (Object.keys(offered) as Verb[]).filter((v) => offered[v]) : []
 })
 const asks = (verb: Verb) => verb === 'withdraw' || verb === 'hold' || (verb === 'resume' && policy.rollout?.gate.some(fails))
 const asking = ref<Verb>()
@@ -35,7 +35,7 @@ const { run, busy, error } = useAction()
 const act = (verb: Verb) =>
   run(async () => {
     const body = { issuer: policy.issuer, why: why.value, version: verb === 'hold' ? 0 : policy.version }
-    await take(client.POST(`/api/v1/policies/{kind}/{name}/${verb}`, { params: { path: paramsOf(policy).path }, body }))
+    await unwrap(client.POST(`/api/v1/policies/{kind}/{name}/${verb}`, { params: { path: paramsOf(policy).path }, body }))
     toast(t(`rollout.done.${verb}`))
     asking.value = undefined
     emit('done')
@@ -48,7 +48,7 @@ const act = (verb: Verb) =>
     <component :is="v === 'pause' ? Pause : Play" v-if="v === 'pause' || v === 'resume'" class="icon" aria-hidden="true" />
     {{ t(`rollout.verb.${v}`) }}{{ asks(v) ? '…' : '' }}
   </button>
-  <Ask
+  <ConfirmDialog
     v-if="asking"
     :title="t('rollout.ask', { verb: t(`rollout.verb.${asking}`), name: labelOf(policy) })"
     :then="[t(`rollout.then.${asking}`)]"
@@ -63,5 +63,5 @@ const act = (verb: Verb) =>
       {{ t('rollout.why') }}
       <input v-model.trim="why" required maxlength="300" autocomplete="off" />
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>

@@ -4,19 +4,19 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Meter from '../../parts/Meter.vue'
 import { nameOf } from '../../tree'
-import { clock, some } from '../../words/say'
+import { formatTime, formatNames } from '../../words/format'
 import { lasting, those, type Reached, type Rollout } from './policy'
 
 /** The waves of a roll-out from left to right. Each counts the sites of those before it too. */
 const { rollout, sites } = defineProps<{ rollout: Rollout; sites: Reached[] }>()
 const { t } = useI18n()
 
-function story(wave: Rollout['waves'][number], reached: Reached[]) {
+function describeWave(wave: Rollout['waves'][number], reached: Reached[]) {
   const watch = lasting(rollout.watch_ns)
-  if (!wave.share) return t('rollout.canaries_are', { names: some(reached.map((s) => nameOf(s.site))), watch })
+  if (!wave.share) return t('rollout.canaries_are', { names: formatNames(reached.map((s) => nameOf(s.site))), watch })
   if (!wave.opened) return t('rollout.later')
-  const opened = clock(wave.opened)
-  if (wave.passed) return t('rollout.passed', { opened, passed: clock(wave.passed) })
+  const opened = formatTime(wave.opened)
+  if (wave.passed) return t('rollout.passed', { opened, passed: formatTime(wave.passed) })
   const n = those(reached, 'issued', 'received', 'waiting').length
   return t(n ? 'rollout.awaits' : 'rollout.watched', { opened, n, watch })
 }
@@ -25,7 +25,14 @@ const waves = computed(() =>
   rollout.waves.map((wave, i) => {
     const reached = sites.filter((s) => (s.wave ?? 0) <= i + 1)
     const name = t(wave.share === 100 ? 'rollout.all' : wave.share ? 'rollout.share' : 'rollout.canaries', wave)
-    return { ...wave, name, n: those(reached, 'applied').length, all: reached.length, story: story(wave, reached), current: !!wave.opened && !wave.passed }
+    return {
+      ...wave,
+      name,
+      n: those(reached, 'applied').length,
+      all: reached.length,
+      description: describeWave(wave, reached),
+      current: !!wave.opened && !wave.passed,
+    }
   }),
 )
 </script>
@@ -42,7 +49,7 @@ const waves = computed(() =>
         <span v-else>{{ t('rollout.sites', w.all) }}</span>
       </p>
       <Meter :part="w.opened ? w.n / w.all : 0" :tone="w.current && rollout.state === 'paused' ? 'medium' : 'accent'" />
-      <p class="note">{{ w.story }}</p>
+      <p class="note">{{ w.description }}</p>
     </li>
   </ol>
 </template>

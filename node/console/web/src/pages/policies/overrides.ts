@@ -1,4 +1,4 @@
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { toast } from '../../toast'
 import { i18n } from '../../words'
 
@@ -8,7 +8,7 @@ export type Action = 'disable' | 'enable' | 'level' | 'threshold'
 const { t } = i18n.global
 
 export const levels = ['critical', 'high', 'medium', 'low']
-export const change = (body: Schemas['OverrideRequest']) => take(client.POST('/api/v1/rule-overrides', { body }))
+export const change = (body: Schemas['OverrideRequest']) => unwrap(client.POST('/api/v1/rule-overrides', { body }))
 
 /** What an override does, in the reader's words. */
 export function effectOf(o: Override): string {

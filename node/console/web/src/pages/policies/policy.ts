@@ -1,11 +1,11 @@
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import type { CallOptions } from '../../load'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { nameOf, tree } from '../../tree'
 import { i18n } from '../../words'
-import { word } from '../../words/node'
-import { clock, some } from '../../words/say'
+import { translateValue } from '../../words/node'
+import { formatTime, formatNames } from '../../words/format'
 
 export type Policy = Schemas['Policy']
 export type Reached = Schemas['PolicySite']
@@ -14,10 +14,10 @@ export type Named = Pick<Policy, 'issuer' | 'kind' | 'name'>
 
 export const states = ['applied', 'issued', 'received', 'waiting', 'held', 'ended', 'refused', 'unknown'] as const
 
-export const labelOf = (p: Named) => `${word('policies.kind', p.kind)} ${p.name}`
+export const labelOf = (p: Named) => `${translateValue('policies.kind', p.kind)} ${p.name}`
 export const addressOf = (p: Named) => ({ name: 'policy', params: { kind: p.kind, name: p.name }, query: { issuer: p.issuer } })
 export const paramsOf = (p: Named) => ({ path: { kind: p.kind, name: p.name }, query: { issuer: p.issuer } })
-export const statusOf = (p: Named, o: CallOptions) => take(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params: paramsOf(p) }))
+export const statusOf = (p: Named, o: CallOptions) => unwrap(client.GET('/api/v1/policies/{kind}/{name}/status', { ...o, params: paramsOf(p) }))
 export const those = (sites: Reached[], ...wanted: Reached['state'][]) => wanted.flatMap((state) => sites.filter((s) => s.state === state))
 export const fails = (r: Schemas['GateReading']) => r.value > r.limit
 
@@ -37,8 +37,8 @@ export const termsOf = ({ tiers = [], labels = [], needs = [], binding, from, un
     ...tiers.map((tier) => t(`rollout.tier.${tier}`)),
     ...labels,
     binding && t(`rollout.binding.${binding}`),
-    from && t('rollout.from', { at: clock(from) }),
-    until && t('rollout.until', { at: clock(until) }),
+    from && t('rollout.from', { at: formatTime(from) }),
+    until && t('rollout.until', { at: formatTime(until) }),
     ...needs.map((name) => t('rollout.needs', { name })),
   ].filter(Boolean)
 
@@ -48,16 +48,19 @@ export function noticeOf(p: Policy): { text: string; tone?: 'bad' | 'warn' } | u
   if (!p.rollout) return p.withdrawn ? { text: t('rollout.done.withdraw') } : undefined
   const [state, failure] = [t(`rollout.state.${p.rollout.state}`, p.rollout), p.rollout.gate.find(fails)]
   if (!failure) return { text: state, tone: p.rollout.state === 'paused' ? 'warn' : undefined }
-  return { text: t('rollout.failed', { state, measure: t(`rollout.measure.${failure.measure}`), names: some((failure.sites ?? []).map(nameOf)) }), tone: 'bad' }
+  return {
+    text: t('rollout.failed', { state, measure: t(`rollout.measure.${failure.measure}`), names: formatNames((failure.sites ?? []).map(nameOf)) }),
+    tone: 'bad',
+  }
 }
 
 export async function repair(sites: string[]) {
-  await take(client.POST('/api/v1/policy-repair', { body: { sites } }))
+  await unwrap(client.POST('/api/v1/policy-repair', { body: { sites } }))
   toast(t('rollout.retried'))
 }
 
 /** Only the site that issued a document makes its next version. */
-export const mayChange = (p: { issuer: string; kind?: string }) => may('issue') && p.kind !== 'library' && p.issuer === tree.root?.site
+export const mayChange = (p: { issuer: string; kind?: string }) => hasRight('issue') && p.kind !== 'library' && p.issuer === tree.root?.site
 
 export async function base64(content: Blob): Promise<string> {
   const bytes = new Uint8Array(await content.arrayBuffer())
@@ -69,6 +72,6 @@ export async function base64(content: Blob): Promise<string> {
 export const filesOf = (files: File[]) => Promise.all(files.map(async (f) => ({ name: f.name, content: await base64(f) })))
 
 export async function contentOf(p: Named) {
-  const { body = '' } = await take(client.GET('/api/v1/policies/{kind}/{name}', { params: paramsOf(p) }))
+  const { body = '' } = await unwrap(client.GET('/api/v1/policies/{kind}/{name}', { params: paramsOf(p) }))
   return Uint8Array.from(atob(body), (c) => c.charCodeAt(0))
 }

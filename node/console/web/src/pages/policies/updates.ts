@@ -1,12 +1,12 @@
 import type { Schemas } from '../../api/client'
 import { i18n } from '../../words'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 const { t } = i18n.global
 
 /** What came of an update, in a few words. */
 export function resultOf(r: Schemas['UpdateResult']): string {
   if (r.state === 'failed') return t(`updates.failure.${r.failure}`)
-  const result = t(`updates.result.${r.state}`, { n: count(r.entries) })
-  return r.skipped ? `${result} · ${t('updates.skipped', { n: count(r.skipped.count) })}` : result
+  const result = t(`updates.result.${r.state}`, { n: formatCount(r.entries) })
+  return r.skipped ? `${result} · ${t('updates.skipped', { n: formatCount(r.skipped.count) })}` : result
 }

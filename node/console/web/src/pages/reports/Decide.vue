@@ -2,7 +2,7 @@
 import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { act, type Report, type Request } from './report'
-import Sign from '../../parts/Sign.vue'
+import SignDialog from '../../parts/SignDialog.vue'
 
 /** The question before a step. The digest is that of the report as it stood when the question opened. */
 const { report, action } = defineProps<{ report: Report; action: Request['action'] }>()
@@ -13,7 +13,7 @@ const decide = async () => emit('done', await act(report, request))
 </script>
 
 <template>
-  <Sign
+  <SignDialog
     :title="t('periodic.ask', { verb: t(`periodic.action.${action}`) })"
     :then="[t(`periodic.then.${action}`)]"
     :verb="t(`periodic.action.${action}`)"
@@ -37,5 +37,5 @@ const decide = async () => emit('done', await act(report, request))
       {{ t('periodic.digest') }}
       <code>{{ request.digest.slice(0, 24) }}…</code>
     </p>
-  </Sign>
+  </SignDialog>
 </template>

@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { Figures } from './report'
-import { some } from '../../words/say'
+import type { Stats } from './report'
+import { formatNames } from '../../words/format'
 
 /** What figures may lack. */
-defineProps<{ figures: Figures }>()
+defineProps<{ stats: Stats }>()
 const { t } = useI18n()
 </script>
 
 <template>
-  <p v-if="figures.missing" class="bad" role="status">{{ t('periodic.incomplete', { names: some(figures.missing, 30) }) }}</p>
-  <p v-if="figures.kept" class="bad">{{ t('periodic.expired', { day: figures.kept }) }}</p>
+  <p v-if="stats.missing" class="bad" role="status">{{ t('periodic.incomplete', { names: formatNames(stats.missing, 30) }) }}</p>
+  <p v-if="stats.kept" class="bad">{{ t('periodic.expired', { day: stats.kept }) }}</p>
 </template>

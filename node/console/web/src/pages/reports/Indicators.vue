@@ -1,21 +1,21 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { worded } from '../../words/wording'
+import { localizedWording } from '../../words/wording'
 
 /** The sheet of a yearly assessment. Recording it computes it again on the node. */
 const { period } = defineProps<{ period: string }>()
 const { t } = useI18n()
 const router = useRouter()
-const { data: sheet, error } = useLoad((o) => take(client.GET('/api/v1/statistics/indicators', { ...o, params: { query: { period } } })), {
+const { data: sheet, error } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/indicators', { ...o, params: { query: { period } } })), {
   watch: () => period,
 })
-const { run, busy, error: refused } = useAction()
+const { run, busy, error: actionError } = useAction()
 async function record() {
-  await take(client.POST('/api/v1/statistics/indicators', { body: { period } }))
+  await unwrap(client.POST('/api/v1/statistics/indicators', { body: { period } }))
   await router.push('/reports/registers/kpi')
 }
 </script>
@@ -26,14 +26,14 @@ async function record() {
       <h2 class="region">{{ t('periodic.indicators') }}</h2>
       <button class="button" :disabled="!sheet || busy" @click="run(record)">{{ t('periodic.assess') }}</button>
     </div>
-    <ErrorMessage :text="error || refused" />
+    <ErrorMessage :text="error || actionError" />
     <div class="groups">
       <dl v-for="g in sheet?.groups" :key="g.name.en">
         <dt>
-          <b>{{ worded(g.name) }}</b>
+          <b>{{ localizedWording(g.name) }}</b>
         </dt>
         <dd v-for="i in g.indicators" :key="i.name.en" class="spread">
-          <span class="second">{{ worded(i.name) }}</span>
+          <span class="second">{{ localizedWording(i.name) }}</span>
           <span>
             <span class="note">{{ i.basis }}</span>
             {{ i.value }}

@@ -3,10 +3,10 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
-import Flag from '../../parts/Flag.vue'
-import Lead from '../../parts/Lead.vue'
-import { dated } from '../../words/time'
-import { worded } from '../../words/wording'
+import LevelFlag from '../../parts/LevelFlag.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import { formatDateTime } from '../../words/time'
+import { localizedWording } from '../../words/wording'
 
 /** Cases that a number counts; `all` is that number. */
 const { items = [], all = 0 } = defineProps<{ items?: Schemas['StatsItem'][]; all?: number; linked?: boolean }>()
@@ -17,18 +17,18 @@ const columns = computed(() => ['number', 'title', 'unit', 'opened', 'stage'].ma
 <template>
   <DataTable v-if="items.length" v-slot="{ row: i }" class="report-table" :columns :rows="items" row-key="number">
     <td>
-      <Lead :to="linked ? `/${i.kind}s/${i.number}` : undefined">{{ i.number }}</Lead>
+      <OptionalLink :to="linked ? `/${i.kind}s/${i.number}` : undefined">{{ i.number }}</OptionalLink>
     </td>
     <td class="words title-cell">
       <span class="inline">
-        <Flag v-if="i.level" :level="i.level.rank" :warning="i.kind === 'warning'" />
+        <LevelFlag v-if="i.level" :level="i.level.rank" :warning="i.kind === 'warning'" />
         {{ i.title }}
       </span>
     </td>
     <td class="words">{{ i.unit }}</td>
-    <td>{{ dated(i.opened).slice(5, 10) }}</td>
+    <td>{{ formatDateTime(i.opened).slice(5, 10) }}</td>
     <td>
-      {{ worded(i.stage) }}
+      {{ localizedWording(i.stage) }}
       <span v-if="i.late" class="bad">{{ t('periodic.measure.late') }}</span>
     </td>
   </DataTable>

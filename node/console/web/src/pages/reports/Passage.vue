@@ -4,13 +4,13 @@ import { computed, nextTick, onBeforeUnmount, ref, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { onBeforeRouteLeave, onBeforeRouteUpdate } from 'vue-router'
 import { behind, type Report } from './report'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Lead from '../../parts/Lead.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { minute } from '../../words/time'
-import { worded } from '../../words/wording'
-import { called } from '../../words/node'
+import { formatMinute } from '../../words/time'
+import { localizedWording } from '../../words/wording'
+import { displayName } from '../../words/node'
 
 /** A section's heading and text. What is typed saves itself, and stays in the field until the node has it; `#` offers the numbers. */
 const { report, section } = defineProps<{ report: Report; section: Schemas['ReportSection']; heading: string; linked: boolean }>()
@@ -41,7 +41,7 @@ async function put() {
   if (!dirty.value) return
   const body = text.value
   const path = { id: report.id, section: section.id }
-  const now = await take(client.PUT('/api/v1/reports/{id}/sections/{section}', { params: { path }, body: { body, seen: base.value.version } }))
+  const now = await unwrap(client.PUT('/api/v1/reports/{id}/sections/{section}', { params: { path }, body: { body, seen: base.value.version } }))
   const kept = now.sections.find((s) => s.id === section.id)!
   if (text.value === body) text.value = kept.body
   if (text.value === kept.body || !kept.merged) base.value = kept // else the field lacks the other's paragraphs, and the next save must merge again
@@ -90,7 +90,7 @@ function steer(e: KeyboardEvent) {
   <div class="spread">
     <h2 class="page-title">{{ heading }}</h2>
     <span v-if="report.state === 'draft' && !editing" class="note inline">
-      {{ section.at ? `${called(section.who)} ${minute(section.at)}` : section.body && t('periodic.suggested') }}
+      {{ section.at ? `${displayName(section.who)} ${formatMinute(section.at)}` : section.body && t('periodic.suggested') }}
       <button class="link" @click="edit">{{ t('periodic.edit') }}</button>
     </span>
   </div>
@@ -101,7 +101,7 @@ function steer(e: KeyboardEvent) {
         {{ t('periodic.insert') }}
       </button>
       <span class="inline">
-        <span role="status">{{ dirty ? t('periodic.writing') : section.at && t('periodic.saved', { at: minute(section.at) }) }}</span>
+        <span role="status">{{ dirty ? t('periodic.writing') : section.at && t('periodic.saved', { at: formatMinute(section.at) }) }}</span>
         <button class="link" @click="finish">{{ t('periodic.finish') }}</button>
       </span>
     </p>
@@ -110,7 +110,7 @@ function steer(e: KeyboardEvent) {
       v-model="text"
       rows="3"
       maxlength="8000"
-      :aria-label="worded(section.title)"
+      :aria-label="localizedWording(section.title)"
       :aria-activedescendant="offers.length ? `${id}-${chosen}` : undefined"
       @input="typed"
       @keydown="steer"
@@ -135,7 +135,7 @@ function steer(e: KeyboardEvent) {
   <template v-else>
     <p v-for="(parts, i) in paragraphs" :key="i" class="text" lang="zh-CN">
       <template v-for="({ words, number }, k) in parts" :key="k">
-        <Lead v-if="number" class="counted figure" :to="linked ? behind(report.figures, number.measure) : undefined">{{ number.value }}</Lead>
+        <OptionalLink v-if="number" class="counted figure" :to="linked ? behind(report.figures, number.measure) : undefined">{{ number.value }}</OptionalLink>
         <template v-else>{{ words }}</template>
       </template>
     </p>

@@ -4,13 +4,13 @@ import { useI18n } from 'vue-i18n'
 import { kinds, recent, type Kind } from './periods'
 import { serverTime } from '../../clock'
 import Choice from '../../parts/Choice.vue'
-import { beijing } from '../../words/say'
+import { toBeijingTime } from '../../words/format'
 
 /** With `reports` it also offers the kinds that only reports have. */
 const { reports } = defineProps<{ reports?: boolean }>()
 const period = defineModel<string>({ required: true })
 const { t } = useI18n()
-const today = beijing(serverTime()).slice(0, 10)
+const today = toBeijingTime(serverTime()).slice(0, 10)
 const marks = { month: /^\d+-\d+$/, week: /W/, half: /H/, year: /^\d+$/, key: /_|^\d+-\d+-\d+$/ }
 const kind = computed({
   get: () => kinds.find((k) => marks[k].test(period.value)) ?? 'month',

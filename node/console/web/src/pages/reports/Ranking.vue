@@ -7,10 +7,10 @@ import RegionName from './RegionName.vue'
 import { behind, sitesIn } from './report'
 import { useOneOf } from '../../address'
 import type { Schemas } from '../../api/client'
-import Lead from '../../parts/Lead.vue'
-import { tree, unheard, type TreeSite } from '../../tree'
-import { count } from '../../words/say'
-import { span } from '../../words/time'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import { tree, isUnreachable, type TreeSite } from '../../tree'
+import { formatCount } from '../../words/format'
+import { formatDuration } from '../../words/time'
 
 /** The regions side by side, ordered by any one figure. Each figure opens what it counts. */
 type Row = Schemas['StatsRow']
@@ -19,7 +19,7 @@ const { t } = useI18n()
 const names = ['unassigned', 'wait', 'incidents', 'level1', 'level2', 'level3', 'level4', 'ungraded', 'late', 'remediation', 'score', 'coverage'] as const
 type Name = (typeof names)[number]
 const by = useOneOf('by', names)
-const monitors = (s: TreeSite) => !unheard(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
+const monitors = (s: TreeSite) => !isUnreachable(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
 
 /** A figure of a row, or without a row of the total. */
 function cell(name: Name, row?: Row): { value?: number; text: string; to?: ReturnType<typeof behind> } {
@@ -29,7 +29,7 @@ function cell(name: Name, row?: Row): { value?: number; text: string; to?: Retur
     value === undefined ? { text: '–' } : { value, text: say(value), to }
   switch (name) {
     case 'wait':
-      return shown(waitOf(counts), span, behind(overview.now, 'taken', row))
+      return shown(waitOf(counts), formatDuration, behind(overview.now, 'taken', row))
     case 'remediation':
       return shown(remediationOf(counts), percent, behind(overview.now, counts.fixed ? 'fixed' : 'findings', row))
     case 'score':
@@ -40,7 +40,7 @@ function cell(name: Name, row?: Row): { value?: number; text: string; to?: Retur
       return shown(sites.length ? n / sites.length : undefined, () => `${n} / ${sites.length}`, { path: '/sites/health', query: { scope } })
     }
     default:
-      return shown(counts[name] ?? 0, count, counts[name] ? behind(overview.now, name, row) : undefined)
+      return shown(counts[name] ?? 0, formatCount, counts[name] ? behind(overview.now, name, row) : undefined)
   }
 }
 const cells = (row?: Row) => names.map((name) => ({ name, ...cell(name, row) }))
@@ -64,10 +64,10 @@ const rows = computed(() => ranked(overview.now.regions, (r) => cell(by.value, r
       <tr v-for="(row, i) in rows" :key="row.scope">
         <td>
           <span class="note place">{{ i + 1 }}</span>
-          <RegionName :figures="overview.now" :row />
+          <RegionName :stats="overview.now" :row />
         </td>
         <td v-for="c in cells(row)" :key="c.name" class="number" :class="{ note: !c.to, figure: c.name === by }" :data-figure="c.name">
-          <Lead class="counted" :to="c.to">{{ c.text }}</Lead>
+          <OptionalLink class="counted" :to="c.to">{{ c.text }}</OptionalLink>
         </td>
       </tr>
     </tbody>
@@ -75,7 +75,7 @@ const rows = computed(() => ranked(overview.now.regions, (r) => cell(by.value, r
       <tr>
         <td>{{ t('periodic.total') }}</td>
         <td v-for="c in cells()" :key="c.name" class="number" :data-figure="c.name">
-          <Lead class="counted" :to="c.to">{{ c.text }}</Lead>
+          <OptionalLink class="counted" :to="c.to">{{ c.text }}</OptionalLink>
         </td>
       </tr>
     </tfoot>

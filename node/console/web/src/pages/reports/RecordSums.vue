@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** The records of a register counted by one field. Units and choices without a record stand out. */
 const { sums } = defineProps<{ sums: Schemas['CaseRecordSums'] }>()
@@ -23,7 +23,7 @@ const rounded = (n = 0) => Math.round(10 * n) / 10
     <summary>{{ t('register.sums', { by: sums.by }) }}</summary>
     <DataTable v-slot="{ row: r }" :columns :rows="sums.rows" row-key="value">
       <td>{{ r.value || '–' }}</td>
-      <td class="number">{{ count(r.count) }}</td>
+      <td class="number">{{ formatCount(r.count) }}</td>
       <template v-if="sums.of">
         <td class="number">{{ r.numbers ? rounded(r.mean) : '–' }}</td>
         <td class="number">{{ r.numbers ? rounded(r.max) : '–' }}</td>

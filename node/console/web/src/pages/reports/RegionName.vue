@@ -2,22 +2,22 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { sitesIn, type Figures } from './report'
+import { sitesIn, type Stats } from './report'
 import type { Schemas } from '../../api/client'
-import Lead from '../../parts/Lead.vue'
-import { unheard } from '../../tree'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import { isUnreachable } from '../../tree'
 
 /** A region's name, which leads to the same page for that region, and says when some of it is offline. */
-const { figures, row } = defineProps<{ figures: Figures; row: Schemas['StatsRow'] }>()
+const { stats, row } = defineProps<{ stats: Stats; row: Schemas['StatsRow'] }>()
 const { t } = useI18n()
 const route = useRoute()
 const sites = computed(() => sitesIn(row.scope))
-const offline = computed(() => sites.value.filter(unheard).length)
-const to = computed(() => (sites.value.length && figures.regions.length > 1 ? { query: { ...route.query, scope: row.scope } } : undefined))
+const offline = computed(() => sites.value.filter(isUnreachable).length)
+const to = computed(() => (sites.value.length && stats.regions.length > 1 ? { query: { ...route.query, scope: row.scope } } : undefined))
 </script>
 
 <template>
-  <Lead :to>{{ row.name || t('periodic.unlisted') }}</Lead>
+  <OptionalLink :to>{{ row.name || t('periodic.unlisted') }}</OptionalLink>
   <span v-if="offline" class="note bad">{{ offline === sites.length ? t('periodic.offline') : t('periodic.partly_offline', offline) }}</span>
 </template>
 

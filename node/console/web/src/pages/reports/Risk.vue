@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** The open vulnerabilities and the posture that a report has counted, by region and by unit. */
 const { risk } = defineProps<{ risk: Schemas['StatsRisk'] }>()
@@ -23,7 +23,7 @@ const columns = (scope: string) => [
   <template v-for="{ scope, rows } in tables" :key="scope">
     <DataTable v-if="rows.length" v-slot="{ row: r }" class="report-table" :columns="columns(scope)" :rows>
       <td class="words">{{ r.name || t('periodic.unlisted') }}</td>
-      <td v-for="(n, i) in [r.open, r.levels[0], r.levels[1]]" :key="i" class="number">{{ count(n) }}</td>
+      <td v-for="(n, i) in [r.open, r.levels[0], r.levels[1]]" :key="i" class="number">{{ formatCount(n) }}</td>
       <td v-if="scope === 'regions'" class="number">{{ r.score ?? '–' }}</td>
     </DataTable>
   </template>

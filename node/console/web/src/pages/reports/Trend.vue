@@ -3,26 +3,26 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { pathOf, place } from './trend'
 import { useParam } from '../../address'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { count } from '../../words/say'
-import { span } from '../../words/time'
+import { formatCount } from '../../words/format'
+import { formatDuration } from '../../words/time'
 
 /** Incidents and the times to detect and respond, a line each over twelve months. The page's switch between charts and tables holds here too. */
 const { period, scope } = defineProps<{ period: string; scope?: string }>()
 const { t } = useI18n()
 const table = useParam('table')
 const query = () => ({ period, scope: scope || undefined })
-const { data: months, error } = useLoad((o) => take(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })), { watch: query })
+const { data: months, error } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })), { watch: query })
 const length = (m: Schemas['StatsMean']) => (m.cases ? m.minutes * 60_000 : undefined)
 const lines = computed(() =>
   (['detect', 'respond', 'incidents'] as const).map((name) => {
     const values = (months.value ?? []).map((m) => (name === 'incidents' ? m.incidents : length(m[name])))
-    const say = (v?: number) => (v === undefined ? '–' : name === 'incidents' ? count(v) : span(v))
+    const format = (v?: number) => (v === undefined ? '–' : name === 'incidents' ? formatCount(v) : formatDuration(v))
     const known = values.filter((v) => v !== undefined)
-    return { title: t(`periodic.trend.${name}`), points: place(values), texts: values.map(say), top: say(known.length ? Math.max(...known) : undefined) }
+    return { title: t(`periodic.trend.${name}`), points: place(values), texts: values.map(format), top: format(known.length ? Math.max(...known) : undefined) }
   }),
 )
 const columns = computed(() => [t('periodic.kind.month'), ...lines.value.map((l) => ({ label: l.title, number: true }))])

@@ -1,19 +1,19 @@
 import type { RouteLocationRaw } from 'vue-router'
-import { client, take, type Schemas } from '../../api/client'
-import { may } from '../../session'
-import { everySite, siteOf } from '../../tree'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { hasRight } from '../../session'
+import { allSites, siteOf } from '../../tree'
 import { i18n } from '../../words'
 
 export type Report = Schemas['ReportView']
-export type Figures = Schemas['StatsFigures']
+export type Stats = Schemas['StatsFigures']
 export type Request = Schemas['ReportRequest']
 
-export const act = (r: Report, body: Request) => take(client.POST('/api/v1/reports/{id}/actions', { params: { path: { id: r.id } }, body }))
+export const act = (r: Report, body: Request) => unwrap(client.POST('/api/v1/reports/{id}/actions', { params: { path: { id: r.id } }, body }))
 export const printed = (r: Report, format: string) => `/api/v1/reports/${encodeURIComponent(r.id)}/print?format=${format}`
 
 /** Where a number leads: to the very question that it was counted by. */
-export function behind(f: Figures, measure?: string, row?: Schemas['StatsRow']): RouteLocationRaw | undefined {
-  if (!measure || !may('alerts') || row?.name === '') return
+export function behind(f: Stats, measure?: string, row?: Schemas['StatsRow']): RouteLocationRaw | undefined {
+  if (!measure || !hasRight('alerts') || row?.name === '') return
   const unit = row?.scope ? undefined : row
   const scope = row?.scope ?? f.scope
   if (measure === 'findings' || measure === 'fixed') return { path: '/risk/weaknesses', query: { scope, state: measure === 'fixed' ? 'mended' : undefined } }
@@ -26,7 +26,7 @@ export function behind(f: Figures, measure?: string, row?: Schemas['StatsRow']):
 }
 
 /** The high and critical alerts of each day, for `Bars`. */
-export function daily(f: Figures) {
+export function daily(f: Stats) {
   const dawn = (day: number) => new Date(Math.min(Date.parse(f.period.from) + day * 86_400_000, Date.parse(f.until))).toJSON()
   const to = (day: number) => behind({ ...f, period: { ...f.period, from: dawn(day) }, until: dawn(day + 1) }, 'high')
   return {
@@ -38,5 +38,5 @@ export function daily(f: Figures) {
 /** The sites of a row's scope; none once they have left the tree. */
 export function sitesIn(scope = '') {
   const site = siteOf(scope.replace('!', ''))
-  return !site ? [] : scope.endsWith('!') ? [site] : everySite(site)
+  return !site ? [] : scope.endsWith('!') ? [site] : allSites(site)
 }

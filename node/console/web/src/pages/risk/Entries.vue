@@ -2,23 +2,23 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Grade from './Grade.vue'
-import Edit, { type Field } from '../office/Edit.vue'
-import { dayOf, optionsOf } from '../office/office'
-import { client, take, type Schemas } from '../../api/client'
-import { joined } from '../../cases'
+import Edit, { type Field } from '../dispatch/Edit.vue'
+import { dayOf, optionsOf } from '../dispatch/dispatch'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { joinParts } from '../../cases'
 import { useLoad } from '../../load'
 import AddButton from '../../parts/AddButton.vue'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
 import Tabs from '../../parts/Tabs.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 
 type Entry = Schemas['PostureEntry']
 
 /** The risks that no tool sees, rated by the same matrices. */
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/risk/entries', o)))
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/risk/entries', o)))
 const editing = ref<Partial<Entry>>()
 const fresh: Partial<Entry> = { treatment: 'reduce', factors: { confidentiality: 3, integrity: 3, availability: 3, threat: 3, weakness: 3 } }
 const graded = ['confidentiality', 'integrity', 'availability', 'threat', 'weakness'] as const
@@ -32,8 +32,8 @@ const fields = (): Field[] => [
   { name: 'plan' },
   { name: 'owner' },
 ]
-const save = (body: Entry) => take(client.POST('/api/v1/risk/entries', { body }))
-const remove = () => take(client.DELETE('/api/v1/risk/entries/{id}', { params: { path: { id: editing.value!.id! } } }))
+const save = (body: Entry) => unwrap(client.POST('/api/v1/risk/entries', { body }))
+const remove = () => unwrap(client.DELETE('/api/v1/risk/entries/{id}', { params: { path: { id: editing.value!.id! } } }))
 const columns = computed(() => [
   { label: t('rail.risk'), width: '130px' },
   ...['asset', 'weakness', 'plan'].map((name) => t(`assessment.form.${name}`)),
@@ -44,7 +44,7 @@ const columns = computed(() => [
 <template>
   <div>
     <Tabs>
-      <AddButton v-if="may('triage')" @click="editing = fresh">{{ t('assessment.add') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" @click="editing = fresh">{{ t('assessment.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
     <Empty v-if="data && !data.length" :title="t('assessment.none')" :help="t('assessment.none_help')" />
@@ -55,21 +55,21 @@ const columns = computed(() => [
       :columns
       :rows="data"
       :row-key="({ entry: e }) => e.id"
-      :pickable="() => may('triage')"
+      :pickable="() => hasRight('triage')"
       @pick="({ entry: e }) => (editing = e)"
     >
       <td><Grade :risk="rating.risk" /></td>
       <td>
-        <component :is="may('triage') ? 'button' : 'span'">{{ e.asset }}</component>
+        <component :is="hasRight('triage') ? 'button' : 'span'">{{ e.asset }}</component>
         <p class="note">{{ t('assessment.grades', rating) }}</p>
       </td>
       <td>
         {{ e.weakness }}
-        <p class="note">{{ joined(t(`assessment.kinds.${e.kind}`), t(`assessment.threats.${e.threat}`), e.controls) }}</p>
+        <p class="note">{{ joinParts(t(`assessment.kinds.${e.kind}`), t(`assessment.threats.${e.threat}`), e.controls) }}</p>
       </td>
       <td>
         {{ e.plan }}
-        <p class="note">{{ joined(t(`assessment.treatments.${e.treatment}`), e.owner) }}</p>
+        <p class="note">{{ joinParts(t(`assessment.treatments.${e.treatment}`), e.owner) }}</p>
       </td>
       <td class="number second">
         {{ dayOf(e.changed!) }}
@@ -107,7 +107,7 @@ const columns = computed(() => [
   </div>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>
 <style scoped>
 .factors {
   display: grid;

@@ -3,35 +3,35 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { elsewhere, keyOf } from './risk'
 import Sentence from './Sentence.vue'
-import WeaknessPanel from './WeaknessPanel.vue'
+import VulnerabilityPanel from './VulnerabilityPanel.vue'
 import Issue from '../policies/Issue.vue'
 import { useParam, useScope } from '../../address'
-import { client, take } from '../../api/client'
-import { joined } from '../../cases'
-import { useChosen } from '../../list'
+import { client, unwrap } from '../../api/client'
+import { joinParts } from '../../cases'
+import { useSelectedRow } from '../../list'
 import { useLoad } from '../../load'
-import Bars from '../../parts/Bars.vue'
+import BarChart from '../../parts/BarChart.vue'
 import Empty from '../../parts/Empty.vue'
-import Lead from '../../parts/Lead.vue'
-import Split from '../../parts/Split.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { minute } from '../../words/time'
+import { hasRight } from '../../session'
+import { formatMinute } from '../../words/time'
 
 /** Whom a warning concerns: who has its flaws, who was attacked, who fell, who has mended; now, or at any hour before. */
 const { t } = useI18n()
 const { scope } = useScope()
 const [named, q, warning] = [useParam('package'), useParam('q'), useParam('warning')]
-const { data: packages } = useLoad((o) => take(client.GET('/api/v1/risk/packages', o)), { every: 10_000 })
+const { data: packages } = useLoad((o) => unwrap(client.GET('/api/v1/risk/packages', o)), { every: 10_000 })
 const name = computed({
   get: () => (q.value || warning.value ? '' : named.value || (packages.value?.[0]?.name ?? '')),
   set: (to) => ([named.value, q.value, warning.value] = [to, '', '']),
 })
 const query = () => ({ scope: scope.value, package: name.value, q: q.value, warning: warning.value })
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })), { every: 5000, watch: query })
-const chosen = useChosen('weakness', () => data.value?.assets.flatMap((a) => a.weakness?.id ?? []))
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/risk/exposure', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const chosen = useSelectedRow('weakness', () => data.value?.assets.flatMap((a) => a.weakness?.id ?? []))
 const issuing = ref(false)
 
 /** 0 is now, -1 the last full hour. */
@@ -41,25 +41,25 @@ const hour = computed(() => data.value?.hours.at(back.value - 1) ?? data.value?.
 const past = (at?: string) => (at && Date.parse(at) <= Date.parse(hour.value!.at) ? at : '')
 const turns = ['weak', 'attacked', 'fell', 'mended'] as const
 const rows = computed(() => data.value?.assets.filter((a) => turns.some((turn) => past(a[turn]))) ?? [])
-const course = computed(() =>
+const timeline = computed(() =>
   rows.value.flatMap((a) => turns.filter((turn) => past(a[turn])).map((turn) => ({ a, turn, at: Date.parse(a[turn]!) }))).sort((x, y) => x.at - y.at),
 )
 const charts = computed(() => [
   {
     title: t('exposure.mending'),
     series: [{ name: t('exposure.turn.mended'), tone: 'low' } as const, { name: t('exposure.turn.weak'), tone: 'medium' } as const],
-    bars: data.value!.hours.map((h) => ({ label: minute(h.at), values: [h.mended, h.weak] })),
+    bars: data.value!.hours.map((h) => ({ label: formatMinute(h.at), values: [h.mended, h.weak] })),
   },
   {
     title: t('exposure.attacks'),
     series: [{ name: t('exposure.held'), tone: 'high' } as const, { name: t('exposure.turn.fell'), tone: 'critical' } as const],
-    bars: data.value!.hours.map((h) => ({ label: minute(h.at), values: [h.attacked - h.fallen, h.fallen] })),
+    bars: data.value!.hours.map((h) => ({ label: formatMinute(h.at), values: [h.attacked - h.fallen, h.fallen] })),
   },
 ])
 </script>
 
 <template>
-  <Split :side="t(chosen ? 'weakness.title' : 'exposure.course')" :width="chosen ? 480 : 392">
+  <SplitView :side="t(chosen ? 'weakness.title' : 'exposure.course')" :width="chosen ? 480 : 392">
     <Tabs />
     <div class="bar">
       <select v-model="name" class="package" :aria-label="t('exposure.package')">
@@ -67,23 +67,23 @@ const charts = computed(() => [
         <option v-for="p in packages" :key="p.issuer + p.name" :value="p.name">{{ p.title }}</option>
       </select>
       <input v-model.lazy.trim="q" type="search" :aria-label="t('exposure.find')" :placeholder="t('exposure.find')" />
-      <Lead v-if="name && may('policies')" :to="`/policies/catalog/${encodeURIComponent(name)}`">{{ t('exposure.reach') }}</Lead>
-      <button v-if="may('issue')" class="button small push" @click="issuing = true">{{ t('exposure.issue') }}…</button>
+      <OptionalLink v-if="name && hasRight('policies')" :to="`/policies/catalog/${encodeURIComponent(name)}`">{{ t('exposure.reach') }}</OptionalLink>
+      <button v-if="hasRight('issue')" class="button small push" @click="issuing = true">{{ t('exposure.issue') }}…</button>
     </div>
     <ErrorMessage :text="error" />
     <Empty v-if="data && !data.numbers.length" :title="t('exposure.none')" :help="t('exposure.none_help')" />
-    <Sentence v-else-if="data && hour" :says="t('exposure.sentence', hour)" :unsurveyed="data.unsurveyed" :partial="data.partial">
-      {{ joined(...data.numbers.slice(0, 4), data.numbers.length > 4 && t('word.more', { n: data.numbers.length - 4 })) }}
+    <Sentence v-else-if="data && hour" :text="t('exposure.sentence', hour)" :unsurveyed="data.unsurveyed" :partial="data.partial">
+      {{ joinParts(...data.numbers.slice(0, 4), data.numbers.length > 4 && t('word.more', { n: data.numbers.length - 4 })) }}
     </Sentence>
     <template v-if="data?.total && hour">
-      <Topic>
-        <div class="charts"><Bars v-for="c in charts" :key="c.title" v-bind="c" :height="72" :ticks="3" axis /></div>
+      <ContentSection>
+        <div class="charts"><BarChart v-for="c in charts" :key="c.title" v-bind="c" :height="72" :ticks="3" axis /></div>
         <label class="replay">
           {{ t('exposure.replay') }}
-          <input v-model.number="back" type="range" :min="1 - data.hours.length" max="0" :aria-valuetext="minute(hour.at)" />
-          <b class="number">{{ minute(hour.at) }}</b>
+          <input v-model.number="back" type="range" :min="1 - data.hours.length" max="0" :aria-valuetext="formatMinute(hour.at)" />
+          <b class="number">{{ formatMinute(hour.at) }}</b>
         </label>
-      </Topic>
+      </ContentSection>
       <table class="list">
         <thead>
           <tr>
@@ -96,35 +96,35 @@ const charts = computed(() => [
           <tr v-for="a in rows" :key="keyOf(a)" :class="{ row: a.weakness }" :aria-selected="a.weakness?.id === chosen" @click="chosen = a.weakness?.id ?? ''">
             <td>
               <component :is="a.weakness ? 'button' : 'span'">{{ a.name ?? t('risk.mark.unregistered') }}</component>
-              <p class="note">{{ joined(a.host, a.weakness?.component) }}</p>
+              <p class="note">{{ joinParts(a.host, a.weakness?.component) }}</p>
             </td>
             <td>
               {{ a.unit }}
-              <p class="note">{{ joined(elsewhere(a.site), a.weakness && t(`weakness.state.${a.weakness.state}`)) }}</p>
+              <p class="note">{{ joinParts(elsewhere(a.site), a.weakness && t(`weakness.state.${a.weakness.state}`)) }}</p>
             </td>
             <td v-for="turn in turns" :key="turn" class="number" :class="past(a[turn]) ? { 'bad figure': turn === 'fell' } : 'note'">
-              {{ past(a[turn]) ? minute(a[turn]!) : '—' }}
+              {{ past(a[turn]) ? formatMinute(a[turn]!) : '—' }}
             </td>
           </tr>
         </tbody>
       </table>
-      <Topic v-if="data.total > data.assets.length" class="note">{{ t('risk.first', { n: data.assets.length }) }}</Topic>
+      <ContentSection v-if="data.total > data.assets.length" class="note">{{ t('risk.first', { n: data.assets.length }) }}</ContentSection>
     </template>
     <Issue v-if="issuing" kind="catalog" @done="issuing = false" />
     <template v-if="chosen || data?.total" #side>
-      <WeaknessPanel v-if="chosen" :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
-      <Topic v-else class="course" :title="t('exposure.course')">
-        <p v-for="{ a, turn, at } in course" :key="keyOf(a) + turn" class="turn">
-          <span class="note">{{ minute(at) }}</span>
+      <VulnerabilityPanel v-if="chosen" :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" />
+      <ContentSection v-else class="course" :title="t('exposure.course')">
+        <p v-for="{ a, turn, at } in timeline" :key="keyOf(a) + turn" class="turn">
+          <span class="note">{{ formatMinute(at) }}</span>
           {{ a.name ?? a.host }}
           <span :class="turn === 'fell' ? 'bad figure' : 'second'">{{ t(`exposure.turn.${turn}`) }}</span>
         </p>
-      </Topic>
+      </ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>
 <style scoped>
 .bar .package {
   width: 260px;

@@ -2,9 +2,9 @@
 import { reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ReportLosses from './ReportLosses.vue'
-import { client, take, type Schemas } from '../../api/client'
-import { base64 } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { readAsBase64 } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import ImportDialog from '../../parts/ImportDialog.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
@@ -14,12 +14,12 @@ import { translateServerText } from '../../words/node'
 const { file } = defineProps<{ file: File }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
-const content = base64(file)
+const content = readAsBase64(file)
 const form = reactive({ retest: false, tool: '', hosts: '' })
 const outcome = shallowRef<Schemas['WeaknessImported']>()
 
 type Request = Omit<Schemas['WeaknessUpload'], 'content'>
-const send = async (request: Request) => take(client.POST('/api/v1/weaknesses/import', { body: { ...request, content: await content } }))
+const send = async (request: Request) => unwrap(client.POST('/api/v1/weaknesses/import', { body: { ...request, content: await content } }))
 const preview = usePreview(
   (): Request => (form.retest ? { ...form, hosts: form.hosts.split(/[\s,，、;；]+/).filter(Boolean) } : {}),
   (request) => send({ ...request, trial: true }),
@@ -31,11 +31,11 @@ async function store(request: Request) {
 </script>
 
 <template>
-  <Ask v-if="outcome" :title="file.name" :verb="t('word.close')" @yes="emit('close')" @no="emit('close')">
+  <ConfirmDialog v-if="outcome" :title="file.name" :verb="t('word.close')" @yes="emit('close')" @no="emit('close')">
     <p role="status">{{ t('weakness.imported', outcome) }}</p>
     <p class="second">{{ t('weakness.left_out', outcome) }}</p>
     <ReportLosses :report="outcome" />
-  </Ask>
+  </ConfirmDialog>
   <ImportDialog
     v-else
     v-model:columns="preview.columns"

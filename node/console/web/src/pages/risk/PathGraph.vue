@@ -5,9 +5,9 @@ import { useI18n } from 'vue-i18n'
 import { layOut, type Placed } from './layout'
 import { elsewhere, endpointOf, keyOf, levelOf, titleOf } from './risk'
 import type { Schemas } from '../../api/client'
-import { joined } from '../../cases'
-import Fires from '../../parts/Fires.vue'
-import Lead from '../../parts/Lead.vue'
+import { joinParts } from '../../cases'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
 
 type Step = Schemas['PostureStep']
 
@@ -43,7 +43,7 @@ const leadsTo = (s: Step) => (s.weakness ? { query: { weakness: s.weakness.id } 
       <Globe :size="26" :stroke-width="1.5" aria-hidden="true" />
       {{ t('paths.internet') }}
     </p>
-    <Lead
+    <OptionalLink
       v-for="{ step: s, ...p } in nodes"
       :key="keyOf(s)"
       class="plain machine"
@@ -56,14 +56,14 @@ const leadsTo = (s: Step) => (s.weakness ? { query: { weakness: s.weakness.id } 
         <span v-if="s.marks.includes('fallen')" class="tag bad">{{ t('risk.mark.fallen') }}</span>
         <span v-else-if="s.marks.includes('important')" class="tag">{{ t('risk.mark.important') }}</span>
       </span>
-      <span class="note clip">{{ joined(elsewhere(s.site), endpointOf(s)) }}</span>
+      <span class="note clip">{{ joinParts(elsewhere(s.site), endpointOf(s)) }}</span>
       <span v-if="s.weakness" class="inline">
-        <Fires :severity="levelOf(s.weakness)" />
+        <SeverityIcon :severity="levelOf(s.weakness)" />
         <span class="clip" :title="titleOf(s.weakness)">{{ titleOf(s.weakness) }}</span>
         <span v-if="s.others" class="note">+{{ s.others }}</span>
       </span>
       <span v-else class="second clip">{{ t(`paths.without.${s.how}`) }}</span>
-    </Lead>
+    </OptionalLink>
   </div>
 </template>
 

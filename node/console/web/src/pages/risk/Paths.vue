@@ -4,15 +4,15 @@ import { useI18n } from 'vue-i18n'
 import PathGraph from './PathGraph.vue'
 import { elsewhere, endpointOf, titleOf } from './risk'
 import Sentence from './Sentence.vue'
-import WeaknessPanel from './WeaknessPanel.vue'
+import VulnerabilityPanel from './VulnerabilityPanel.vue'
 import { useParam, useScope } from '../../address'
-import { client, take } from '../../api/client'
-import { joined } from '../../cases'
-import { useChosen } from '../../list'
+import { client, unwrap } from '../../api/client'
+import { joinParts } from '../../cases'
+import { useSelectedRow } from '../../list'
 import { useLoad } from '../../load'
-import AsTable from '../../parts/AsTable.vue'
+import TableToggle from '../../parts/TableToggle.vue'
 import Empty from '../../parts/Empty.vue'
-import Split from '../../parts/Split.vue'
+import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
@@ -21,22 +21,22 @@ const { t } = useI18n()
 const { scope } = useScope()
 const table = useParam('table')
 const query = () => ({ scope: scope.value })
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/risk/paths', { ...o, params: { query: query() } })), { every: 5000, watch: query })
-const chosen = useChosen('weakness', () => [...new Set(data.value?.paths.flat().flatMap((s) => s.weakness?.id ?? []))])
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/risk/paths', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+const chosen = useSelectedRow('weakness', () => [...new Set(data.value?.paths.flat().flatMap((s) => s.weakness?.id ?? []))])
 const first = computed(() => data.value?.paths[0]?.[0])
 </script>
 
 <template>
-  <Split :side="t('weakness.title')" :width="480">
+  <SplitView :side="t('weakness.title')" :width="480">
     <Tabs />
     <ErrorMessage :text="error" />
     <template v-if="data">
-      <Sentence :says="t(first ? 'paths.sentence' : 'paths.none', { n: data.total, all: data.important })" :unsurveyed="data.unsurveyed">
+      <Sentence :text="t(first ? 'paths.sentence' : 'paths.none', { n: data.total, all: data.important })" :unsurveyed="data.unsurveyed">
         {{ first ? t('paths.begin', { name: first.name ?? first.host, n: first.paths }) : t('paths.by_now') }}
       </Sentence>
       <div class="bar">
-        <span class="note">{{ joined(t('paths.legend'), data.total > data.paths.length && t('risk.first', { n: data.paths.length })) }}</span>
-        <AsTable class="push" icon />
+        <span class="note">{{ joinParts(t('paths.legend'), data.total > data.paths.length && t('risk.first', { n: data.paths.length })) }}</span>
+        <TableToggle class="push" icon />
       </div>
       <Empty v-if="!first" :title="t('paths.empty')" :help="t('paths.empty_help')" />
       <table v-else-if="table" class="list">
@@ -50,9 +50,9 @@ const first = computed(() => data.value?.paths[0]?.[0])
         </thead>
         <tbody v-for="(path, n) in data.paths" :key="n">
           <tr v-for="(s, i) in path" :key="i">
-            <td>{{ i ? '' : joined(elsewhere(s.site), path.at(-1)!.name) }}</td>
+            <td>{{ i ? '' : joinParts(elsewhere(s.site), path.at(-1)!.name) }}</td>
             <td>{{ i + 1 }}. {{ t(`paths.how.${s.how}`) }}</td>
-            <td>{{ joined(s.name, endpointOf(s)) }}</td>
+            <td>{{ joinParts(s.name, endpointOf(s)) }}</td>
             <td>
               <button v-if="s.weakness" class="link" @click="chosen = s.weakness.id">{{ titleOf(s.weakness) }}</button>
               <template v-else>{{ t(`paths.without.${s.how}`) }}</template>
@@ -62,11 +62,11 @@ const first = computed(() => data.value?.paths[0]?.[0])
       </table>
       <div v-else class="drawing"><PathGraph :paths="data.paths" :chosen /></div>
     </template>
-    <template v-if="chosen" #side><WeaknessPanel :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" /></template>
-  </Split>
+    <template v-if="chosen" #side><VulnerabilityPanel :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" /></template>
+  </SplitView>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>
 <style scoped>
 .drawing {
   overflow-x: auto;

@@ -6,31 +6,33 @@ import { toneOf, usePosture } from './risk'
 import Sentence from './Sentence.vue'
 import Threats from './Threats.vue'
 import { useParam } from '../../address'
-import { joined } from '../../cases'
-import Bars from '../../parts/Bars.vue'
+import { joinParts } from '../../cases'
+import BarChart from '../../parts/BarChart.vue'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
-import Lead from '../../parts/Lead.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
 import Meter from '../../parts/Meter.vue'
-import Split from '../../parts/Split.vue'
+import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { nameOf } from '../../tree'
-import { count } from '../../words/say'
-import { dated, minute } from '../../words/time'
+import { formatCount } from '../../words/format'
+import { formatDateTime, formatMinute } from '../../words/time'
 
 /** The score in five parts, every input of it, and the sites side by side. */
 const { t } = useI18n()
 const { data, error } = usePosture()
 const part = useParam('part')
-const says = computed(() => {
+const message = computed(() => {
   const [worst] = [...data.value!.parts].sort((a, b) => (a.score ?? 100) - (b.score ?? 100))
   return t((worst?.score ?? 100) < 100 ? 'posture.sentence' : 'posture.flawless', { n: data.value!.score, part: t(`posture.part.${worst?.name}`) })
 })
-const bars = computed(() => data.value!.trend.map((p) => ({ label: data.value!.cycle.period ? minute(p.at) : dated(p.at).slice(5, 10), values: [p.score] })))
-const toAssets = (only: string, n: number) => (n && may('alerts') ? `/risk/assets?only=${only}` : undefined)
+const bars = computed(() =>
+  data.value!.trend.map((p) => ({ label: data.value!.cycle.period ? formatMinute(p.at) : formatDateTime(p.at).slice(5, 10), values: [p.score] })),
+)
+const toAssets = (only: string, n: number) => (n && hasRight('alerts') ? `/risk/assets?only=${only}` : undefined)
 const scoreOf = (name: string) => t('posture.part_score', { part: t(`posture.part.${name}`) })
 const columns = computed(() => [
   t('rail.sites'),
@@ -41,57 +43,59 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('posture.how')" :width="480">
+  <SplitView :side="t('posture.how')" :width="480">
     <Tabs />
     <ErrorMessage :text="error" />
     <Empty v-if="data && !data.assets" :title="t('posture.none')" :help="t('posture.none_help')" />
     <template v-else-if="data">
-      <Sentence :says :partial="data.partial">
-        {{ joined(t('posture.counted', { n: count(data.assets), paths: data.paths }), data.cycle.period && t('posture.key_period', data.cycle)) }}
+      <Sentence :text="message" :partial="data.partial">
+        {{ joinParts(t('posture.counted', { n: formatCount(data.assets), paths: data.paths }), data.cycle.period && t('posture.key_period', data.cycle)) }}
       </Sentence>
-      <Topic>
+      <ContentSection>
         <div class="score">
           <p>
             <b>{{ data.score }}</b>
-            <span class="note">{{ joined('/ 100', !!data.yesterday?.assets && t('posture.yesterday', { n: data.yesterday.score })) }}</span>
+            <span class="note">{{ joinParts('/ 100', !!data.yesterday?.assets && t('posture.yesterday', { n: data.yesterday.score })) }}</span>
           </p>
           <Parts :posture="data" />
         </div>
-      </Topic>
-      <Topic v-if="bars.length > 1">
-        <Bars :title="t('posture.trend')" :series="[{ name: t('posture.score'), tone: 'low' }]" :bars :height="96" axis />
-      </Topic>
-      <Threats v-if="may('alerts')" />
-      <Topic :title="t('posture.sites')" :note="t('posture.comparable')">
+      </ContentSection>
+      <ContentSection v-if="bars.length > 1">
+        <BarChart :title="t('posture.trend')" :series="[{ name: t('posture.score'), tone: 'low' }]" :bars :height="96" axis />
+      </ContentSection>
+      <Threats v-if="hasRight('alerts')" />
+      <ContentSection :title="t('posture.sites')" :note="t('posture.comparable')">
         <DataTable v-slot="{ row: s }" class="sites" :columns :rows="data.sites" row-key="site">
           <td>
-            <Lead :to="{ query: { scope: `${s.site}!` } }">{{ nameOf(s.site) }}</Lead>
+            <OptionalLink :to="{ query: { scope: `${s.site}!` } }">{{ nameOf(s.site) }}</OptionalLink>
           </td>
           <td class="gauge"><Meter :part="s.score! / 100" :tone="toneOf(s.score)" /></td>
           <td class="figure">{{ s.score }}</td>
           <td v-for="p in s.parts" :key="p.name" class="number" :class="{ bad: toneOf(p.score) === 'critical' }">{{ p.score ?? '—' }}</td>
-          <td class="number second">{{ count(s.assets) }}</td>
+          <td class="number second">{{ formatCount(s.assets) }}</td>
         </DataTable>
-      </Topic>
+      </ContentSection>
     </template>
     <template v-if="data?.assets" #side>
-      <Topic :title="t('posture.how')">
+      <ContentSection :title="t('posture.how')">
         <p class="note">{{ t('posture.rule') }}</p>
         <p class="note">{{ t('risk.counted') }}</p>
-      </Topic>
-      <Topic v-for="p in data.parts" :key="p.name" :title="scoreOf(p.name)" :class="{ chosen: p.name === part }">
+      </ContentSection>
+      <ContentSection v-for="p in data.parts" :key="p.name" :title="scoreOf(p.name)" :class="{ chosen: p.name === part }">
         <template #end>
           <b class="region">{{ p.score ?? '—' }}</b>
         </template>
         <p v-for="i in p.inputs" :key="i.name" class="input" :class="{ second: !i.count }" :data-input="i.name">
           {{ t(`posture.input.${i.name}`) }}
-          <Lead class="number" :class="{ figure: i.count }" :to="toAssets(i.name, i.count)">{{ count(i.count) }} / {{ count(i.among) }}</Lead>
+          <OptionalLink class="number" :class="{ figure: i.count }" :to="toAssets(i.name, i.count)">
+            {{ formatCount(i.count) }} / {{ formatCount(i.among) }}
+          </OptionalLink>
           <span class="note number">{{ t('posture.points', i) }}</span>
           <span class="number">{{ !i.among ? '—' : i.lost ? `−${i.lost}` : 0 }}</span>
         </p>
-      </Topic>
+      </ContentSection>
     </template>
-  </Split>
+  </SplitView>
 </template>
 
 <style scoped>

@@ -3,28 +3,28 @@ import { FileText } from '@lucide/vue'
 import { computed, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Grade from './Grade.vue'
-import HostWeaknesses from './HostWeaknesses.vue'
+import HostVulnerabilities from './HostVulnerabilities.vue'
 import Matrices from './Matrices.vue'
 import { elsewhere, fileOf, keyOf, pageSize } from './risk'
 import Sentence from './Sentence.vue'
-import { listOf } from '../office/office'
-import Pager from '../office/Pager.vue'
+import { listOf } from '../dispatch/dispatch'
+import Pager from '../dispatch/Pager.vue'
 import { useParam, useScope } from '../../address'
-import { client, take, type Schemas } from '../../api/client'
-import { joined } from '../../cases'
-import { sum } from '../../figures'
-import { useChosen, useOffset } from '../../list'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { joinParts } from '../../cases'
+import { sum } from '../../alert-stats'
+import { useSelectedRow, useOffset } from '../../list'
 import { useLoad } from '../../load'
 import Choice from '../../parts/Choice.vue'
-import Close from '../../parts/Close.vue'
+import CloseButton from '../../parts/CloseButton.vue'
 import DataTable from '../../parts/DataTable.vue'
 import Empty from '../../parts/Empty.vue'
-import Fires from '../../parts/Fires.vue'
-import Split from '../../parts/Split.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 type Asset = Schemas['PostureAsset']
 
@@ -33,8 +33,8 @@ const { t, te } = useI18n()
 const filter = reactive({ scope: useScope().scope, q: useParam('q'), only: useParam('only') })
 const offset = useOffset(() => filter)
 const query = () => ({ ...filter, offset: offset.value, limit: pageSize })
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/risk/assets', { ...o, params: { query: query() } })), { every: 15_000, watch: query })
-const chosen = useChosen('asset', () => data.value?.rows.map(keyOf))
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/risk/assets', { ...o, params: { query: query() } })), { every: 15_000, watch: query })
+const chosen = useSelectedRow('asset', () => data.value?.rows.map(keyOf))
 const asset = computed(() => data.value?.rows.find((a) => keyOf(a) === chosen.value))
 
 const labelOf = (only: string) => t([`posture.input.${only}`, `risk.mark.${only}`].find((key) => te(key)) ?? 'risk.all')
@@ -57,10 +57,10 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <Split :side="t('risk.asset')" :width="480">
+  <SplitView :side="t('risk.asset')" :width="480">
     <Tabs />
-    <Sentence v-if="data" :says="t('risk.sentence', { n: count(sum(data.grades.slice(3))), all: count(data.total) })">
-      {{ joined(...data.grades.map((n, i) => `${t(`risk.grade.${i + 1}`)} ${count(n)}`).reverse()) }}
+    <Sentence v-if="data" :text="t('risk.sentence', { n: formatCount(sum(data.grades.slice(3))), all: formatCount(data.total) })">
+      {{ joinParts(...data.grades.map((n, i) => `${t(`risk.grade.${i + 1}`)} ${formatCount(n)}`).reverse()) }}
     </Sentence>
     <div class="bar">
       <Choice v-model="filter.only" :label="t('office.show')" :options />
@@ -86,11 +86,11 @@ const columns = computed(() => [
       <td><Grade :risk="a.rating?.risk" /></td>
       <td>
         <button :class="{ warn: a.marks.includes('unregistered') }">{{ nameOf(a) }}</button>
-        <p class="note">{{ joined(a.host, marked(a, 'important')) }}</p>
+        <p class="note">{{ joinParts(a.host, marked(a, 'important')) }}</p>
       </td>
       <td>
         {{ a.system }}
-        <p class="note">{{ joined(elsewhere(a.site), a.unit) }}</p>
+        <p class="note">{{ joinParts(elsewhere(a.site), a.unit) }}</p>
       </td>
       <td>
         <b v-if="a.marks.includes('fallen')" class="bad">{{ t('risk.mark.fallen') }}</b>
@@ -98,16 +98,16 @@ const columns = computed(() => [
         <p class="note">{{ marked(a, 'exposed', 'reachable') }}</p>
       </td>
       <td>
-        <Fires v-if="a.worst" :severity="a.levels.findIndex(Boolean) + 1" word />
+        <SeverityIcon v-if="a.worst" :severity="a.levels.findIndex(Boolean) + 1" word />
         <p class="note">{{ a.worst || a.marks.includes('surveyed') ? t('risk.in_all', { n: sum(a.levels) }) : t('risk.not_looked') }}</p>
       </td>
     </DataTable>
     <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
     <template v-if="data && asset" #side>
-      <Topic>
+      <ContentSection>
         <p class="spread second">
-          {{ joined(asset.host, marked(asset, 'important', 'data')) }}
-          <Close @click="chosen = ''" />
+          {{ joinParts(asset.host, marked(asset, 'important', 'data')) }}
+          <CloseButton @click="chosen = ''" />
         </p>
         <h2 class="title">{{ nameOf(asset) }}</h2>
         <p class="second">{{ marked(asset, 'fallen', 'attacked', 'exposed', 'reachable', 'exploitable') }}</p>
@@ -115,20 +115,20 @@ const columns = computed(() => [
           <RouterLink class="button" :to="alertsOf(asset)">{{ t('risk.see_alerts') }}</RouterLink>
           <RouterLink v-if="asset.marks.includes('reachable')" class="button" :to="`/risk/paths?scope=${asset.site}!`">{{ t('paths.title') }}</RouterLink>
         </p>
-      </Topic>
-      <Topic v-if="asset.rating" :title="t('risk.method')">
+      </ContentSection>
+      <ContentSection v-if="asset.rating" :title="t('risk.method')">
         <template #end><Grade :risk="asset.rating.risk" /></template>
         <Matrices :method="data.method" :rating="asset.rating" />
-      </Topic>
-      <Topic v-if="asset.services" :title="t('risk.services')">
+      </ContentSection>
+      <ContentSection v-if="asset.services" :title="t('risk.services')">
         <p v-for="s in asset.services" :key="s.port" class="spread">
-          {{ joined(s.port, s.software) }}
+          {{ joinParts(s.port, s.software) }}
           <span v-if="s.exposed" class="note">{{ t('risk.mark.exposed') }}</span>
         </p>
-      </Topic>
-      <HostWeaknesses :site="asset.site" :host="asset.worst?.host ?? asset.host" />
+      </ContentSection>
+      <HostVulnerabilities :site="asset.site" :host="asset.worst?.host ?? asset.host" />
     </template>
-  </Split>
+  </SplitView>
 </template>
 
-<style scoped src="../office/office.css"></style>
+<style scoped src="../dispatch/dispatch.css"></style>

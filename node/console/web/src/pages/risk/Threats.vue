@@ -2,13 +2,13 @@
 import { useI18n } from 'vue-i18n'
 import { either } from './risk'
 import { useScope } from '../../address'
-import { client, take, type Schemas } from '../../api/client'
-import { joined } from '../../cases'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { joinParts } from '../../cases'
 import { serverTime } from '../../clock'
 import { useLoad } from '../../load'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { reason } from '../../words/node'
+import { categoryLabel } from '../../words/node'
 
 type Threat = Schemas['PostureThreat']
 
@@ -16,8 +16,8 @@ type Threat = Schemas['PostureThreat']
 const { t } = useI18n()
 const { scope } = useScope()
 const query = () => ({ scope: scope.value })
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/risk/threats', { ...o, params: { query: query() } })), { every: 30_000, watch: query })
-const nameOf = (x: Threat) => (x.kind === 'category' ? reason(x.value) || t('weakness.rest') : joined(x.value, either(x.title_zh, x.title)))
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/risk/threats', { ...o, params: { query: query() } })), { every: 30_000, watch: query })
+const nameOf = (x: Threat) => (x.kind === 'category' ? categoryLabel(x.value) || t('weakness.rest') : joinParts(x.value, either(x.title_zh, x.title)))
 function addressOf({ kind, value }: Threat) {
   if (kind === 'category') return { path: '/alerts', query: { kind: value, from: new Date(serverTime() - 7 * 86_400_000).toJSON() } }
   return { path: kind === 'flaw' ? '/risk/exposure' : '/intel', query: { q: value } }
@@ -25,7 +25,7 @@ function addressOf({ kind, value }: Threat) {
 </script>
 
 <template>
-  <Topic>
+  <ContentSection>
     <ErrorMessage :text="error" />
     <div class="threats">
       <div v-for="(list, name) in data" :key="name" :class="name">
@@ -38,7 +38,7 @@ function addressOf({ kind, value }: Threat) {
         <p v-if="!list.length" class="spread second">{{ t('posture.no_threat') }}</p>
       </div>
     </div>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

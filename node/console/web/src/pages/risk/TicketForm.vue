@@ -1,29 +1,29 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { Weakness } from './risk'
-import Edit, { type Field } from '../office/Edit.vue'
-import { useContacts } from '../office/office'
-import { client, take } from '../../api/client'
+import type { Vulnerability } from './risk'
+import Edit, { type Field } from '../dispatch/Edit.vue'
+import { useContacts } from '../dispatch/dispatch'
+import { client, unwrap } from '../../api/client'
 
 /** Sends a weakness, or the most urgent of its host with it, to a unit. */
-const { weakness } = defineProps<{ weakness: Weakness }>()
+const { vulnerability } = defineProps<{ vulnerability: Vulnerability }>()
 const { t } = useI18n()
-const { unitOptions } = useContacts(() => weakness.site)
+const { unitOptions } = useContacts(() => vulnerability.site)
 const fields = (): Field[] => [
-  ...(weakness.asset.unit ? [] : [{ name: 'unit', options: unitOptions.value, required: true }]),
+  ...(vulnerability.asset.unit ? [] : [{ name: 'unit', options: unitOptions.value, required: true }]),
   { name: 'others', type: 'checkbox' },
 ]
 
 async function send({ unit, others }: { unit?: string; others?: boolean }) {
-  const query = { scope: `${weakness.site}!`, host: weakness.host, state: 'open', limit: 19 } as const
-  const more = others ? (await take(client.GET('/api/v1/weaknesses', { params: { query } }))).rows : []
-  await take(client.POST('/api/v1/weaknesses/ticket', { body: { ids: [weakness, ...more].map((w) => w.id), unit } }))
+  const query = { scope: `${vulnerability.site}!`, host: vulnerability.host, state: 'open', limit: 19 } as const
+  const more = others ? (await unwrap(client.GET('/api/v1/weaknesses', { params: { query } }))).rows : []
+  await unwrap(client.POST('/api/v1/weaknesses/ticket', { body: { ids: [vulnerability, ...more].map((w) => w.id), unit } }))
 }
 </script>
 
 <template>
   <Edit
-    :title="weakness.asset.unit ? t('weakness.ticket_to', { unit: weakness.asset.unit }) : t('weakness.ticket')"
+    :title="vulnerability.asset.unit ? t('weakness.ticket_to', { unit: vulnerability.asset.unit }) : t('weakness.ticket')"
     :verb="t('weakness.ticket')"
     :help="t('weakness.ticket_help')"
     words="weakness.form"

@@ -1,10 +1,10 @@
 import { useScope } from '../../address'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import { nameOf, tree } from '../../tree'
 import { i18n } from '../../words'
 
-export type Weakness = Schemas['WeaknessRow']
+export type Vulnerability = Schemas['WeaknessRow']
 export type Overview = Schemas['PostureOverview']
 type Asset = { site: string; host: string }
 
@@ -12,15 +12,15 @@ export const pageSize = 100
 
 /** Of two texts the one in the reader's language, if it is there. */
 export const either = (zh?: string, en?: string) => (i18n.global.locale.value === 'zh' ? zh || en : en || zh)
-export const titleOf = (w: Weakness) => (w.title === w.number && w.title_zh) || either(w.title_zh, w.title)
-export const levelOf = (w: Weakness) => ['critical', 'high', 'medium'].indexOf(w.severity) + 1 || 4
+export const titleOf = (w: Vulnerability) => (w.title === w.number && w.title_zh) || either(w.title_zh, w.title)
+export const levelOf = (w: Vulnerability) => ['critical', 'high', 'medium'].indexOf(w.severity) + 1 || 4
 export const endpointOf = ({ host, port }: { host: string; port?: number }) => (!port ? host : host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`)
 export const keyOf = (a: Asset) => `${a.site}-${a.host}`
 
 /** The name of a site, unless it is this one. */
 export const elsewhere = (site: string) => site !== tree.root?.site && nameOf(site)
 
-export const toWeaknesses = (a: Asset, weakness?: string) => ({ path: '/risk/weaknesses', query: { scope: `${a.site}!`, host: a.host, weakness } })
+export const toVulnerabilities = (a: Asset, weakness?: string) => ({ path: '/risk/weaknesses', query: { scope: `${a.site}!`, host: a.host, weakness } })
 
 /** Grey is well. */
 export const toneOf = (score = 100) => (score < 50 ? 'critical' : score < 70 ? 'high' : 'low')
@@ -31,7 +31,7 @@ export function fileOf(path: string, query: Record<string, string | undefined>):
 
 export function usePosture() {
   const { scope } = useScope()
-  return useLoad((o) => take(client.GET('/api/v1/risk/posture', { ...o, params: { query: { scope: scope.value } } })), {
+  return useLoad((o) => unwrap(client.GET('/api/v1/risk/posture', { ...o, params: { query: { scope: scope.value } } })), {
     every: 30_000,
     watch: () => scope.value,
   })

@@ -2,15 +2,15 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { deadline } from './question'
+import { deadline } from './search'
 import { useScope } from '../../address'
 import type { Schemas } from '../../api/client'
-import { sum } from '../../figures'
-import Region from '../../parts/Region.vue'
-import RollCall from '../../parts/RollCall.vue'
-import { nameOf, pathTo, type State } from '../../tree'
+import { sum } from '../../alert-stats'
+import SideSection from '../../parts/SideSection.vue'
+import SiteStatusBars from '../../parts/SiteStatusBars.vue'
+import { nameOf, pathTo, type LinkState } from '../../tree'
 import { translateServerText } from '../../words/node'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 type Answer = Schemas['SiteAnswer']
 
@@ -26,8 +26,8 @@ const all = ref(false)
 function lineOf(code: string, list: Answer[]) {
   const failed = list.filter((a) => a.status !== 'answered')
   const own = failed.find((a) => a.site === code)
-  const state: State = !failed.length ? 'well' : list.some((a) => a.status === 'answered' || a.status === 'partial') ? 'behind' : 'offline'
-  const took = `${count(Math.max(...list.map((a) => a.elapsed_ns)) / 1e6)} ms`
+  const state: LinkState = !failed.length ? 'well' : list.some((a) => a.status === 'answered' || a.status === 'partial') ? 'behind' : 'offline'
+  const took = `${formatCount(Math.max(...list.map((a) => a.elapsed_ns)) / 1e6)} ms`
   const note = own ? t(`search.status.${own.status}`) : failed.length ? t('search.some', { n: list.length - failed.length, of: list.length }) : took
   const copied = list.some((a) => a.from_copy)
   const to = { query: { ...route.query, scope: list.length > 1 ? code : `${code}!` } }
@@ -58,8 +58,8 @@ const tally = computed(() => (['well', 'behind', 'offline'] as const).map((state
 </script>
 
 <template>
-  <Region class="answered" :title="t('search.who')" :note="t('search.deadline', { n: deadline })">
-    <RollCall :sites="lines" tall />
+  <SideSection class="answered" :title="t('search.who')" :note="t('search.deadline', { n: deadline })">
+    <SiteStatusBars :sites="lines" tall />
     <p class="spread note">
       <span v-for="x in tally" :key="x.state">
         <b :class="x.n ? tone[x.state] : ''">{{ x.n }}</b>
@@ -73,15 +73,15 @@ const tally = computed(() => (['well', 'behind', 'offline'] as const).map((state
     <ul>
       <li v-for="l in shown" :key="l.code" :class="tone[l.state]">
         <RouterLink class="plain" :to="l.to" :title="l.why" :aria-current="false">
-          <RollCall :sites="[l]" aria-hidden="true" />
+          <SiteStatusBars :sites="[l]" aria-hidden="true" />
           <span class="clip">{{ l.name }}</span>
           <span class="note clip" :class="tone[l.state]">{{ l.note }}</span>
-          <b>{{ l.state === 'offline' && !l.copied ? '—' : count(l.rows) }}</b>
+          <b>{{ l.state === 'offline' && !l.copied ? '—' : formatCount(l.rows) }}</b>
         </RouterLink>
       </li>
     </ul>
     <button v-if="shown.length < lines.length" class="link" @click="all = true">{{ t('word.more', { n: lines.length - shown.length }) }}</button>
-  </Region>
+  </SideSection>
 </template>
 
 <style scoped>

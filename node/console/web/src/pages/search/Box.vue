@@ -11,7 +11,7 @@ const text = defineModel<string>({ required: true })
 const { t } = useI18n()
 const input = ref<HTMLInputElement>()
 const scrolled = ref(0)
-useKeys([{ keys: ['/'], says: 'keys.filter', does: () => input.value?.select() }])
+useKeys([{ keys: ['/'], labelKey: 'keys.filter', handler: () => input.value?.select() }])
 </script>
 
 <template>

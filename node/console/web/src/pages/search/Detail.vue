@@ -4,10 +4,10 @@ import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { oneOf } from './language'
 import { masked, type Fields, type Row } from './rows'
-import { client, Problem, take } from '../../api/client'
+import { client, Problem, unwrap } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
-import { may } from '../../session'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { hasRight } from '../../session'
 import { tree } from '../../tree'
 import { fieldLabel } from '../../words/event-fields'
 import { valueLabel } from '../../words/event-values'
@@ -35,7 +35,7 @@ const condition = (name: string) => oneOf(name, [row.fields[name]!]) // by the s
 
 async function unmask() {
   if (store === 'alerts') return
-  const { events } = await take(client.POST('/api/v1/events/unmask', { body: { store, events: [row.id], why: why.value! } }))
+  const { events } = await unwrap(client.POST('/api/v1/events/unmask', { body: { store, events: [row.id], why: why.value! } }))
   if (!events[0]) throw new Problem('not_found', t('search.gone'))
   clear.value = events[0]
   why.value = undefined
@@ -61,13 +61,13 @@ async function unmask() {
     <p class="inline">
       <button v-if="listed.length < names.length" class="button small" @click="all = true">{{ t('search.fields', names.length) }}</button>
       <RouterLink v-if="store === 'alerts'" class="button small" :to="`/alerts/${row.id}`">{{ t('search.to_alert') }}</RouterLink>
-      <button v-else-if="sealed && may('raw') && row.fields['fengsui.site'] === tree.root?.site" class="button small" @click="why = ''">
+      <button v-else-if="sealed && hasRight('raw') && row.fields['fengsui.site'] === tree.root?.site" class="button small" @click="why = ''">
         <Eye class="icon" />
         {{ t('search.unmask') }}…
       </button>
       <span v-else-if="sealed" class="note">{{ t('search.sealed') }}</span>
     </p>
-    <Ask
+    <ConfirmDialog
       v-if="why !== undefined"
       :title="t('search.unmask')"
       :then="[t('search.unmask_audited')]"
@@ -80,7 +80,7 @@ async function unmask() {
         {{ t('search.why') }}
         <input v-model.trim="why" required maxlength="500" />
       </label>
-    </Ask>
+    </ConfirmDialog>
   </div>
 </template>
 

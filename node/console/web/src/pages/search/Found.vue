@@ -3,18 +3,18 @@ import { X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Detail from './Detail.vue'
-import type { Question } from './question'
+import type { SearchState } from './search'
 import { masked, type Fields } from './rows'
 import { useList, useParam } from '../../address'
 import { useKeys } from '../../keys'
-import Fires from '../../parts/Fires.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
 import { nameOf } from '../../tree'
 import { fieldLabel } from '../../words/event-fields'
 import { valueLabel } from '../../words/event-values'
-import { beijing, clock } from '../../words/say'
+import { toBeijingTime, formatTime } from '../../words/format'
 
 /** The rows of an answer, one of them open. What a pipe has computed has the columns that the pipe gave it. */
-const { q } = defineProps<{ q: Question }>()
+const { q } = defineProps<{ q: SearchState }>()
 const emit = defineEmits<{ narrow: [condition: string] }>()
 const { t } = useI18n()
 const open = useParam('row')
@@ -37,9 +37,9 @@ function walk(by: number) {
   document.getElementById(row.id)?.focus()
 }
 useKeys([
-  { keys: ['j', 'ArrowDown'], says: 'keys.next', does: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], says: 'keys.previous', does: () => walk(-1) },
-  { keys: ['Escape'], says: 'keys.close', does: () => (open.value = ''), when: () => !!open.value },
+  { keys: ['j', 'ArrowDown'], labelKey: 'keys.next', handler: () => walk(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'keys.previous', handler: () => walk(-1) },
+  { keys: ['Escape'], labelKey: 'keys.close', handler: () => (open.value = ''), when: () => !!open.value },
 ])
 </script>
 
@@ -73,8 +73,8 @@ useKeys([
       <template v-for="r in q.rows" :key="r.id">
         <tr class="row" :class="{ open: open === r.id }" @click="open = open === r.id ? '' : r.id">
           <td>
-            <button :id="r.id" class="second" :aria-expanded="open === r.id" :title="`${beijing(r.fields['@timestamp'] ?? '')}+08:00`">
-              {{ clock(r.fields['@timestamp'] ?? '', true) }}
+            <button :id="r.id" class="second" :aria-expanded="open === r.id" :title="`${toBeijingTime(r.fields['@timestamp'] ?? '')}+08:00`">
+              {{ formatTime(r.fields['@timestamp'] ?? '', true) }}
             </button>
           </td>
           <td class="clip">{{ nameOf(r.fields['fengsui.site'] ?? '') }}</td>
@@ -84,7 +84,7 @@ useKeys([
           <td class="clip second">{{ firstOf(r.fields, 'http.response.status_code', 'dns.response_code', 'event.outcome', 'fengsui.alert.outcome') }}</td>
           <td v-for="c in columns" :key="c" class="clip">{{ firstOf(r.fields, c) }}</td>
           <td class="clip" :class="r.fields['url.original'] ? 'mono' : 'second'" :translate="r.fields['event.original'] ? 'no' : undefined">
-            <Fires v-if="r.level" :severity="r.level" />
+            <SeverityIcon v-if="r.level" :severity="r.level" />
             {{ masked(r.summary) }}
           </td>
         </tr>

@@ -2,10 +2,10 @@
 import { ChevronDown, Clock } from '@lucide/vue'
 import { computed, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { lengthOf, spans } from './question'
+import { lengthOf, spans } from './search'
 import { serverTime } from '../../clock'
 import Menu from '../../parts/Menu.vue'
-import { ago, beijing, clock } from '../../words/say'
+import { formatAge, toBeijingTime, formatTime } from '../../words/format'
 
 /** The time of a search: a span back from now, or from one moment to another, in Beijing time. */
 const span = defineModel<string>('span', { required: true })
@@ -14,13 +14,13 @@ const to = defineModel<string>('to', { required: true })
 const { t } = useI18n()
 const typed = reactive({ from: '', to: '' })
 const label = computed(() => {
-  if (from.value) return `${clock(from.value)} – ${to.value ? clock(to.value) : t('search.now')}`
-  return spans.includes(span.value) ? t(`search.span.${span.value}`) : t('search.last', { time: ago(0, lengthOf(span.value)) })
+  if (from.value) return `${formatTime(from.value)} – ${to.value ? formatTime(to.value) : t('search.now')}`
+  return spans.includes(span.value) ? t(`search.span.${span.value}`) : t('search.last', { time: formatAge(0, lengthOf(span.value)) })
 })
 
 function prefill() {
-  typed.from = beijing(from.value || serverTime() - lengthOf(span.value)).slice(0, 16)
-  typed.to = beijing(to.value || serverTime()).slice(0, 16)
+  typed.from = toBeijingTime(from.value || serverTime() - lengthOf(span.value)).slice(0, 16)
+  typed.to = toBeijingTime(to.value || serverTime()).slice(0, 16)
 }
 function back(length: string) {
   span.value = length

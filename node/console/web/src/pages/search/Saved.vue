@@ -2,10 +2,10 @@
 import { Bookmark, Plus, Trash2 } from '@lucide/vue'
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { lengthOf, spans, type Question } from './question'
-import { client, take, type Schemas } from '../../api/client'
+import { lengthOf, spans, type SearchState } from './search'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import Menu from '../../parts/Menu.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
@@ -14,9 +14,9 @@ import { tree } from '../../tree'
 type Saved = Schemas['SavedSearch']
 
 /** Searches that one has kept or that others share: the same ones as `fengsui search list`. */
-const { q } = defineProps<{ q: Question }>()
+const { q } = defineProps<{ q: SearchState }>()
 const { t } = useI18n()
-const { data: list, error: unlisted, reload } = useLoad((o) => take(client.GET('/api/v1/searches', o)))
+const { data: list, error: loadError, reload } = useLoad((o) => unwrap(client.GET('/api/v1/searches', o)))
 const { run, error } = useAction()
 const draft = ref<{ name: string; shared: boolean }>()
 
@@ -26,7 +26,7 @@ function addressOf(s: Saved) {
   const scope = s.scope === 'subtree' ? undefined : !s.scope || s.scope === 'site' ? `${tree.root?.site}!` : s.scope
   return { path: '/search', query: { q: s.expr, in: s.store || 'alerts', span, scope } }
 }
-const keep = (body: Saved) => take(client.POST('/api/v1/searches', { body })).then(reload)
+const keep = (body: Saved) => unwrap(client.POST('/api/v1/searches', { body })).then(reload)
 
 async function save() {
   const { name, shared } = draft.value!
@@ -35,7 +35,7 @@ async function save() {
   toast(t('search.saved.done', { name }))
 }
 async function forget(s: Saved) {
-  await take(client.DELETE('/api/v1/searches/{id}', { params: { path: { id: s.id! } } }))
+  await unwrap(client.DELETE('/api/v1/searches/{id}', { params: { path: { id: s.id! } } }))
   await reload()
   toast(t('search.saved.forgotten', { name: s.name }), () => keep({ ...s, id: undefined }))
 }
@@ -56,9 +56,9 @@ async function forget(s: Saved) {
         <Trash2 class="icon" />
       </button>
     </p>
-    <ErrorMessage :text="unlisted || error" />
+    <ErrorMessage :text="loadError || error" />
   </Menu>
-  <Ask v-if="draft" :title="t('search.saved.save')" :verb="t('search.saved.verb')" :error="error" @yes="run(save)" @no="draft = undefined">
+  <ConfirmDialog v-if="draft" :title="t('search.saved.save')" :verb="t('search.saved.verb')" :error="error" @yes="run(save)" @no="draft = undefined">
     <code class="second clip">{{ q.expr }}</code>
     <label class="labelled">
       {{ t('search.saved.name') }}
@@ -68,7 +68,7 @@ async function forget(s: Saved) {
       <input v-model="draft.shared" type="checkbox" />
       {{ t('search.saved.share') }}
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

@@ -1,9 +1,9 @@
 import { withoutHeader } from './syslog'
 import type { Alert, Schemas } from '../../api/client'
 import { i18n } from '../../words'
-import { bytes, titleOf } from '../../words/say'
+import { formatBytes, titleOf } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
-import { whenOf } from '../../replayed'
+import { listedTimeOf } from '../../replayed'
 
 /** Texts by the names of docs/fields.md. */
 export type Fields = Record<string, string>
@@ -21,8 +21,8 @@ const filled = (fields: Record<string, unknown>): Fields => Object.fromEntries(O
 
 function ofAlert(a: Alert): Row {
   const fields = filled({
-    '@timestamp': whenOf(a),
-    'fengsui.time.claimed': whenOf(a) !== a.time && a.time,
+    '@timestamp': listedTimeOf(a),
+    'fengsui.time.claimed': listedTimeOf(a) !== a.time && a.time,
     message: a.msg,
     'fengsui.site': a.origin,
     'rule.id': a.sid || a.rule,
@@ -44,10 +44,11 @@ function ofAlert(a: Alert): Row {
 function summaryOf(e: Fields): string {
   if (e['event.dataset'] === 'asset') return translateServerText(e.message) // the node has written it
   if (e['url.original']) return [e['http.request.method'], e['url.original']].filter(Boolean).join(' ')
-  const said = ['dns.question.name', 'tls.client.server_name', 'file.name', 'message', 'event.original'].map((name) => e[name]).find((v) => v && v !== '-')
-  if (said) return said === e.message || said === e['event.original'] ? withoutHeader(said) : said
-  if (e['source.bytes']) return i18n.global.t('search.flow', { sent: bytes(Number(e['source.bytes'])), got: bytes(Number(e['destination.bytes'] ?? 0)) })
-  return [e['file.mime_type'], e['file.size'] && bytes(Number(e['file.size']))].filter(Boolean).join(' · ')
+  const summary = ['dns.question.name', 'tls.client.server_name', 'file.name', 'message', 'event.original'].map((name) => e[name]).find((v) => v && v !== '-')
+  if (summary) return summary === e.message || summary === e['event.original'] ? withoutHeader(summary) : summary
+  if (e['source.bytes'])
+    return i18n.global.t('search.flow', { sent: formatBytes(Number(e['source.bytes'])), got: formatBytes(Number(e['destination.bytes'] ?? 0)) })
+  return [e['file.mime_type'], e['file.size'] && formatBytes(Number(e['file.size']))].filter(Boolean).join(' · ')
 }
 
 function ofEvent(e: Fields, i: number): Row {

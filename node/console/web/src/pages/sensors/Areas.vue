@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import Verdict from '../../parts/Verdict.vue'
+import ComplianceIcon from '../../parts/ComplianceIcon.vue'
 
 /** The areas that a region must watch, and whether each has a probe that captures. */
 defineProps<{ region: Schemas['RegionCoverage'] }>()
@@ -10,7 +10,7 @@ const { t } = useI18n()
 
 <template>
   <p v-for="a in region.areas" :key="a.area" class="inline">
-    <Verdict :state="a.state" />
+    <ComplianceIcon :state="a.state" />
     {{ t(`coverage.area.${a.area}`) }}
     <span class="note" :class="{ bad: a.state === 'missing' }">{{ t(`coverage.state.${a.probes.length ? a.state : 'none'}`) }}</span>
   </p>

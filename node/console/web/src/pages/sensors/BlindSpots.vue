@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { BlindSpot } from '../../blind'
-import { worded } from '../../words/wording'
+import type { BlindSpot } from '../../blind-spots'
+import { localizedWording } from '../../words/wording'
 
 /** Reasons why attacks may be missed, each with its remedy. */
 defineProps<{ spots?: BlindSpot[] }>()
@@ -13,8 +13,8 @@ const { t } = useI18n()
     <li v-for="(s, i) in spots" :key="i">
       <b :class="{ bad: s.severity === 'blind', warn: s.severity === 'warning' }">{{ t(`blind.state.${s.severity}`) }}</b>
       <div>
-        <p>{{ t('cases.colon', [worded(s.title), worded(s.detail)]) }}</p>
-        <p v-if="s.severity !== 'note'" class="second">{{ worded(s.advice) }}</p>
+        <p>{{ t('cases.colon', [localizedWording(s.title), localizedWording(s.detail)]) }}</p>
+        <p v-if="s.severity !== 'note'" class="second">{{ localizedWording(s.advice) }}</p>
       </div>
     </li>
   </ul>

@@ -3,15 +3,15 @@ import { onBeforeUnmount, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import BlindSpots from './BlindSpots.vue'
 import { refusalOf, send } from './upload'
-import { take, type Schemas } from '../../api/client'
+import { unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import PickFile from '../../parts/PickFile.vue'
 import Progress from '../../parts/Progress.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { bytes, clock, count } from '../../words/say'
-import { dated } from '../../words/time'
+import { hasRight } from '../../session'
+import { formatBytes, formatTime, formatCount } from '../../words/format'
+import { formatDateTime } from '../../words/time'
 
 /** Runs a capture from this computer through the node's detection. */
 const emit = defineEmits<{ done: [Schemas['Replay']] }>()
@@ -31,11 +31,11 @@ async function upload(file: File) {
   result.value = undefined
   const refusal = await refusalOf(file)
   if (refusal) {
-    error.value = t(`upload.${refusal}`, { name: file.name, size: bytes(file.size) })
+    error.value = t(`upload.${refusal}`, { name: file.name, size: formatBytes(file.size) })
     return
   }
   try {
-    result.value = (await take(send(file, signal, (p) => (part.value = p)))) as Schemas['Replay']
+    result.value = (await unwrap(send(file, signal, (p) => (part.value = p)))) as Schemas['Replay']
   } catch (e) {
     if (!signal.aborted) throw e
     error.value = t('upload.cancelled')
@@ -47,25 +47,25 @@ async function upload(file: File) {
 </script>
 
 <template>
-  <Topic class="capture-upload" :title="t('upload.title')">
+  <ContentSection class="capture-upload" :title="t('upload.title')">
     <template #end>
-      <PickFile v-if="may('system') && !busy" @picked="(file) => run(() => upload(file))">{{ t('upload.pick') }}</PickFile>
+      <PickFile v-if="hasRight('system') && !busy" @picked="(file) => run(() => upload(file))">{{ t('upload.pick') }}</PickFile>
     </template>
-    <p class="second">{{ t(may('system') ? 'upload.help' : 'upload.right') }}</p>
+    <p class="second">{{ t(hasRight('system') ? 'upload.help' : 'upload.right') }}</p>
     <Progress v-if="busy" :title="t('upload.sending', { name })" :part @cancel="cancel" />
     <ErrorMessage :text="error" />
     <div v-if="result" class="result" role="status">
       <p class="spread">
-        <b>{{ t('upload.done', { name, packets: count(result.packets), flows: count(result.flows), alerts: count(result.alerts) }) }}</b>
-        <RouterLink v-if="result.alerts && may('alerts')" :to="{ path: '/alerts', query: { from: result.started } }">{{ t('upload.alerts') }}</RouterLink>
+        <b>{{ t('upload.done', { name, packets: formatCount(result.packets), flows: formatCount(result.flows), alerts: formatCount(result.alerts) }) }}</b>
+        <RouterLink v-if="result.alerts && hasRight('alerts')" :to="{ path: '/alerts', query: { from: result.started } }">{{ t('upload.alerts') }}</RouterLink>
       </p>
       <p v-if="result.first_packet && result.last_packet" class="second">
-        {{ t('upload.times', { first: dated(result.first_packet), last: dated(result.last_packet), at: clock(result.started) }) }}
+        {{ t('upload.times', { first: formatDateTime(result.first_packet), last: formatDateTime(result.last_packet), at: formatTime(result.started) }) }}
       </p>
       <p v-if="result.cut_off" class="warn">{{ t('upload.cut') }}</p>
       <BlindSpots :spots="result.hints" />
     </div>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

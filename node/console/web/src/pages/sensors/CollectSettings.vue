@@ -4,7 +4,7 @@ import CollectedList from './CollectedList.vue'
 import HomeNetworks from './HomeNetworks.vue'
 import KeepEvidence from './KeepEvidence.vue'
 import { useSettings } from './settings'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** What this node collects, for who may change it. */
@@ -15,14 +15,19 @@ const { data, error, reload } = useSettings()
 <template>
   <ErrorMessage :text="error" />
   <template v-if="data">
-    <Topic v-for="kind in ['sources', 'inputs'] as const" :key="kind" :title="t(`collect.${kind}.title`)" :note="t('collect.at_once', { node: data.node })">
+    <ContentSection
+      v-for="kind in ['sources', 'inputs'] as const"
+      :key="kind"
+      :title="t(`collect.${kind}.title`)"
+      :note="t('collect.at_once', { node: data.node })"
+    >
       <CollectedList :kind :settings="data" @changed="reload" />
-    </Topic>
-    <Topic :title="t('collect.home.title')" :note="t('collect.home.note')">
+    </ContentSection>
+    <ContentSection :title="t('collect.home.title')" :note="t('collect.home.note')">
       <HomeNetworks :home="data.home_networks" @changed="reload" />
-    </Topic>
-    <Topic :title="t('collect.evidence.title')" :note="t('collect.evidence.note')">
+    </ContentSection>
+    <ContentSection :title="t('collect.evidence.title')" :note="t('collect.evidence.note')">
       <KeepEvidence :evidence="data.evidence" @changed="reload" />
-    </Topic>
+    </ContentSection>
   </template>
 </template>

@@ -8,10 +8,10 @@ import { causeOf, changed, inputTypes, type Collected, type Kind } from './setti
 import SourceForm from './SourceForm.vue'
 import { client, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
-import { translateServerText, word } from '../../words/node'
-import { count } from '../../words/say'
+import { translateServerText, translateValue } from '../../words/node'
+import { formatCount } from '../../words/format'
 
 /** The capture sources or the log inputs of this node, to add, change and remove. */
 const { kind, settings } = defineProps<{ kind: Kind; settings: Schemas['Settings'] }>()
@@ -29,7 +29,9 @@ watch(list, (now, before) => (shown.value = now.find((c) => !before.some((b) => 
 function where({ name, settings: s }: Collected) {
   if (kind === 'sources') return [s.interface ?? s.pcap, s.filter].filter((text) => text && text !== name).join(' · ')
   const place = s.listen ?? s.paths ?? s.units ?? s.address ?? s.brokers ?? s.targets
-  return [word('sensors.kinds', String(s.type)), s.protocol && String(s.protocol).toUpperCase(), place && [place].flat().join(' ')].filter(Boolean).join(' · ')
+  return [translateValue('sensors.kinds', String(s.type)), s.protocol && String(s.protocol).toUpperCase(), place && [place].flat().join(' ')]
+    .filter(Boolean)
+    .join(' · ')
 }
 const editable = (c: Collected) => kind === 'sources' || String(c.settings.type) in inputTypes
 
@@ -52,8 +54,8 @@ const remove = () =>
       <div class="line">
         <b class="clip name">{{ c.name }}</b>
         <span class="second clip where" :title="where(c)">{{ where(c) }}</span>
-        <span :class="c.error ? 'bad' : 'second'">{{ word('collect.state', c.state) }}</span>
-        <span class="second number">{{ t(`collect.${kind}.count`, { n: count(c.count) }) }}</span>
+        <span :class="c.error ? 'bad' : 'second'">{{ translateValue('collect.state', c.state) }}</span>
+        <span class="second number">{{ t(`collect.${kind}.count`, { n: formatCount(c.count) }) }}</span>
         <span class="inline tools">
           <span v-if="c.origin === 'file'" class="tag" :title="t('collect.from_file_help')">{{ t('collect.from_file') }}</span>
           <button v-if="c.state !== 'unused'" class="button small" :aria-expanded="shown === c.name" @click="shown = shown === c.name ? '' : c.name">
@@ -76,7 +78,7 @@ const remove = () =>
     </p>
     <SourceForm v-if="editing && kind === 'sources'" :source="editing.one" @close="close" />
     <InputForm v-else-if="editing" :input="editing.one" :directories="settings.log_directories" :names="list.map((c) => c.name)" @close="close" />
-    <Ask
+    <ConfirmDialog
       v-if="removing"
       danger
       :title="t('collect.remove', { name: removing })"

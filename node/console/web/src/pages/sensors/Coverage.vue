@@ -2,12 +2,12 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Areas from './Areas.vue'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { nameOf } from '../../tree'
 
 type Probe = Schemas['ProbeState']
@@ -15,21 +15,21 @@ type Area = Schemas['AreaCoverage']['area']
 
 /** Which probe watches which area: of this site, and of the regions below that have only probes. */
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/coverage', o)), { every: 5000 })
-const { run, busy, error: refused } = useAction()
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/coverage', o)), { every: 5000 })
+const { run, busy, error: actionError } = useAction()
 /** Changes after each attempt, so that a box that was refused is drawn anew. */
 const attempts = ref(0)
 async function toggle(p: Probe, area: Area) {
   const areas = p.areas.includes(area) ? p.areas.filter((a) => a !== area) : [...p.areas, area]
-  if (!(await run(() => take(client.PUT('/api/v1/coverage', { body: { probe: p.id, areas } })).then(reload)))) attempts.value++
+  if (!(await run(() => unwrap(client.PUT('/api/v1/coverage', { body: { probe: p.id, areas } })).then(reload)))) attempts.value++
 }
 const columns = computed(() => ['probe', 'state', 'areas'].map((h) => t(`coverage.column.${h}`)))
 const probesOf = (region: string) => data.value?.probes.filter((p) => p.region === region) ?? []
 </script>
 
 <template>
-  <ErrorMessage :text="error || refused" />
-  <Topic v-for="r in data?.regions" :key="r.region" :title="nameOf(r.region)" :note="t('coverage.help')">
+  <ErrorMessage :text="error || actionError" />
+  <ContentSection v-for="r in data?.regions" :key="r.region" :title="nameOf(r.region)" :note="t('coverage.help')">
     <Areas :region="r" />
     <DataTable v-if="probesOf(r.region).length" v-slot="{ row: p }" :key="attempts" :columns :rows="probesOf(r.region)" row-key="id">
       <td>
@@ -39,13 +39,13 @@ const probesOf = (region: string) => data.value?.probes.filter((p) => p.region =
       <td :class="p.state === 'up' ? 'second' : 'bad'">{{ t(`coverage.probe.${p.state}`) }}</td>
       <td>
         <label v-for="a in r.areas" :key="a.area" class="inline">
-          <input type="checkbox" :checked="p.areas.includes(a.area)" :disabled="busy || !may('system')" @change="toggle(p, a.area)" />
+          <input type="checkbox" :checked="p.areas.includes(a.area)" :disabled="busy || !hasRight('system')" @change="toggle(p, a.area)" />
           {{ t(`coverage.area.${a.area}`) }}
         </label>
       </td>
     </DataTable>
     <p v-else class="second">{{ t('coverage.no_probes') }}</p>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -5,20 +5,20 @@ import { useI18n } from 'vue-i18n'
 import { feedName } from './feed'
 import Newest from './Newest.vue'
 import { causeOf } from './settings'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
-import Bars from '../../parts/Bars.vue'
-import Topic from '../../parts/Topic.vue'
+import BarChart from '../../parts/BarChart.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { translateServerText } from '../../words/node'
-import { ago, clock, count } from '../../words/say'
+import { formatAge, formatTime, formatCount } from '../../words/format'
 
 /** One probe or sender: what came lately, what became of it, and what the node gives up under load. */
 const { feed, seconds } = defineProps<{ feed: Schemas['Feed']; seconds: number }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { data: status } = useLoad((o) => take(client.GET('/api/v1/status', { ...o })), { every: 5000 })
+const { data: status } = useLoad((o) => unwrap(client.GET('/api/v1/status', { ...o })), { every: 5000 })
 const tones = { read: 'low', unread: 'medium', lost: 'critical' } as const
 const probe = computed(() => feed.kind === 'capture')
 const kind = computed(() => (probe.value ? 'sources' : 'inputs'))
@@ -29,22 +29,25 @@ const input = computed(() => status.value?.inputs.find((i) => i.name === feed.in
 const bars = computed(() => {
   const samples = feed.samples ?? []
   const end = Date.parse(samples.at(-1)?.at ?? feed.total.at)
-  return Array.from({ length: 60 }, (_, i) => ({ label: clock(end - (59 - i) * seconds * 1000), values: terms.value.map((k) => samples.at(i - 60)?.[k] ?? 0) }))
+  return Array.from({ length: 60 }, (_, i) => ({
+    label: formatTime(end - (59 - i) * seconds * 1000),
+    values: terms.value.map((k) => samples.at(i - 60)?.[k] ?? 0),
+  }))
 })
 </script>
 
 <template>
-  <Topic>
+  <ContentSection>
     <p class="spread second">
       <span class="clip">{{ [feed.input, feedName(feed), feed.zone].filter(Boolean).join(' · ') }}</span>
       <button class="button small quiet" :aria-label="t('word.close')" @click="emit('close')"><X class="icon" /></button>
     </p>
     <h2 class="title">{{ feed.asset || feedName(feed) }}</h2>
-    <p class="second">{{ t(`sensors.means.${feed.state}`, { span: feed.last && ago(feed.last) }) }}</p>
+    <p class="second">{{ t(`sensors.means.${feed.state}`, { span: feed.last && formatAge(feed.last) }) }}</p>
     <ErrorMessage :text="causeOf(feed.error) ?? translateServerText(feed.error)" />
-  </Topic>
-  <Topic>
-    <Bars
+  </ContentSection>
+  <ContentSection>
+    <BarChart
       axis
       :height="88"
       :title="t(probe ? 'sensors.packets' : 'sensors.lines', { seconds })"
@@ -53,22 +56,22 @@ const bars = computed(() => {
     />
     <div class="spread equation">
       <p>
-        <b>{{ count(feed.total.read + feed.total.unread + feed.total.lost) }}</b>
+        <b>{{ formatCount(feed.total.read + feed.total.unread + feed.total.lost) }}</b>
         <span class="note">{{ t('sensors.came') }}</span>
       </p>
       <template v-for="(k, i) in terms" :key="k">
         <span class="second">{{ i ? '+' : '=' }}</span>
         <p>
-          <b :class="{ warn: i && feed.total[k] }">{{ count(feed.total[k]) }}</b>
+          <b :class="{ warn: i && feed.total[k] }">{{ formatCount(feed.total[k]) }}</b>
           <span class="note">{{ t(`sensors.${k}`) }}</span>
         </p>
       </template>
     </div>
-  </Topic>
-  <Topic v-if="may('alerts') && feed.id !== 'capture:replays'" :title="t(`collect.${kind}.newest`)">
+  </ContentSection>
+  <ContentSection v-if="hasRight('alerts') && feed.id !== 'capture:replays'" :title="t(`collect.${kind}.newest`)">
     <Newest :kind :name="feed.input ?? feed.name" />
-  </Topic>
-  <Topic
+  </ContentSection>
+  <ContentSection
     v-if="probe && status"
     :title="t('sensors.load')"
     :note="status.load.cpu_limit ? t('sensors.limit', { n: status.load.cpu_limit }) : t('sensors.no_limit')"
@@ -80,25 +83,25 @@ const bars = computed(() => {
         <span v-if="level === status.load.level">{{ t('system.cpu') }} {{ status.load.cpu.toFixed(0) }}%</span>
       </li>
     </ol>
-  </Topic>
-  <Topic v-if="input" :title="t('sensors.input')" :note="input.name">
+  </ContentSection>
+  <ContentSection v-if="input" :title="t('sensors.input')" :note="input.name">
     <dl>
       <template v-for="address in input.listens" :key="address">
         <dt>{{ t('sensors.listens') }}</dt>
         <dd class="mono">{{ address }}</dd>
       </template>
       <dt>{{ t('sensors.senders') }}</dt>
-      <dd>{{ count(input.senders_count) }}</dd>
+      <dd>{{ formatCount(input.senders_count) }}</dd>
       <dt>{{ t('sensors.cut') }}</dt>
-      <dd>{{ count(input.cut) }}</dd>
+      <dd>{{ formatCount(input.cut) }}</dd>
     </dl>
-  </Topic>
-  <Topic v-if="feed.malformed?.length" :title="t('sensors.malformed')">
+  </ContentSection>
+  <ContentSection v-if="feed.malformed?.length" :title="t('sensors.malformed')">
     <dl v-for="m in feed.malformed" :key="m.kind">
       <dt>{{ m.kind }}</dt>
-      <dd>{{ count(m.count) }} · {{ clock(m.at) }}</dd>
+      <dd>{{ formatCount(m.count) }} · {{ formatTime(m.at) }}</dd>
     </dl>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -3,9 +3,9 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { inputTypes, put, type Collected } from './settings'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
-import { word } from '../../words/node'
+import { translateValue } from '../../words/node'
 import Secret from '../people/Secret.vue'
 
 /** A log input. The form shows the keys that people usually set; others that the input has stay as they are. */
@@ -50,7 +50,7 @@ const save = () =>
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     class="wide"
     :title="input?.name ?? t('collect.inputs.add')"
     :verb="t(input ? 'office.save' : 'collect.receive')"
@@ -63,7 +63,7 @@ const save = () =>
       <label class="labelled">
         {{ t('collect.field.type') }}
         <select :value="type" name="type" :disabled="!!input" @change="choose">
-          <option v-for="(_, name) in inputTypes" :key="name" :value="name">{{ word('sensors.kinds', name) }} ({{ name }})</option>
+          <option v-for="(_, name) in inputTypes" :key="name" :value="name">{{ translateValue('sensors.kinds', name) }} ({{ name }})</option>
         </select>
       </label>
       <label class="labelled">
@@ -117,7 +117,7 @@ const save = () =>
       </p>
     </template>
     <p v-if="!input" class="note">{{ t('collect.other_types') }}</p>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped src="./form.css"></style>

@@ -8,7 +8,7 @@ import Choice from '../../parts/Choice.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 import { tree } from '../../tree'
-import { bytes, clock, count } from '../../words/say'
+import { formatBytes, formatTime, formatCount } from '../../words/format'
 
 /** Whether the packets behind alerts are kept. */
 defineProps<{ evidence: Schemas['EvidenceSetting'] }>()
@@ -42,10 +42,10 @@ const set = (choice: string) =>
       @update:model-value="set"
     />
     <p v-if="kept?.oldest" class="note">
-      {{ t('collect.evidence.reach', { used: bytes(kept.bytes), most: bytes(kept.bytes_max ?? 0), oldest: clock(kept.oldest) }) }}
+      {{ t('collect.evidence.reach', { used: formatBytes(kept.bytes), most: formatBytes(kept.bytes_max ?? 0), oldest: formatTime(kept.oldest) }) }}
     </p>
-    <p v-if="kept?.not_kept" class="note bad">{{ t('collect.evidence.not_kept', { n: count(kept.not_kept) }) }}</p>
-    <p v-if="kept?.displaced" class="note bad">{{ t('collect.evidence.displaced', { n: count(kept.displaced) }) }}</p>
+    <p v-if="kept?.not_kept" class="note bad">{{ t('collect.evidence.not_kept', { n: formatCount(kept.not_kept) }) }}</p>
+    <p v-if="kept?.displaced" class="note bad">{{ t('collect.evidence.displaced', { n: formatCount(kept.displaced) }) }}</p>
     <ErrorMessage :text="error" />
   </div>
 </template>

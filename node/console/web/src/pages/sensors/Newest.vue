@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Kind } from './settings'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useLoad, type CallOptions } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { bytes, clock } from '../../words/say'
+import { hasRight } from '../../session'
+import { formatBytes, formatTime } from '../../words/format'
 
 /** The newest packets of a source or lines of an input: proof that the right traffic arrives. */
 const { kind, name } = defineProps<{ kind: Kind; name: string }>()
@@ -14,12 +14,14 @@ const end = (ip = '', port = 0) => (port ? `${ip.includes(':') ? `[${ip}]` : ip}
 
 async function rows(o: CallOptions) {
   const options = { ...o, params: { path: { name } } }
-  if (!may('alerts')) return
-  if (kind === 'inputs') return take(client.GET('/api/v1/settings/inputs/{name}/lines', options))
-  return (await take(client.GET('/api/v1/settings/sources/{name}/packets', options))).map((p) => ({
+  if (!hasRight('alerts')) return
+  if (kind === 'inputs') return unwrap(client.GET('/api/v1/settings/inputs/{name}/lines', options))
+  return (await unwrap(client.GET('/api/v1/settings/sources/{name}/packets', options))).map((p) => ({
     time: p.time,
     sender: p.protocol,
-    text: [p.src_ip && `${end(p.src_ip, p.src_port)} → ${end(p.dest_ip, p.dest_port)}`, p.vlan && `VLAN ${p.vlan}`, bytes(p.length)].filter(Boolean).join('  '),
+    text: [p.src_ip && `${end(p.src_ip, p.src_port)} → ${end(p.dest_ip, p.dest_port)}`, p.vlan && `VLAN ${p.vlan}`, formatBytes(p.length)]
+      .filter(Boolean)
+      .join('  '),
   }))
 }
 const { data, error } = useLoad(rows, { every: 2000, watch: () => [kind, name] })
@@ -28,11 +30,11 @@ const { data, error } = useLoad(rows, { every: 2000, watch: () => [kind, name] }
 <template>
   <div class="newest">
     <ErrorMessage :text="error" />
-    <p v-if="!may('alerts')" class="note">{{ t('collect.not_for_you') }}</p>
+    <p v-if="!hasRight('alerts')" class="note">{{ t('collect.not_for_you') }}</p>
     <p v-else-if="data && !data.length" class="note">{{ t(`collect.${kind}.nothing`) }}</p>
     <ol v-else class="mono" tabindex="0" :aria-label="t(`collect.${kind}.newest`)">
       <li v-for="(r, i) in data" :key="i">
-        <span class="note">{{ clock(r.time) }}</span>
+        <span class="note">{{ formatTime(r.time) }}</span>
         <span class="second clip sender" :title="r.sender">{{ r.sender }}</span>
         <span class="text">{{ r.text }}</span>
       </li>

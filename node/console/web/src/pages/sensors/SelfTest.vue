@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import Progress from '../../parts/Progress.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { worded } from '../../words/wording'
+import { hasRight } from '../../session'
+import { localizedWording } from '../../words/wording'
 
 /** Passes a test event along the way of an alert, and shows how far it came. */
 const emit = defineEmits<{ done: [Schemas['SelfTest']] }>()
@@ -17,29 +17,29 @@ const result = shallowRef<Schemas['SelfTest']>()
 
 async function test() {
   result.value = undefined
-  result.value = await take(client.POST('/api/v1/selftest', { body: {} }))
+  result.value = await unwrap(client.POST('/api/v1/selftest', { body: {} }))
   emit('done', result.value)
 }
 </script>
 
 <template>
-  <Topic class="selftest" :title="t('selftest.title')">
+  <ContentSection class="selftest" :title="t('selftest.title')">
     <template #end>
-      <button v-if="may('system')" class="button small" :disabled="busy" @click="run(test)">{{ t('selftest.run') }}</button>
+      <button v-if="hasRight('system')" class="button small" :disabled="busy" @click="run(test)">{{ t('selftest.run') }}</button>
     </template>
-    <p class="second">{{ t(may('system') ? 'selftest.help' : 'selftest.right') }}</p>
+    <p class="second">{{ t(hasRight('system') ? 'selftest.help' : 'selftest.right') }}</p>
     <Progress v-if="busy" :title="t('selftest.running')" />
     <ErrorMessage :text="error" />
     <ol v-if="result" aria-live="polite">
       <li v-for="s in result.stages" :key="s.id">
         <b :class="{ bad: s.state === 'failed', second: s.state === 'not_set_up' || s.state === 'skipped' }">{{ t(`selftest.state.${s.state}`) }}</b>
         <div>
-          <p>{{ t('cases.colon', [worded(s.title), worded(s.detail)]) }}</p>
-          <p v-if="worded(s.advice)" class="second">{{ worded(s.advice) }}</p>
+          <p>{{ t('cases.colon', [localizedWording(s.title), localizedWording(s.detail)]) }}</p>
+          <p v-if="localizedWording(s.advice)" class="second">{{ localizedWording(s.advice) }}</p>
         </div>
       </li>
     </ol>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

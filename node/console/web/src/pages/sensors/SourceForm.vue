@@ -2,12 +2,12 @@
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { put, type Collected } from './settings'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import DataTable from '../../parts/DataTable.vue'
 import { toast } from '../../toast'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** Chooses one of the machine's interfaces. How many packets each receives shows which is the mirror port. */
 const { source } = defineProps<{ source?: Collected }>()
@@ -17,9 +17,9 @@ const { run, busy, error } = useAction()
 const form = reactive({ interface: '', name: '', filter: '', promiscuous: true, ...source?.settings })
 const rates = ref<Record<string, number>>({})
 let before: { at: number; list: Schemas['NetworkInterface'][] } | undefined
-const { data, error: unread } = useLoad(
+const { data, error: loadError } = useLoad(
   async (o) => {
-    const list = await take(client.GET('/api/v1/settings/interfaces', o))
+    const list = await unwrap(client.GET('/api/v1/settings/interfaces', o))
     const at = performance.now()
     for (const old of before?.list ?? []) {
       const received = list.find((i) => i.name === old.name)?.received ?? 0
@@ -42,11 +42,11 @@ const columns = computed(() => [...['interface', 'addresses', 'state'].map((h) =
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     class="wide"
     :title="source?.name ?? t('collect.sources.add')"
     :verb="t(source ? 'office.save' : 'collect.start')"
-    :error="error || unread"
+    :error="error || loadError"
     :ready="!busy && !!form.interface"
     @yes="save"
     @no="emit('close')"
@@ -69,7 +69,7 @@ const columns = computed(() => [...['interface', 'addresses', 'state'].map((h) =
         </td>
         <td class="mono clip addresses">{{ i.addresses.join(' ') || t('collect.no_address') }}</td>
         <td class="second">{{ t(`collect.link.${stateOf(i)}`) }}</td>
-        <td class="number">{{ i.name in rates ? count(rates[i.name]) : '…' }}</td>
+        <td class="number">{{ i.name in rates ? formatCount(rates[i.name]) : '…' }}</td>
       </DataTable>
     </div>
     <div class="pair">
@@ -86,7 +86,7 @@ const columns = computed(() => [...['interface', 'addresses', 'state'].map((h) =
       <input v-model="form.promiscuous" type="checkbox" />
       {{ t('collect.field.promiscuous') }}
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped src="./form.css"></style>

@@ -1,19 +1,19 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
-import Lead from '../../parts/Lead.vue'
-import Topic from '../../parts/Topic.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { translateServerText } from '../../words/node'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** Every class of data that the site holds. A count leads to what it counts. */
 const { t } = useI18n()
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/stores', o)), { every: 60_000 })
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/stores', o)), { every: 60_000 })
 const pages: Record<string, string> = {
   packets: '/alerts',
   alerts: '/alerts',
@@ -24,7 +24,7 @@ const pages: Record<string, string> = {
   vulnerabilities: '/risk/weaknesses',
 }
 function pageOf(c: Schemas['StoredClass']) {
-  if (!may('alerts') || (c.class === 'incidents' && !may('cases'))) return undefined
+  if (!hasRight('alerts') || (c.class === 'incidents' && !hasRight('cases'))) return undefined
   return c.query ? { path: '/search', query: { in: c.store, q: c.query, span: '24h' } } : pages[c.class]
 }
 const columns = computed(() => [
@@ -35,7 +35,7 @@ const columns = computed(() => [
 
 <template>
   <ErrorMessage :text="error" />
-  <Topic v-if="data" :title="t('stores.title')">
+  <ContentSection v-if="data" :title="t('stores.title')">
     <DataTable v-slot="{ row: c }" :columns :rows="data" row-key="class">
       <td>
         {{ t(`stores.class.${c.class}`) }}
@@ -45,16 +45,16 @@ const columns = computed(() => [
       <td class="second">
         {{ t(`stores.placement.${c.placement}`) }}
         <template v-if="c.placement !== 'replicated'">
-          <span v-for="n in c.nodes" :key="n.node" class="tag">{{ n.node }} {{ count(n.count) }}</span>
+          <span v-for="n in c.nodes" :key="n.node" class="tag">{{ n.node }} {{ formatCount(n.count) }}</span>
         </template>
       </td>
       <td class="number second">{{ c.days ? t('system.days', { n: c.days }) : '—' }}</td>
       <td class="number">
         <span class="note">{{ c.counted === 'all' ? '' : t(`stores.counted.${c.class === 'vulnerabilities' ? 'unfixed' : c.counted}`) + ' ' }}</span>
-        <Lead :to="pageOf(c)">{{ count(c.count) }}</Lead>
+        <OptionalLink :to="pageOf(c)">{{ formatCount(c.count) }}</OptionalLink>
       </td>
     </DataTable>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -1,13 +1,13 @@
-import { client, Problem, take, type Schemas } from '../../api/client'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { i18n } from '../../words'
 
 export type Collected = Schemas['Collected']
 export type Kind = 'sources' | 'inputs'
 
 /** What this node collects. Only who may change it gets an answer. */
-export const useSettings = () => useLoad(async (o) => (may('system') ? take(client.GET('/api/v1/settings', o)) : undefined), { every: 3000 })
+export const useSettings = () => useLoad(async (o) => (hasRight('system') ? unwrap(client.GET('/api/v1/settings', o)) : undefined), { every: 3000 })
 
 /** The inputs that the console may set, with the keys that its form shows. The node keeps the others as they are. */
 export const inputTypes: Record<string, Record<string, string | boolean>> = {
@@ -54,7 +54,7 @@ export function causeOf(text = ''): string | undefined {
 
 /** Takes the answer to a change; a common refusal is thrown in the reader's words. */
 export const changed = <T>(call: Promise<{ data?: T; error?: unknown; response: Response }>) =>
-  take(call).catch((e) => Promise.reject((e instanceof Problem && causeOf(e.message)) || e))
+  unwrap(call).catch((e) => Promise.reject((e instanceof Problem && causeOf(e.message)) || e))
 
 /** Adds a source or input, or replaces the one of that name. Empty values mean the default. */
 export function put(kind: Kind, name: string | undefined, values: Record<string, unknown>, files?: Record<string, string>) {

@@ -1,21 +1,21 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { called, rolesOf } from '../people/people'
+import { hasRight } from '../../session'
+import { displayName, rolesOf } from '../people/people'
 import Secret from '../people/Secret.vue'
 import UserForm from '../people/UserForm.vue'
 
 /** Who works here, what one account for everything costs, and which work nobody may do yet. */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/users', o)))
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/users', o)))
 const users = computed(() => data.value?.filter((u) => !u.stopped) ?? [])
 const held = (...roles: string[]) => users.value.some((u) => roles.every((r) => u.roles.some((own) => own === r)))
-const roles = computed(() => ['system', ...(may('roles') ? ['security', 'auditor'] : []), 'duty', 'analyst', 'leader'])
+const roles = computed(() => ['system', ...(hasRight('roles') ? ['security', 'auditor'] : []), 'duty', 'analyst', 'leader'])
 const adding = ref(false)
 const made = ref<Schemas['FirstPassword']>()
 
@@ -31,7 +31,7 @@ function done(first?: Schemas['FirstPassword']) {
   <ErrorMessage :text="error" />
   <ul>
     <li v-for="u in users.slice(0, 8)" :key="u.number" class="inline account">
-      <b>{{ called(u) }}</b>
+      <b>{{ displayName(u) }}</b>
       <span class="second">{{ rolesOf(u.roles) }}</span>
     </li>
   </ul>

@@ -1,31 +1,31 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may, session } from '../../session'
-import ChannelForm from '../office/ChannelForm.vue'
-import Edit from '../office/Edit.vue'
-import { dayOf, listOf, useContacts } from '../office/office'
+import { hasRight, session } from '../../session'
+import ChannelForm from '../dispatch/ChannelForm.vue'
+import Edit from '../dispatch/Edit.vue'
+import { dayOf, listOf, useContacts } from '../dispatch/dispatch'
 
 /** An alert reaches a person when there is a channel and somebody is on duty. A site's only officer is on duty around the clock. */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { data: channels, error, reload: reloadChannels } = useLoad((o) => take(client.GET('/api/v1/notify/channels', o)))
-const { data: duty, reload: reloadDuty } = useLoad((o) => take(client.GET('/api/v1/duty', o)))
+const { data: channels, error, reload: reloadChannels } = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)))
+const { data: duty, reload: reloadDuty } = useLoad((o) => unwrap(client.GET('/api/v1/duty', o)))
 const { data: contacts, reload: reloadContacts } = useContacts()
 const open = ref<'channel' | 'duty'>()
 const on = computed(() => channels.value?.filter((s) => !s.channel.off).map((s) => s.channel.id) ?? [])
 const mine = computed(() => contacts.value?.persons.find((p) => p.account === session.me?.name))
 
 async function takeDuty(person: Schemas['DirectoryPerson']) {
-  const { id } = await take(
+  const { id } = await unwrap(
     client.POST('/api/v1/directory/persons', { body: { ...person, ...(mine.value && { id: mine.value.id, version: mine.value.version }) } }),
   )
   const shifts = [{ name: t('setup.notification.all_day'), start: '00:00', turns: [{ post: 'officer' as const, persons: [id!] }] }]
-  await take(client.PUT('/api/v1/duty/roster', { body: { from: dayOf(serverTime()), shifts } }))
+  await unwrap(client.PUT('/api/v1/duty/roster', { body: { from: dayOf(serverTime()), shifts } }))
 }
 function done() {
   for (const reload of [reloadChannels, reloadDuty, reloadContacts]) reload()
@@ -43,10 +43,10 @@ function done() {
     </span>
   </p>
   <p v-if="duty" class="spread">
-    <span>{{ t(duty.roster ? 'setup.notification.roster' : may('triage') ? 'setup.notification.no_roster' : 'setup.notification.others') }}</span>
+    <span>{{ t(duty.roster ? 'setup.notification.roster' : hasRight('triage') ? 'setup.notification.no_roster' : 'setup.notification.others') }}</span>
     <span class="inline">
       <RouterLink to="/duty">{{ t('setup.notification.plan') }}</RouterLink>
-      <button v-if="!duty.roster && may('triage')" class="button main" @click="open = 'duty'">{{ t('setup.notification.me') }}</button>
+      <button v-if="!duty.roster && hasRight('triage')" class="button main" @click="open = 'duty'">{{ t('setup.notification.me') }}</button>
     </span>
   </p>
   <ChannelForm v-if="open === 'channel'" :channel="{ kind: 'sms' }" @done="done" @close="open = undefined" />

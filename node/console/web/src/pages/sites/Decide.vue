@@ -3,7 +3,7 @@ import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Decision } from './decisions'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
 
 /** Says what a decision will do, takes the reason for the audit, and carries it out. */
@@ -12,20 +12,20 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
 const reason = ref('')
-const say = (what: string) => t(`sites.${decision.kind}.${what}`, { name: decision.name })
+const textOf = (what: string) => t(`sites.${decision.kind}.${what}`, { name: decision.name })
 
 async function carryOut() {
   await decision.carryOut(reason.value)
-  toast(say('done'))
+  toast(textOf('done'))
   emit('close')
 }
 </script>
 
 <template>
-  <Ask
-    :title="say('title')"
+  <ConfirmDialog
+    :title="textOf('title')"
     :then="decision.consequences"
-    :verb="say('verb')"
+    :verb="textOf('verb')"
     :confirm="decision.confirm"
     :danger="!!decision.confirm"
     :error="error"
@@ -36,5 +36,5 @@ async function carryOut() {
       {{ t('sites.reason') }}
       <input v-model.trim="reason" required maxlength="200" />
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>

@@ -3,18 +3,18 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { remove, type Decision } from './decisions'
 import type { Schemas } from '../../api/client'
-import Region from '../../parts/Region.vue'
-import { may } from '../../session'
-import { cutSince, everySite, nameOf, silentBelow, tree, unheard, type TreeSite } from '../../tree'
+import SideSection from '../../parts/SideSection.vue'
+import { hasRight } from '../../session'
+import { disconnectedSince, allSites, nameOf, offlineSitesBelow, tree, isUnreachable, type TreeSite } from '../../tree'
 import { translateServerText } from '../../words/node'
-import { clock, count } from '../../words/say'
+import { formatTime, formatCount } from '../../words/format'
 
 /** A site's nodes, its line upward, and what last happened to it and below. */
 const { site, register } = defineProps<{ site: TreeSite; register: Schemas['Site'][] }>()
 const emit = defineEmits<{ decide: [Decision] }>()
 const { t } = useI18n()
 const own = computed(() => site.link === 'self')
-const removable = computed(() => own.value && may('system') && site.nodes.length > 1)
+const removable = computed(() => own.value && hasRight('system') && site.nodes.length > 1)
 
 function offset(ms: number): string {
   const [unit, size] = Object.entries({ h: 3_600_000, min: 60_000, s: 1000 }).find(([, size]) => Math.abs(ms) >= size) ?? ['ms', 1]
@@ -28,15 +28,15 @@ const line = computed(() => {
     peer: [nameOf(site.parent ?? ''), parent?.addr].filter(Boolean).join(' '),
     cipher: site.foreign ? 'HTTPS' : t('sites.line.sm'),
     offset: site.offset_ns !== undefined && offset(site.offset_ns / 1e6),
-    backlog: !site.foreign && count(site.backlog ?? 0),
+    backlog: !site.foreign && formatCount(site.backlog ?? 0),
     backup: [nameOf(site.place?.backup ?? ''), site.place?.direct && t('sites.direct')].filter(Boolean).join(' · '),
     key: site.key?.replace(/.{8}/g, '$& '),
-    error: site.trouble || (cutSince.value && translateServerText(parent?.error)),
+    error: site.trouble || (disconnectedSince.value && translateServerText(parent?.error)),
   }
   return Object.entries(facts).filter(([, text]) => text)
 })
 const recent = computed(() => {
-  const changed = unheard(site) ? [site] : [...everySite(site).filter((s) => s.link === 'online'), ...silentBelow(site)]
+  const changed = isUnreachable(site) ? [site] : [...allSites(site).filter((s) => s.link === 'online'), ...offlineSitesBelow(site)]
   const decided = register.filter((s) => s.state !== 'pending' && (own.value || s.site === site.site))
   const all = [
     ...changed.map((s) => ({ at: s.since, text: t(`sites.event.${s.link}`, { name: nameOf(s.site) }) })),
@@ -47,7 +47,7 @@ const recent = computed(() => {
 </script>
 
 <template>
-  <Region v-if="site.nodes.length" :title="t('sites.nodes')" :note="site.version && t('sites.version', { v: site.version })">
+  <SideSection v-if="site.nodes.length" :title="t('sites.nodes')" :note="site.version && t('sites.version', { v: site.version })">
     <p v-for="n in site.nodes" :key="n.name" class="spread node">
       <span class="inline">
         {{ n.name }}
@@ -55,26 +55,26 @@ const recent = computed(() => {
       </span>
       <span class="second clip">{{ n.addr }}</span>
       <span v-if="n.version !== site.version" class="tag">{{ n.version }}</span>
-      <span :class="{ bad: !n.alive }">{{ t(unheard(site) ? 'sites.unseen' : n.alive ? 'sites.alive' : 'sites.gone') }}</span>
+      <span :class="{ bad: !n.alive }">{{ t(isUnreachable(site) ? 'sites.unseen' : n.alive ? 'sites.alive' : 'sites.gone') }}</span>
       <button v-if="removable" class="link" @click="emit('decide', remove(site, n.name))">{{ t('sites.remove.verb') }}…</button>
     </p>
-  </Region>
-  <Region v-if="site.parent" :title="t('places.line')">
+  </SideSection>
+  <SideSection v-if="site.parent" :title="t('places.line')">
     <dl>
       <template v-for="[name, text] in line" :key="name">
         <dt class="second">{{ t(`sites.line.${name}`) }}</dt>
         <dd :class="{ mono: name === 'key', bad: name === 'error', warn: name === 'offset' && site.clock_off }">{{ text }}</dd>
       </template>
     </dl>
-  </Region>
-  <Region v-if="recent.length" :title="t('sites.recent')">
+  </SideSection>
+  <SideSection v-if="recent.length" :title="t('sites.recent')">
     <dl>
       <template v-for="(e, i) in recent" :key="i">
-        <dt class="second">{{ clock(e.at) }}</dt>
+        <dt class="second">{{ formatTime(e.at) }}</dt>
         <dd>{{ e.text }}</dd>
       </template>
     </dl>
-  </Region>
+  </SideSection>
 </template>
 
 <style scoped>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
+import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
-import { clock } from '../../words/say'
+import { formatTime } from '../../words/format'
 
 /** Makes the token by which a site below enrols. It is shown once. Nodes are invited by the operator alone. */
 const emit = defineEmits<{ close: [] }>()
@@ -15,7 +15,7 @@ const form = reactive({ site: '', name: '' })
 const made = shallowRef<Schemas['Invite']>()
 
 async function make() {
-  made.value = await take(client.POST('/api/v1/invites', { body: { purpose: 'site', ...form } }))
+  made.value = await unwrap(client.POST('/api/v1/invites', { body: { purpose: 'site', ...form } }))
 }
 async function copy() {
   await navigator.clipboard.writeText(made.value?.token ?? '')
@@ -25,7 +25,7 @@ async function copy() {
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     :title="t('sites.invite.title')"
     :verb="t(made ? 'sites.invite.copy' : 'sites.invite.make')"
     :error="error"
@@ -34,7 +34,7 @@ async function copy() {
   >
     <template v-if="made">
       <label class="labelled">
-        {{ t('sites.invite.token', { until: clock(made.expires) }) }}
+        {{ t('sites.invite.token', { until: formatTime(made.expires) }) }}
         <textarea class="mono" rows="5" readonly :value="made.token" />
       </label>
       <p class="second">{{ t('sites.invite.then') }}</p>
@@ -50,5 +50,5 @@ async function copy() {
         <input v-model.trim="form.name" required />
       </label>
     </template>
-  </Ask>
+  </ConfirmDialog>
 </template>

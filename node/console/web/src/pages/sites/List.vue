@@ -2,10 +2,10 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { troubleOf } from '../../figures'
+import { linkProblemOf } from '../../alert-stats'
 import { useKeys } from '../../keys'
-import RollCall from '../../parts/RollCall.vue'
-import { childrenOf, everySite, nameOf, pathTo, silentBelow, siteOf, stateOf, type TreeSite } from '../../tree'
+import SiteStatusBars from '../../parts/SiteStatusBars.vue'
+import { childrenOf, allSites, nameOf, pathTo, offlineSitesBelow, siteOf, stateOf, type TreeSite } from '../../tree'
 
 /** The tree as a list, trouble first. A large one is unfolded only along the way to the chosen site. */
 const { root, chosen } = defineProps<{ root: TreeSite; chosen: string }>()
@@ -13,26 +13,26 @@ const { t } = useI18n()
 const router = useRouter()
 const input = ref<HTMLInputElement>()
 const filter = ref('')
-const large = computed(() => everySite(root).length > 20)
+const large = computed(() => allSites(root).length > 20)
 
-const worry = (s: TreeSite) => ({ offline: 3, behind: 2, none: 0, well: Number(silentBelow(s).length > 0) })[stateOf(s)]
+const worry = (s: TreeSite) => ({ offline: 3, behind: 2, none: 0, well: Number(offlineSitesBelow(s).length > 0) })[stateOf(s)]
 const ranked = (s?: TreeSite) => childrenOf(s).sort((a, b) => worry(b) - worry(a))
 const unfold = (s: TreeSite): TreeSite[] => [s, ...(!large.value || s === root || pathTo(chosen).includes(s) ? ranked(s).flatMap(unfold) : [])]
-const sites = computed(() => (filter.value ? everySite(root).filter((s) => `${s.site} ${s.name}`.includes(filter.value)) : unfold(root)))
+const sites = computed(() => (filter.value ? allSites(root).filter((s) => `${s.site} ${s.name}`.includes(filter.value)) : unfold(root)))
 
 function noteOf(s: TreeSite): string {
-  if (s === root || !s.children.length) return troubleOf(s) || s.site
-  return troubleOf(s) || (worry(s) ? t('sites.silent', silentBelow(s).length) : t('sites.below', s.children.length))
+  if (s === root || !s.children.length) return linkProblemOf(s) || s.site
+  return linkProblemOf(s) || (worry(s) ? t('sites.silent', offlineSitesBelow(s).length) : t('sites.below', s.children.length))
 }
 function walk(list: TreeSite[], by: number) {
   const next = list[list.findIndex((s) => s.site === chosen) + by]
   if (next) void router.push(`/sites/${next.site}`)
 }
 useKeys([
-  { keys: ['j'], says: 'keys.next', does: () => walk(sites.value, 1) },
-  { keys: ['k'], says: 'keys.previous', does: () => walk(sites.value, -1) },
-  { keys: ['[', ']'], says: 'keys.sibling', does: (e) => walk(ranked(siteOf(siteOf(chosen)?.parent ?? '')), e.key === ']' ? 1 : -1) },
-  { keys: ['/'], says: 'keys.filter', does: () => input.value?.select(), when: () => large.value },
+  { keys: ['j'], labelKey: 'keys.next', handler: () => walk(sites.value, 1) },
+  { keys: ['k'], labelKey: 'keys.previous', handler: () => walk(sites.value, -1) },
+  { keys: ['[', ']'], labelKey: 'keys.sibling', handler: (e) => walk(ranked(siteOf(siteOf(chosen)?.parent ?? '')), e.key === ']' ? 1 : -1) },
+  { keys: ['/'], labelKey: 'keys.filter', handler: () => input.value?.select(), when: () => large.value },
 ])
 </script>
 
@@ -47,7 +47,7 @@ useKeys([
       :aria-current="s.site === chosen && 'page'"
       :style="{ '--depth': pathTo(s.site).length }"
     >
-      <RollCall :sites="[{ code: s.site, name: s.name, state: stateOf(s) }]" aria-hidden="true" />
+      <SiteStatusBars :sites="[{ code: s.site, name: s.name, state: stateOf(s) }]" aria-hidden="true" />
       <component :is="s === root ? 'b' : 'span'" class="clip" :class="{ bad: s.link === 'offline' }">{{ nameOf(s.site) }}</component>
       <span class="note" :class="s !== root && worry(s) > 0 && (stateOf(s) === 'behind' ? 'warn' : 'bad')">{{ noteOf(s) }}</span>
     </RouterLink>

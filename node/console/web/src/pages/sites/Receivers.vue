@@ -3,9 +3,9 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import { translateServerText } from '../../words/node'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** The systems of other departments to which this node forwards alerts and events. */
 defineProps<{ receivers: Schemas['ShareStatus'][] }>()
@@ -15,15 +15,15 @@ const columns = computed(() => [t('receivers.name'), t('receivers.state'), ...nu
 </script>
 
 <template>
-  <Topic class="dense" :title="t('receivers.title')" :note="t('receivers.help')">
+  <ContentSection class="dense" :title="t('receivers.title')" :note="t('receivers.help')">
     <DataTable v-if="receivers?.length" v-slot="{ row: r }" :columns :rows="receivers" row-key="name">
       <td>
         {{ r.name }}
         <span class="note">{{ r.type }}</span>
       </td>
       <td :class="r.error ? 'bad' : 'second'" :title="translateServerText(r.error)">{{ translateServerText(r.error) || t('receivers.well') }}</td>
-      <td v-for="n in numbers" :key="n" class="number" :class="{ second: !r[n] }">{{ count(r[n]) }}</td>
+      <td v-for="n in numbers" :key="n" class="number" :class="{ second: !r[n] }">{{ formatCount(r[n]) }}</td>
     </DataTable>
     <p v-else class="second">{{ t('receivers.none') }}</p>
-  </Topic>
+  </ContentSection>
 </template>

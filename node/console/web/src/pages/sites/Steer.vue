@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
-import { everySite, nameOf, tierOf, tree, unheard, type TreeSite } from '../../tree'
+import { allSites, nameOf, tierOf, tree, isUnreachable, type TreeSite } from '../../tree'
 
 /** Gives a site another parent, or one that stands in for its own. */
 const { site, verb } = defineProps<{ site: TreeSite; verb: 'move' | 'backup' }>()
@@ -15,25 +15,25 @@ const { run, error } = useAction()
 const parent = site.place?.parent ?? site.parent
 const to = ref((verb === 'backup' && site.place?.backup) || '')
 const direct = ref(verb === 'backup' && !!site.place?.direct)
-const say = (what: string) => t(`sites.${verb}.${what}`, { name: nameOf(site.site), parent: nameOf(parent ?? '') })
+const textOf = (what: string) => t(`sites.${verb}.${what}`, { name: nameOf(site.site), parent: nameOf(parent ?? '') })
 
-const takes = (s: TreeSite) => tierOf(s.site) < tierOf(site.site) && !unheard(s) && !s.probe && !s.foreign && !s.place?.drained
+const takes = (s: TreeSite) => tierOf(s.site) < tierOf(site.site) && !isUnreachable(s) && !s.probe && !s.foreign && !s.place?.drained
 // The present parent is offered while a move is under way, which that calls off.
-const parents = computed(() => everySite().filter((s) => takes(s) && (s.site !== parent || (verb === 'move' && site.place?.next))))
+const parents = computed(() => allSites().filter((s) => takes(s) && (s.site !== parent || (verb === 'move' && site.place?.next))))
 
 async function order() {
-  await take(client.POST('/api/v1/topology/orders', { body: { verb, site: site.site, to: to.value || undefined, direct: direct.value } }))
-  toast(say('done'))
+  await unwrap(client.POST('/api/v1/topology/orders', { body: { verb, site: site.site, to: to.value || undefined, direct: direct.value } }))
+  toast(textOf('done'))
   emit('close')
 }
 </script>
 
 <template>
-  <Ask :title="say('title')" :then="[say('first'), say('then')]" :verb="say('verb')" :error="error" @yes="run(order)" @no="emit('close')">
+  <ConfirmDialog :title="textOf('title')" :then="[textOf('first'), textOf('then')]" :verb="textOf('verb')" :error="error" @yes="run(order)" @no="emit('close')">
     <label class="labelled">
-      {{ say('to') }}
+      {{ textOf('to') }}
       <select v-model="to" :required="verb === 'move'">
-        <option v-if="verb === 'backup'" value="">{{ say('none') }}</option>
+        <option v-if="verb === 'backup'" value="">{{ textOf('none') }}</option>
         <option v-for="s in parents" :key="s.site" :value="s.site">{{ nameOf(s.site) }} {{ s.site }}</option>
       </select>
     </label>
@@ -41,5 +41,5 @@ async function order() {
       <input v-model="direct" type="checkbox" />
       {{ t('sites.direct') }}
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>

@@ -1,9 +1,9 @@
-import { client, take, type Schemas } from '../../api/client'
-import { total } from '../../books'
-import { booksOf, everySite, nameOf, type TreeSite } from '../../tree'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { totalCounts } from '../../reconciliation'
+import { reconciliationOf, allSites, nameOf, type TreeSite } from '../../tree'
 import { i18n } from '../../words'
-import { word } from '../../words/node'
-import { count } from '../../words/say'
+import { translateValue } from '../../words/node'
+import { formatCount } from '../../words/format'
 
 /** Something about the tree that cannot be taken back. Its words stand under `sites.<kind>`. */
 export interface Decision {
@@ -22,22 +22,26 @@ export const approve = (s: Schemas['Site']): Decision => ({
   kind: 'approve',
   name: s.name || s.site,
   consequences: [t('sites.approve.compare', { print: s.fingerprint.replace(/.{8}/g, '$& ') }), t('sites.approve.then')],
-  carryOut: (reason) => take(client.POST('/api/v1/sites/{site}/approve', about(s.site, reason))),
+  carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/approve', about(s.site, reason))),
 })
 
 export const reject = (s: Schemas['Site']): Decision => ({
   kind: 'reject',
   name: s.name || s.site,
   consequences: [t('sites.reject.then')],
-  carryOut: (reason) => take(client.POST('/api/v1/sites/{site}/reject', about(s.site, reason))),
+  carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/reject', about(s.site, reason))),
 })
 
 export const revoke = (s: TreeSite): Decision => ({
   kind: 'revoke',
   name: nameOf(s.site),
-  consequences: [t('sites.revoke.alerts', everySite(s).length), t('sites.revoke.pending', { n: count(total(booksOf(s)).pending) }), t('sites.revoke.then')],
+  consequences: [
+    t('sites.revoke.alerts', allSites(s).length),
+    t('sites.revoke.pending', { n: formatCount(totalCounts(reconciliationOf(s)).pending) }),
+    t('sites.revoke.then'),
+  ],
   confirm: s.site,
-  carryOut: (reason) => take(client.POST('/api/v1/sites/{site}/revoke', about(s.site, reason))),
+  carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/revoke', about(s.site, reason))),
 })
 
 export const remove = (s: TreeSite, node: string): Decision => ({
@@ -45,12 +49,12 @@ export const remove = (s: TreeSite, node: string): Decision => ({
   name: node,
   consequences: [t('sites.remove.then'), t('sites.remove.left', s.nodes.length - 1)],
   confirm: `${s.site}/${node}`,
-  carryOut: (reason) => take(client.DELETE('/api/v1/nodes/{node}', { params: { path: { node }, query: { reason } } })),
+  carryOut: (reason) => unwrap(client.DELETE('/api/v1/nodes/{node}', { params: { path: { node }, query: { reason } } })),
 })
 
-export const resume = (lane: Schemas['Balance']): Decision => ({
+export const resume = (stream: Schemas['Balance']): Decision => ({
   kind: 'resume',
-  name: `${nameOf(lane.origin)} · ${word('class', lane.class)}`,
-  consequences: [t('sites.resume.then', { n: count(lane.disputed) })],
-  carryOut: (why) => take(client.POST('/api/v1/ledger/resume', { body: { lane: `${lane.origin}/${lane.epoch}/${lane.class}`, why } })),
+  name: `${nameOf(stream.origin)} · ${translateValue('class', stream.class)}`,
+  consequences: [t('sites.resume.then', { n: formatCount(stream.disputed) })],
+  carryOut: (why) => unwrap(client.POST('/api/v1/ledger/resume', { body: { lane: `${stream.origin}/${stream.epoch}/${stream.class}`, why } })),
 })

@@ -7,44 +7,44 @@ import type { Situation } from './situation'
 import Parts from '../risk/Parts.vue'
 import { usePosture } from '../risk/risk'
 import { useScope } from '../../address'
-import { client, take } from '../../api/client'
-import { undetected } from '../../blind'
+import { client, unwrap } from '../../api/client'
+import { detectionGaps } from '../../blind-spots'
 import { term } from '../../cases'
 import { now } from '../../clock'
-import { chartOf, levelsOf, sum, toAlerts, type Figures } from '../../figures'
+import { chartOf, levelsOf, sum, toAlerts, type AlertStats as Stats } from '../../alert-stats'
 import { useLoad } from '../../load'
-import Bars from '../../parts/Bars.vue'
+import BarChart from '../../parts/BarChart.vue'
 import Deadline from '../../parts/Deadline.vue'
-import Hours from '../../parts/Hours.vue'
-import Lead from '../../parts/Lead.vue'
-import Ranks from '../../parts/Ranks.vue'
+import HourlyAlerts from '../../parts/HourlyAlerts.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import RankedBars from '../../parts/RankedBars.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { childrenOf, nameOf, type TreeSite } from '../../tree'
-import { waiting } from '../../watch'
-import { ago, count } from '../../words/say'
+import { unclaimedGroups } from '../../watch'
+import { formatAge, formatCount } from '../../words/format'
 
 /** For leaders: a sentence, one number, the trend, and what is open. */
-const { s, site, figures } = defineProps<{ s: Situation; site: TreeSite; figures: Figures }>()
+const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
 const { t } = useI18n()
 const { data: posture } = usePosture()
-const from = computed(() => figures.hours[0]?.at)
-const day = computed(() => levelsOf(figures, 'day'))
+const from = computed(() => stats.hours[0]?.at)
+const day = computed(() => levelsOf(stats, 'day'))
 const grave = (levels: number[]) => sum(levels.slice(0, 2))
 const urgent = computed(() => s.needs.filter((n) => n.urgent).length)
 const busiest = computed(() => {
   if (s.zoned) return s.places.map((p) => ({ label: p.name, n: p.load, to: p.to })).sort((a, b) => b.n - a.n)
   return childrenOf(site)
-    .map((c) => ({ label: nameOf(c.site), n: sum(levelsOf(figures, 'day', c)), to: toAlerts({ scope: c.site, from: from.value }) }))
+    .map((c) => ({ label: nameOf(c.site), n: sum(levelsOf(stats, 'day', c)), to: toAlerts({ scope: c.site, from: from.value }) }))
     .sort((a, b) => b.n - a.n)
 })
 
 const { scope } = useScope()
 const { data: incidents, error } = useLoad(
   async (o) => {
-    if (!may('cases')) return undefined
+    if (!hasRight('cases')) return undefined
     const list = (state: 'open' | 'closed', limit: number) =>
-      take(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'incident', scope: scope.value || undefined, state, limit } } }))
+      unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'incident', scope: scope.value || undefined, state, limit } } }))
     const [open, closed] = await Promise.all([list('open', 200), list('closed', 4)])
     return { open: open.open, rows: [...open.rows.sort((a, b) => (a.level?.rank ?? 99) - (b.level?.rank ?? 99)), ...closed.rows] }
   },
@@ -53,8 +53,8 @@ const { data: incidents, error } = useLoad(
 const sentence = computed(() => {
   const graded = incidents.value?.rows.filter((c) => c.level && !c.closed) ?? []
   if (graded[0]) return t('brief.handling', { site: nameOf(site.site), level: term(graded[0].level?.name) }, graded.length)
-  if (s.own && undetected.value.length) return t('blind.opening', s.needs.length)
-  return waiting.value ? t('brief.sentence', { site: nameOf(site.site) }, urgent.value) : t('situation.asking')
+  if (s.own && detectionGaps.value.length) return t('blind.opening', s.needs.length)
+  return unclaimedGroups.value ? t('brief.sentence', { site: nameOf(site.site) }, urgent.value) : t('situation.asking')
 })
 </script>
 
@@ -64,7 +64,7 @@ const sentence = computed(() => {
       <div>
         <h1>{{ sentence }}</h1>
         <p class="second">{{ s.limits || t('brief.whole') }}</p>
-        <RouterLink v-if="may('cases') && may('alerts')" class="link" to="/reports/management">{{ t('management.more') }}</RouterLink>
+        <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">{{ t('management.more') }}</RouterLink>
         <ErrorMessage :text="s.error || error" />
       </div>
       <div class="views"><slot /></div>
@@ -73,18 +73,18 @@ const sentence = computed(() => {
       <section>
         <h2>{{ t('brief.grave') }}</h2>
         <p class="one">
-          <Lead class="plain large" :to="toAlerts({ from, severity: ['1', '2'] })">{{ count(grave(day)) }}</Lead>
+          <OptionalLink class="plain large" :to="toAlerts({ from, severity: ['1', '2'] })">{{ formatCount(grave(day)) }}</OptionalLink>
           <span class="note">
             {{ t('search.span.24h') }}
             <br />
-            <Lead class="plain" :to="toAlerts({ from })">{{ t('brief.of', { n: count(sum(day)) }) }}</Lead>
+            <OptionalLink class="plain" :to="toAlerts({ from })">{{ t('brief.of', { n: formatCount(sum(day)) }) }}</OptionalLink>
           </span>
         </p>
-        <Levels :figures="figures" />
+        <Levels :stats="stats" />
       </section>
       <section class="trend">
-        <Hours :figures="figures" :height="112" axis />
-        <Bars :title="t('brief.month')" :note="t('brief.daily')" v-bind="chartOf(figures.days, 'day', 2)" :height="80" axis />
+        <HourlyAlerts :stats="stats" :height="112" axis />
+        <BarChart :title="t('brief.month')" :note="t('brief.daily')" v-bind="chartOf(stats.days, 'day', 2)" :height="80" axis />
       </section>
     </div>
     <div v-if="posture?.assets" class="halves lower posture">
@@ -95,7 +95,7 @@ const sentence = computed(() => {
           <span class="note">
             / 100
             <br />
-            {{ t('posture.counted', { n: count(posture.assets), paths: posture.paths }) }}
+            {{ t('posture.counted', { n: formatCount(posture.assets), paths: posture.paths }) }}
           </span>
         </p>
       </section>
@@ -105,18 +105,18 @@ const sentence = computed(() => {
     <div class="halves lower">
       <section>
         <h2>{{ t(s.zoned ? 'brief.zones' : 'brief.sites') }}</h2>
-        <Ranks class="busiest" :lines="busiest.slice(0, 5)" />
+        <RankedBars class="busiest" :lines="busiest.slice(0, 5)" />
       </section>
       <section>
         <h2>{{ t('brief.open') }}</h2>
-        <Lead v-for="n in s.needs.slice(0, 5)" :key="n.key" class="plain spread open" :to="n.to">
+        <OptionalLink v-for="n in s.needs.slice(0, 5)" :key="n.key" class="plain spread open" :to="n.to">
           <component :is="n.urgent ? 'b' : 'span'" class="clip">{{ n.title }}</component>
           <span class="note clip">{{ n.help }}</span>
           <Deadline v-if="n.clock" v-bind="n.clock" small />
-          <span v-else-if="n.since" class="note" :class="{ bad: n.urgent }">{{ ago(n.since, now) }}</span>
-        </Lead>
+          <span v-else-if="n.since" class="note" :class="{ bad: n.urgent }">{{ formatAge(n.since, now) }}</span>
+        </OptionalLink>
         <p v-if="s.needs.length > 5" class="note">{{ t('word.more', { n: s.needs.length - 5 }) }}</p>
-        <p v-if="waiting && !s.needs.length" class="second">{{ t('needs.none') }}</p>
+        <p v-if="unclaimedGroups && !s.needs.length" class="second">{{ t('needs.none') }}</p>
       </section>
     </div>
   </div>

@@ -1,25 +1,25 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
-import { sum, tones } from '../../figures'
+import { client, unwrap } from '../../api/client'
+import { sum, tones } from '../../alert-stats'
 import { useLoad } from '../../load'
-import Ranks from '../../parts/Ranks.vue'
+import RankedBars from '../../parts/RankedBars.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { count } from '../../words/say'
-import { minute } from '../../words/time'
+import { formatCount } from '../../words/format'
+import { formatMinute } from '../../words/time'
 import { useFilter } from '../alerts/filter'
 
 /** All alerts of the scope and span in the address, by business system. */
-const { most } = defineProps<{ most: number }>()
+const { limit } = defineProps<{ limit: number }>()
 const { t } = useI18n()
 const { filter, range } = useFilter()
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/triage/systems', { ...o, params: { query: range() } })), {
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/triage/systems', { ...o, params: { query: range() } })), {
   every: 30_000,
   watch: () => [filter.scope, filter.span],
 })
 const lines = computed(() => {
-  const shown = (data.value?.systems ?? []).slice(0, most).map((s) => ({
+  const shown = (data.value?.systems ?? []).slice(0, limit).map((s) => ({
     label: s.system === '-' ? t('by_system.none') : s.system,
     n: s.alerts,
     tone: tones[s.level - 1],
@@ -34,11 +34,11 @@ const lines = computed(() => {
   <section>
     <h2 class="region">
       {{ t('by_system.title') }}
-      <span v-if="data" class="note">{{ t('by_system.total', { n: count(data.alerts) }) }}</span>
+      <span v-if="data" class="note">{{ t('by_system.total', { n: formatCount(data.alerts) }) }}</span>
     </h2>
     <ErrorMessage :text="error" />
-    <p v-if="data?.partial" class="warn">{{ t('threats.partial', { at: minute(data.partial) }) }}</p>
-    <Ranks :lines />
+    <p v-if="data?.partial" class="warn">{{ t('threats.partial', { at: formatMinute(data.partial) }) }}</p>
+    <RankedBars :lines />
   </section>
 </template>
 

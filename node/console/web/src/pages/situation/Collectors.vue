@@ -3,8 +3,8 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { feedName } from '../sensors/feed'
 import type { Schemas } from '../../api/client'
-import type { Place } from '../../figures'
-import RollCall from '../../parts/RollCall.vue'
+import type { Place } from '../../alert-stats'
+import SiteStatusBars from '../../parts/SiteStatusBars.vue'
 
 type Feed = Schemas['Feed']
 
@@ -30,7 +30,7 @@ const rows = computed(() => ['capture', 'logs', 'agent'].map((kind) => ({ kind, 
           <td v-for="(c, i) in r.cells" :key="i" class="second clip" :title="zones[i - 1]?.name ?? t('sensors.no_zone')">
             {{ !i ? t(`situation.sensors.${r.kind}`) : c.n ? '' : '—' }}
             <RouterLink v-if="c.n" class="plain inline" to="/sensors">
-              <RollCall :sites="c.roll" />
+              <SiteStatusBars :sites="c.roll" />
               {{ c.n }}
             </RouterLink>
           </td>

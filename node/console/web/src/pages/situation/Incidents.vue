@@ -1,13 +1,14 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { addressOf, heading, joined, type Row } from '../../cases'
-import Flag from '../../parts/Flag.vue'
-import { minute, span } from '../../words/time'
+import { casePath, heading, joinParts, type Row } from '../../cases'
+import LevelFlag from '../../parts/LevelFlag.vue'
+import { formatMinute, formatDuration } from '../../words/time'
 
 /** For leaders: the incidents that are open, then the last that were closed. */
 defineProps<{ open: number; rows: Row[] }>()
 const { t } = useI18n()
-const standing = (c: Row) => joined(heading(c.stage), c.closed && t('brief.took', { time: span(Date.parse(c.closed) - Date.parse(c.occurred ?? c.opened)) }))
+const standing = (c: Row) =>
+  joinParts(heading(c.stage), c.closed && t('brief.took', { time: formatDuration(Date.parse(c.closed) - Date.parse(c.occurred ?? c.opened)) }))
 </script>
 
 <template>
@@ -16,10 +17,10 @@ const standing = (c: Row) => joined(heading(c.stage), c.closed && t('brief.took'
       <b>{{ t('class.incident') }}</b>
       <RouterLink class="note" to="/incidents">{{ t('brief.incidents', { n: open }) }}</RouterLink>
     </h2>
-    <RouterLink v-for="c in rows.slice(0, 4)" :key="c.number" class="plain incident" :to="addressOf(c)">
-      <Flag :level="c.level?.rank" />
+    <RouterLink v-for="c in rows.slice(0, 4)" :key="c.number" class="plain incident" :to="casePath(c)">
+      <LevelFlag :level="c.level?.rank" />
       <component :is="c.closed ? 'span' : 'b'" class="clip">{{ c.title }}</component>
-      <span class="note">{{ minute(c.occurred ?? c.opened) }}</span>
+      <span class="note">{{ formatMinute(c.occurred ?? c.opened) }}</span>
       <span class="note second">{{ standing(c) }}</span>
       <span class="note" :class="{ bad: c.late }">{{ t('cases.late', c.late ?? 0) }}</span>
     </RouterLink>

@@ -3,13 +3,13 @@ import { computed, onBeforeUnmount, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { arrange, widthOf } from './labels'
 import type { Land } from '../../../maps'
-import type { Place } from '../../figures'
-import Lead from '../../parts/Lead.vue'
-import Site from '../../parts/Site.vue'
-import Spot from '../../parts/Spot.vue'
-import Wire, { type Pulse } from '../../parts/Wire.vue'
+import type { Place } from '../../alert-stats'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import SiteIcon from '../../parts/SiteIcon.vue'
+import PlaceMarker from '../../parts/PlaceMarker.vue'
+import LinkLine, { type Pulse } from '../../parts/LinkLine.vue'
 import type { TreeSite } from '../../tree'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 type Point = { x: number; y: number }
 
@@ -25,8 +25,8 @@ onBeforeUnmount(() => watcher.disconnect())
 
 const areas = computed(() => land.places.map((area) => ({ ...area, place: places.find((p) => p.key === area.code) })))
 const unmapped = computed(() => places.filter((p) => !land.places.some((area) => area.code === p.key)))
-const most = computed(() => Math.max(1, ...places.map((p) => p.load)))
-const fill = (p?: Place) => (p?.state === 'offline' ? 'url(#unknown)' : `var(--land${p ? 2 + Math.round((3 * p.load) / most.value) : 1})`)
+const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
+const fill = (p?: Place) => (p?.state === 'offline' ? 'url(#unknown)' : `var(--land${p ? 2 + Math.round((3 * p.load) / maxLoad.value) : 1})`)
 
 // The site itself stands a little above its first city, where there is room for its name.
 const hub = computed(() => ({ x: land.places[0]!.x - 56, y: land.places[0]!.y - 48 }))
@@ -38,8 +38,12 @@ const curve = (p: Point) =>
 const marks = computed(() => {
   const list = areas.value.flatMap(({ place, ...area }) => {
     if (!place) return []
-    const text = `${locale.value === 'zh' ? area.name : area.en} ${place.state === 'offline' ? '' : count(place.load)}`
-    const size = { w: Math.max(widthOf(text), widthOf(place.trouble)), h: place.trouble ? 32 : 16, r: place.critical ? 15 : place.state === 'offline' ? 11 : 7 }
+    const text = `${locale.value === 'zh' ? area.name : area.en} ${place.state === 'offline' ? '' : formatCount(place.load)}`
+    const size = {
+      w: Math.max(widthOf(text), widthOf(place.linkProblem)),
+      h: place.linkProblem ? 32 : 16,
+      r: place.critical ? 15 : place.state === 'offline' ? 11 : 7,
+    }
     return [{ ...place, ...pixels(area), ...size, text, d: curve(area) }]
   })
   const { x, y } = pixels(hub.value)
@@ -57,25 +61,25 @@ const marks = computed(() => {
           <rect width="1.6" height="12" fill="var(--low)" />
         </pattern>
         <path v-for="a in areas" :key="a.code" :d="a.outline" class="area" :fill="fill(a.place)" />
-        <Wire v-for="m in marks" :key="m.key" :d="m.d" :state="m.state" :width="0.7" :pulses="pulses.filter((p) => p.place === m.key)" />
+        <LinkLine v-for="m in marks" :key="m.key" :d="m.d" :state="m.state" :width="0.7" :pulses="pulses.filter((p) => p.place === m.key)" />
       </svg>
       <RouterLink class="plain hub" :to="`/sites/${site.site}`" :style="at(pixels(hub))">
         <b>{{ site.name }}</b>
-        <Site :nodes="site.nodes.length" :size="28" />
+        <SiteIcon :nodes="site.nodes.length" :size="28" />
       </RouterLink>
-      <Lead v-for="m in marks" :key="m.key" class="plain place" :class="{ reached: pulses.some((p) => p.place === m.key) }" :to="m.to" :style="at(m)">
-        <Spot class="sign" :state="m.state" :critical="m.critical" :size="9" />
+      <OptionalLink v-for="m in marks" :key="m.key" class="plain place" :class="{ reached: pulses.some((p) => p.place === m.key) }" :to="m.to" :style="at(m)">
+        <PlaceMarker class="sign" :state="m.state" :critical="m.critical" :size="9" />
         <span class="name" :class="{ bad: m.state === 'offline', grave: m.critical }" :style="at(m.beside)">
           {{ m.text }}
           <br />
-          {{ m.trouble }}
+          {{ m.linkProblem }}
         </span>
-      </Lead>
+      </OptionalLink>
     </div>
     <ul v-if="legend" class="note second">
       <li>
         <i class="ramp" />
-        {{ t('map.ramp', { n: count(most) }) }}
+        {{ t('map.ramp', { n: formatCount(maxLoad) }) }}
       </li>
       <li v-if="marks.length < areas.length">
         <i class="absent" />
@@ -94,8 +98,8 @@ const marks = computed(() => {
         {{ t('places.critical') }}
       </li>
       <li v-for="p in unmapped" :key="p.key">
-        <Spot :state="p.state" :critical="p.critical" :size="9" />
-        <Lead class="plain" :to="p.to">{{ p.name }} {{ p.trouble || count(p.load) }}</Lead>
+        <PlaceMarker :state="p.state" :critical="p.critical" :size="9" />
+        <OptionalLink class="plain" :to="p.to">{{ p.name }} {{ p.linkProblem || formatCount(p.load) }}</OptionalLink>
       </li>
     </ul>
     <p class="review note">{{ land.review || t('map.unreviewed') }}</p>

@@ -3,11 +3,11 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { Alert } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
-import Fires from '../../parts/Fires.vue'
-import Road from '../../parts/Road.vue'
-import { replayNote, whenOf } from '../../replayed'
-import { cutSince, pathTo, placeOf, tree } from '../../tree'
-import { clock, count, latency, titleOf } from '../../words/say'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import DeliveryDots from '../../parts/DeliveryDots.vue'
+import { replayNote, listedTimeOf } from '../../replayed'
+import { disconnectedSince, pathTo, placeOf, tree } from '../../tree'
+import { formatTime, formatCount, formatLatency, titleOf } from '../../words/format'
 import { entityOf } from '../../words/node'
 
 /** The newest alerts, each with how far it has climbed. `discreet` leaves out whom it happened to. */
@@ -17,26 +17,26 @@ const router = useRouter()
 
 function road(a: Alert) {
   const here = pathTo(a.origin).length || 1
-  const took = latency(a.detected, a.received)
+  const took = formatLatency(a.detected, a.received)
   if (!tree.root?.parent) return { tiers: here, reached: here, took }
-  const lane = tree.lanes.find((l) => l.origin === a.origin && l.epoch === a.epoch && l.class === a.class)
-  const above = !!lane && a.seq <= lane.produced - lane.pending
-  return { tiers: here + 1, reached: here + Number(above), took: !above && cutSince.value ? t('books.pending') : took }
+  const stream = tree.streams.find((l) => l.origin === a.origin && l.epoch === a.epoch && l.class === a.class)
+  const above = !!stream && a.seq <= stream.produced - stream.pending
+  return { tiers: here + 1, reached: here + Number(above), took: !above && disconnectedSince.value ? t('books.pending') : took }
 }
 </script>
 
 <template>
   <DataTable v-slot="{ row: a }" class="latest" :aria-label="t('situation.live')" :rows="alerts" row-key="id" @pick="(a) => router.push(`/alerts/${a.id}`)">
-    <td class="when second">{{ clock(whenOf(a)) }}</td>
-    <td class="level"><Fires :severity="a.level" word /></td>
+    <td class="when second">{{ formatTime(listedTimeOf(a)) }}</td>
+    <td class="level"><SeverityIcon :severity="a.level" word /></td>
     <td class="what clip">
       <RouterLink class="plain" :class="{ grave: a.level === 1 }" :to="`/alerts/${a.id}`" @click.stop>{{ titleOf(a) }}</RouterLink>
     </td>
     <td v-if="!discreet" class="whom clip second">{{ a.asset || a.victim || a.dest_ip || entityOf(a.entity) }}</td>
     <td v-if="replayNote(a)" class="where clip note" :title="`${placeOf(a.origin)} · ${replayNote(a, true)}`">{{ replayNote(a) }}</td>
     <td v-else class="where clip second">{{ (zoned && a.zone) || placeOf(a.origin) }}</td>
-    <td class="times number second">{{ a.count > 1 ? `×${count(a.count)}` : '' }}</td>
-    <td class="far"><Road v-bind="road(a)" /></td>
+    <td class="times number second">{{ a.count > 1 ? `×${formatCount(a.count)}` : '' }}</td>
+    <td class="far"><DeliveryDots v-bind="road(a)" /></td>
   </DataTable>
 </template>
 

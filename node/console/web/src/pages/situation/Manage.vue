@@ -6,22 +6,23 @@ import NeedList from './NeedList.vue'
 import type { Situation } from './situation'
 import Areas from '../sensors/Areas.vue'
 import { useScope } from '../../address'
-import { client, take } from '../../api/client'
-import { chartOf, toAlerts, type Figures } from '../../figures'
+import { client, unwrap } from '../../api/client'
+import { chartOf, toAlerts, type AlertStats as Stats } from '../../alert-stats'
 import { useLoad } from '../../load'
-import Bars from '../../parts/Bars.vue'
-import Hours from '../../parts/Hours.vue'
-import Ranks from '../../parts/Ranks.vue'
+import BarChart from '../../parts/BarChart.vue'
+import HourlyAlerts from '../../parts/HourlyAlerts.vue'
+import RankedBars from '../../parts/RankedBars.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
-import { everySite, nameOf, type TreeSite } from '../../tree'
+import { hasRight } from '../../session'
+import { allSites, nameOf, type TreeSite } from '../../tree'
 
 /** For who manages the monitoring: whether alerts are handled, where they fall, and whether sites and probes work. */
-const { s, site, figures } = defineProps<{ s: Situation; site: TreeSite; figures: Figures }>()
+const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
 const { t } = useI18n()
 const { scope } = useScope()
 const { data: groups, error } = useLoad(
-  async (o) => (may('alerts') ? take(client.GET('/api/v1/triage/groups', { ...o, params: { query: { scope: scope.value || undefined, limit: 1 } } })) : null),
+  async (o) =>
+    hasRight('alerts') ? unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { scope: scope.value || undefined, limit: 1 } } })) : null,
   { every: 30_000, watch: () => scope.value },
 )
 const handling = computed(() =>
@@ -33,10 +34,10 @@ const handling = computed(() =>
 )
 const health = computed(() =>
   ['ok', 'degraded', 'blind', 'stuck', 'unknown']
-    .map((state) => ({ label: t(`site_health.state.${state}`), n: everySite(site).filter((x) => x.health.state === state).length, to: '/sites/health' }))
+    .map((state) => ({ label: t(`site_health.state.${state}`), n: allSites(site).filter((x) => x.health.state === state).length, to: '/sites/health' }))
     .filter((line) => line.n),
 )
-const { data: coverage } = useLoad((o) => take(client.GET('/api/v1/coverage', o)), { every: 10_000 })
+const { data: coverage } = useLoad((o) => unwrap(client.GET('/api/v1/coverage', o)), { every: 10_000 })
 const region = computed(() => coverage.value?.regions.find((r) => r.region === site.site))
 </script>
 
@@ -46,27 +47,27 @@ const region = computed(() => coverage.value?.regions.find((r) => r.region === s
       <div>
         <h1 class="title">{{ t('manage.heading', { site: nameOf(site.site) }) }}</h1>
         <p class="second">{{ s.limits }}</p>
-        <RouterLink v-if="may('cases') && may('alerts')" class="link" to="/reports/management">{{ t('management.more') }}</RouterLink>
+        <RouterLink v-if="hasRight('cases') && hasRight('alerts')" class="link" to="/reports/management">{{ t('management.more') }}</RouterLink>
         <ErrorMessage :text="s.error || error" />
       </div>
       <slot />
     </div>
     <div class="panels">
-      <section><Hours :figures :height="112" axis /></section>
-      <section><Bars :title="t('manage.month')" v-bind="chartOf(figures.days, 'day')" :height="112" axis /></section>
+      <section><HourlyAlerts :stats :height="112" axis /></section>
+      <section><BarChart :title="t('manage.month')" v-bind="chartOf(stats.days, 'day')" :height="112" axis /></section>
       <section v-if="groups">
         <h2 class="region">{{ t('manage.handling') }}</h2>
-        <Ranks v-if="groups.total" :lines="handling" />
+        <RankedBars v-if="groups.total" :lines="handling" />
         <p v-else class="second">{{ t('situation.none') }}</p>
       </section>
-      <BySystem v-if="may('alerts')" :most="6" />
+      <BySystem v-if="hasRight('alerts')" :limit="6" />
       <section>
         <h2 class="region">{{ t('needs.title') }}</h2>
         <NeedList :needs="s.needs" acts />
       </section>
       <section>
         <h2 class="region">{{ t('manage.sites') }}</h2>
-        <Ranks :lines="health" />
+        <RankedBars :lines="health" />
         <template v-if="region">
           <h2 class="region coverage">
             <RouterLink to="/sensors?view=coverage">{{ t('sensors.view.coverage') }}</RouterLink>

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { translateServerText } from '../../words/node'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 /** What goes on while the line upward is cut, each by the node's own check of it. */
 const { status, health } = defineProps<{ status: Schemas['Status']; health: Schemas['Health'] }>()
@@ -11,7 +11,7 @@ const { t } = useI18n()
 const lines = computed(() =>
   Object.entries({ capture: status.detection.signatures, enforcement: status.detection.blocked, ledger: 0, disk: 0 }).map(([name, n]) => {
     const fault = health.checks.find((c) => c.name === name && c.status !== 'ok')
-    return { name, fault, help: fault ? translateServerText(fault.detail) : t(`meanwhile.help.${name}`, { n: count(n) }) }
+    return { name, fault, help: fault ? translateServerText(fault.detail) : t(`meanwhile.help.${name}`, { n: formatCount(n) }) }
   }),
 )
 </script>

@@ -4,12 +4,12 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Need } from './needs'
 import { now } from '../../clock'
-import { read } from '../../deadline'
+import { deadlineStatus } from '../../deadline'
 import Deadline from '../../parts/Deadline.vue'
 import Empty from '../../parts/Empty.vue'
 import Meter from '../../parts/Meter.vue'
-import { waiting } from '../../watch'
-import { ago } from '../../words/say'
+import { unclaimedGroups } from '../../watch'
+import { formatAge } from '../../words/format'
 
 /** The five things that most need a person; the rest is a number. Without `acts` there is nothing to press. */
 const { needs } = defineProps<{ needs: Need[]; acts?: boolean }>()
@@ -20,7 +20,7 @@ const shown = computed(() => (all.value ? needs : needs.slice(0, 5)))
 /** Runs as a clock for ten minutes, 4:12, and is a span after that. */
 function waited(since: string): string {
   const s = Math.max(0, Math.round((now.value - Date.parse(since)) / 1000))
-  return s < 600 ? `${Math.floor(s / 60)}:${String(s % 60).padStart(2, '0')}` : ago(since, now.value)
+  return s < 600 ? `${Math.floor(s / 60)}:${String(s % 60).padStart(2, '0')}` : formatAge(since, now.value)
 }
 </script>
 
@@ -39,14 +39,14 @@ function waited(since: string): string {
         <p>
           <b :id="`need-${i}`" :class="{ clip: n.clock }" :title="n.title">{{ n.title }}</b>
           <span class="note second clip" :title="n.help">{{ n.help }}</span>
-          <Meter v-if="n.clock?.due" :part="read(n.clock, now).part" :tone="n.urgent ? 'critical' : 'low'" />
+          <Meter v-if="n.clock?.due" :part="deadlineStatus(n.clock, now).part" :tone="n.urgent ? 'critical' : 'low'" />
         </p>
         <RouterLink v-if="acts && n.to" class="button small" :class="{ main: !i }" :to="n.to" :aria-describedby="`need-${i}`">
           {{ n.verb ?? t('needs.look') }}
         </RouterLink>
       </li>
     </ul>
-    <Empty v-else-if="waiting" :title="t('needs.none')" :help="t('needs.none_help')" />
+    <Empty v-else-if="unclaimedGroups" :title="t('needs.none')" :help="t('needs.none_help')" />
     <component :is="acts ? 'button' : 'p'" v-if="shown.length < needs.length" class="more" :class="{ link: acts }" @click="all = true">
       {{ t('word.more', { n: needs.length - shown.length }) }}
     </component>

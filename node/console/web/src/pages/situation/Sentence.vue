@@ -2,18 +2,18 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Situation } from './situation'
-import { undetected } from '../../blind'
+import { detectionGaps } from '../../blind-spots'
 import { now } from '../../clock'
-import { read } from '../../deadline'
+import { deadlineStatus } from '../../deadline'
 import { nameOf } from '../../tree'
-import { waiting } from '../../watch'
-import { ago } from '../../words/say'
-import { span } from '../../words/time'
+import { unclaimedGroups } from '../../watch'
+import { formatAge } from '../../words/format'
+import { formatDuration } from '../../words/time'
 
 /** The opening sentence: that the line is cut, or how much needs a person. That nothing does is said only when it is known. */
 const { s } = defineProps<{ s: Situation }>()
 const { t } = useI18n()
-const first = computed(() => (s.needs[0]?.clock?.due ? read(s.needs[0].clock, now.value) : undefined))
+const first = computed(() => (s.needs[0]?.clock?.due ? deadlineStatus(s.needs[0].clock, now.value) : undefined))
 </script>
 
 <template>
@@ -21,22 +21,22 @@ const first = computed(() => (s.needs[0]?.clock?.due ? read(s.needs[0].clock, no
     <i18n-t v-if="s.cut" keypath="situation.cut" scope="global">
       <template #site>{{ nameOf(s.site?.parent ?? '') }}</template>
       <template #time>
-        <span class="bad">{{ ago(s.cut, now) }}</span>
+        <span class="bad">{{ formatAge(s.cut, now) }}</span>
       </template>
     </i18n-t>
-    <span v-else-if="s.own && undetected.length && !first" class="bad">{{ t('blind.opening', s.needs.length) }}</span>
+    <span v-else-if="s.own && detectionGaps.length && !first" class="bad">{{ t('blind.opening', s.needs.length) }}</span>
     <i18n-t v-else-if="first" :keypath="first.state === 'over' ? 'situation.over' : 'situation.left'" :plural="s.needs.length" scope="global">
       <template #n>{{ s.needs.length }}</template>
       <template #time>
-        <span :class="{ bad: first.red }">{{ span(first.ms) }}</span>
+        <span :class="{ bad: first.red }">{{ formatDuration(first.ms) }}</span>
       </template>
     </i18n-t>
     <i18n-t v-else-if="s.needs[0]?.since" keypath="situation.waited" :plural="s.needs.length" scope="global">
       <template #n>{{ s.needs.length }}</template>
       <template #time>
-        <span :class="{ bad: s.needs[0].urgent }">{{ ago(s.needs[0].since, now) }}</span>
+        <span :class="{ bad: s.needs[0].urgent }">{{ formatAge(s.needs[0].since, now) }}</span>
       </template>
     </i18n-t>
-    <template v-else>{{ waiting ? t('situation.needs', s.needs.length) : t('situation.asking') }}</template>
+    <template v-else>{{ unclaimedGroups ? t('situation.needs', s.needs.length) : t('situation.asking') }}</template>
   </h1>
 </template>

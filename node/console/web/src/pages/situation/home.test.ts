@@ -9,10 +9,10 @@ vi.mock('vue-router', () => ({ useRouter: () => ({}) }))
 vi.mock('../../session', () => ({ session }))
 vi.mock('../../tree', () => ({ tree: {} }))
 vi.mock('../../address', () => ({ useScope: () => ({ scope: ref('') }), useParam: (_: string, fallback: string) => ref(fallback) }))
-vi.mock('./situation', () => ({ useSituation: () => ({ site: {}, figures: {} }) }))
+vi.mock('./situation', () => ({ useSituation: () => ({ site: {}, stats: {} }) }))
 vi.mock('./Brief.vue', () => ({ default: () => h('p', 'decision') }))
 vi.mock('./Manage.vue', () => ({ default: () => h('p', 'management') }))
-vi.mock('./Desk.vue', () => ({ default: () => h('p', 'execution') }))
+vi.mock('./DutyView.vue', () => ({ default: () => h('p', 'execution') }))
 
 async function homePage(...roles: string[]) {
   session.me.roles = roles

@@ -2,19 +2,19 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RouteLocationRaw } from 'vue-router'
 import { useScope } from '../../address'
-import { client, take } from '../../api/client'
-import { blindSpots, remedyOf } from '../../blind'
-import { addressOf, due, dutyOf, joined, momentsOf, presses, terms } from '../../cases'
+import { client, unwrap } from '../../api/client'
+import { blindSpots, remedyOf } from '../../blind-spots'
+import { casePath, openClocks, obligationOf, joinParts, deadlineTimesOf, isUrgent, terms } from '../../cases'
 import { now } from '../../clock'
-import { read, type Moments } from '../../deadline'
-import { sum, toAlerts } from '../../figures'
+import { deadlineStatus, type DeadlineTimes } from '../../deadline'
+import { sum, toAlerts } from '../../alert-stats'
 import { useLoad } from '../../load'
-import { may } from '../../session'
-import { cutSince, everySite, nameOf, silentBelow, siteOf, tree, unheard } from '../../tree'
-import { waiting } from '../../watch'
-import { translateServerText, word } from '../../words/node'
-import { count, some } from '../../words/say'
-import { worded } from '../../words/wording'
+import { hasRight } from '../../session'
+import { disconnectedSince, allSites, nameOf, offlineSitesBelow, siteOf, tree, isUnreachable } from '../../tree'
+import { unclaimedGroups } from '../../watch'
+import { translateServerText, translateValue } from '../../words/node'
+import { formatCount, formatNames } from '../../words/format'
+import { localizedWording } from '../../words/wording'
 import { noticeOf, type Policy } from '../policies/policy'
 
 /** Something that waits for a person. */
@@ -24,7 +24,7 @@ export interface Need {
   /** Since when it waits, where that is known. */
   since?: string
   /** Its deadline, where it has one. */
-  clock?: Moments
+  clock?: DeadlineTimes
   /** What its button says, if that does more than show it. */
   verb?: string
   state: string
@@ -41,12 +41,12 @@ export function useNeeds() {
   const { t } = useI18n()
   const { site, alone, covers } = useScope()
   const every = 10_000
-  const { data: health } = useLoad((o) => take(client.GET('/api/v1/health', o)), { every })
-  const { data: policies } = useLoad(async (o) => (may('policies') ? take(client.GET('/api/v1/policies', o)) : []), { every })
-  const { data: register } = useLoad(async (o) => (may('sites') ? take(client.GET('/api/v1/sites', o)) : []), { every })
+  const { data: health } = useLoad((o) => unwrap(client.GET('/api/v1/health', o)), { every })
+  const { data: policies } = useLoad(async (o) => (hasRight('policies') ? unwrap(client.GET('/api/v1/policies', o)) : []), { every })
+  const { data: register } = useLoad(async (o) => (hasRight('sites') ? unwrap(client.GET('/api/v1/sites', o)) : []), { every })
 
   function alerts(level: number): Need[] {
-    const sites = (waiting.value?.sites ?? []).filter((w) => w.level === level && covers(w.site)).sort((a, b) => b.count - a.count)
+    const sites = (unclaimedGroups.value?.sites ?? []).filter((w) => w.level === level && covers(w.site)).sort((a, b) => b.count - a.count)
     if (!sites.length) return []
     const n = sum(sites.map((w) => w.count))
     return [
@@ -55,9 +55,9 @@ export function useNeeds() {
         urgent: level === 1,
         since: new Date(Math.min(...sites.map((w) => Date.parse(w.oldest)))).toISOString(),
         state: t('needs.untaken'),
-        title: t(`needs.level.${level}`, { n: count(n) }, n),
-        help: some(
-          sites.map((w) => `${nameOf(w.site)} ${count(w.count)}`),
+        title: t(`needs.level.${level}`, { n: formatCount(n) }, n),
+        help: formatNames(
+          sites.map((w) => `${nameOf(w.site)} ${formatCount(w.count)}`),
           2,
         ),
         to: toAlerts({ severity: String(level), state: 'open', span: '7d' }),
@@ -68,26 +68,26 @@ export function useNeeds() {
   /** Each pressing clock of this site's own cases, and the first of each case below. Tickets have a region of their own. */
   function clocks(): Need[] {
     const ours = (code: string) => code === tree.root?.site || !siteOf(code) // a warning from above is owed here
-    return due.value
-      .filter((d) => d.case.kind !== 'ticket' && covers(d.case.site) && presses(d.clock))
+    return openClocks.value
+      .filter((d) => d.case.kind !== 'ticket' && covers(d.case.site) && isUrgent(d.clock))
       .filter((d, i, all) => ours(d.case.site) || all.findIndex((other) => other.case.number === d.case.number) === i)
       .map(({ case: c, clock }) => {
-        const { red, state } = read(momentsOf(clock), now.value)
+        const { red, state } = deadlineStatus(deadlineTimesOf(clock), now.value)
         const way = ours(c.site) && c.kind === 'incident' ? clock.via?.en : undefined
         return {
-          key: joined(c.number, clock.id, clock.from?.en, clock.period),
+          key: joinParts(c.number, clock.id, clock.from?.en, clock.period),
           urgent: red,
-          clock: momentsOf(clock),
+          clock: deadlineTimesOf(clock),
           state: t(`needs.clock.${state}`),
-          title: clock.to ? t('cases.colon', [dutyOf(clock), terms(clock.to)]) : dutyOf(clock),
-          help: joined(!ours(c.site) && nameOf(c.site), c.title),
+          title: clock.to ? t('cases.colon', [obligationOf(clock), terms(clock.to)]) : obligationOf(clock),
+          help: joinParts(!ours(c.site) && nameOf(c.site), c.title),
           verb: way && t(way === 'written' ? 'cases.write' : 'cases.verb.called'),
-          to: { path: addressOf(c), query: { clock: way && clock.id } },
+          to: { path: casePath(c), query: { clock: way && clock.id } },
         }
       })
   }
 
-  const silent = computed(() => (site.value && unheard(site.value) ? [site.value] : alone.value ? [] : silentBelow(site.value)))
+  const silent = computed(() => (site.value && isUnreachable(site.value) ? [site.value] : alone.value ? [] : offlineSitesBelow(site.value)))
   const line = (code: string, since: string, help: string, to: string): Need => ({
     key: code,
     urgent: true,
@@ -97,8 +97,8 @@ export function useNeeds() {
     help,
     to,
   })
-  const below = () => silent.value.map((s) => line(s.site, s.since, t('needs.behind_it', everySite(s).length - 1), `/sites/${s.site}`))
-  const above = () => (cutSince.value ? [line(tree.root?.parent ?? '', cutSince.value, t('needs.phone'), '/sites')] : [])
+  const below = () => silent.value.map((s) => line(s.site, s.since, t('needs.behind_it', allSites(s).length - 1), `/sites/${s.site}`))
+  const above = () => (disconnectedSince.value ? [line(tree.root?.parent ?? '', disconnectedSince.value, t('needs.phone'), '/sites')] : [])
 
   const stopped = (p: Policy) => p.rollout?.state === 'paused' && p.issuer === tree.root?.site
   const refused = () =>
@@ -109,7 +109,7 @@ export function useNeeds() {
         urgent: false,
         since: p.created,
         state: t(stopped(p) ? 'rollout.state.paused' : 'needs.refused'),
-        title: t('needs.not_in_force', { kind: word('policies.kind', p.kind), version: p.version }),
+        title: t('needs.not_in_force', { kind: translateValue('policies.kind', p.kind), version: p.version }),
         help: stopped(p) ? `${p.name} ${noticeOf(p)?.text}` : t('needs.refused_by', { name: p.name, n: p.states?.['refused'] }),
         to: `/policies/${p.kind}/${encodeURIComponent(p.name)}`,
       }))
@@ -132,22 +132,22 @@ export function useNeeds() {
         key: `${s.id} ${s.source}`,
         urgent: s.severity === 'blind',
         state: t(`blind.state.${s.severity}`),
-        title: worded(s.title),
-        help: worded(s.detail),
+        title: localizedWording(s.title),
+        help: localizedWording(s.detail),
         verb: remedy && t(`blind.verb.${remedy.verb}`),
         to: remedy?.to,
       }
     })
   const unwell = () =>
     (health.value?.checks ?? [])
-      .filter((c) => c.status !== 'ok' && !(c.name === 'parent' && cutSince.value))
+      .filter((c) => c.status !== 'ok' && !(c.name === 'parent' && disconnectedSince.value))
       .map<Need>((c) => ({
         key: c.name,
         urgent: c.status === 'failing',
         state: t('needs.node'),
-        title: t('needs.check', { name: word('check', c.name) }),
+        title: t('needs.check', { name: translateValue('check', c.name) }),
         help: translateServerText(c.detail),
-        to: may('system') ? '/admin/system' : undefined,
+        to: hasRight('system') ? '/admin/system' : undefined,
       }))
 
   const needs = computed(() => {

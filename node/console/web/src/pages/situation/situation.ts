@@ -3,15 +3,15 @@ import { useI18n } from 'vue-i18n'
 import { useNeeds } from './needs'
 import type { Land } from '../../../maps'
 import { useScope } from '../../address'
-import { client, take, type Alert } from '../../api/client'
-import { levelsOf, placesBelow, sum, useFigures, zonesOf } from '../../figures'
-import { listen } from '../../live'
+import { client, unwrap, type Alert } from '../../api/client'
+import { levelsOf, placesBelow, sum, useAlertStats, zonesOf } from '../../alert-stats'
+import { subscribeToAlerts } from '../../live'
 import { useLoad } from '../../load'
-import type { Pulse } from '../../parts/Wire.vue'
-import { whenOf } from '../../replayed'
-import { may } from '../../session'
-import { cutSince, nameOf, pathTo, tree } from '../../tree'
-import { some } from '../../words/say'
+import type { Pulse } from '../../parts/LinkLine.vue'
+import { listedTimeOf } from '../../replayed'
+import { hasRight } from '../../session'
+import { disconnectedSince, nameOf, pathTo, tree } from '../../tree'
+import { formatNames } from '../../words/format'
 
 const lands = import.meta.glob<Land>('../../../maps/*.geojson', { import: 'default' })
 
@@ -22,7 +22,7 @@ export function useSituation() {
   const { t } = useI18n()
   const { scope, site, alone, codes, covers } = useScope()
   const origins = () => (scope.value && site.value ? codes.value : undefined)
-  const { data: figures, error } = useFigures(origins)
+  const { data: stats, error } = useAlertStats(origins)
   const { needs, silent, health, policies } = useNeeds()
   const { pulses, pulse } = usePulses()
 
@@ -30,11 +30,11 @@ export function useSituation() {
   const zoned = computed(() => alone.value || !site.value?.children.length)
   const { data: land } = useLoad(async () => (await lands[`../../../maps/${site.value?.site}.geojson`]?.()) ?? null, { watch: () => site.value?.site })
   const sensing = () => !!site.value && own.value && zoned.value
-  const { data: sensors } = useLoad(async (o) => (sensing() ? take(client.GET('/api/v1/feeds', o)) : null), { every: 10_000, watch: sensing })
+  const { data: sensors } = useLoad(async (o) => (sensing() ? unwrap(client.GET('/api/v1/feeds', o)) : null), { every: 10_000, watch: sensing })
   const places = computed(() =>
     zoned.value
-      ? zonesOf(figures.value, site.value?.site, sensors.value?.zones)
-      : placesBelow(site.value!, figures.value, (code) => ({ path: '/situation', query: { scope: code } })),
+      ? zonesOf(stats.value, site.value?.site, sensors.value?.zones)
+      : placesBelow(site.value!, stats.value, (code) => ({ path: '/situation', query: { scope: code } })),
   )
 
   const latest = useLatest(origins, covers, (a) => {
@@ -52,25 +52,25 @@ export function useSituation() {
 
   /** What the numbers leave out. */
   const limits = computed(() => {
-    const without = silent.value.length && t('situation.without', { sites: some(silent.value.map((s) => nameOf(s.site))) })
+    const without = silent.value.length && t('situation.without', { sites: formatNames(silent.value.map((s) => nameOf(s.site))) })
     const behind = places.value.filter((p) => p.state === 'behind').map((p) => p.name)
-    return [without, behind.length && t('situation.behind', { sites: some(behind) }), figures.value?.counting && t('situation.counting')]
+    return [without, behind.length && t('situation.behind', { sites: formatNames(behind) }), stats.value?.counting && t('situation.counting')]
       .filter(Boolean)
       .join(' · ')
   })
-  const cut = computed(() => (own.value ? cutSince.value : undefined))
-  const hour = computed(() => sum(levelsOf(figures.value, 'hour')))
-  return proxyRefs({ site, own, zoned, cut, figures, error, hour, limits, needs, health, policies, sensors, land, places, pulses, latest, median })
+  const cut = computed(() => (own.value ? disconnectedSince.value : undefined))
+  const hour = computed(() => sum(levelsOf(stats.value, 'hour')))
+  return proxyRefs({ site, own, zoned, cut, stats, error, hour, limits, needs, health, policies, sensors, land, places, pulses, latest, median })
 }
 
 /** The newest alerts of some origins, from the ledger and then from the stream. */
 function useLatest(origins: () => string[] | undefined, covers: (code: string) => boolean, arrives: (a: Alert) => void) {
   const limit = 50
   const streamed = shallowRef<Alert[]>([])
-  if (!may('alerts')) return streamed
+  if (!hasRight('alerts')) return streamed
   const q = () => origins() && `fengsui.site:in(${origins()})`
-  const { data } = useLoad((o) => take(client.GET('/api/v1/alerts', { ...o, params: { query: { newest: true, limit, q: q() } } })), { watch: q })
-  const stop = listen((fresh) => {
+  const { data } = useLoad((o) => unwrap(client.GET('/api/v1/alerts', { ...o, params: { query: { newest: true, limit, q: q() } } })), { watch: q })
+  const stop = subscribeToAlerts((fresh) => {
     const ours = fresh.filter((a) => covers(a.origin)).slice(0, limit)
     streamed.value = [...ours, ...streamed.value].slice(0, limit)
     ours.forEach(arrives)
@@ -78,7 +78,7 @@ function useLatest(origins: () => string[] | undefined, covers: (code: string) =
   onScopeDispose(stop)
   return computed(() => {
     const once = new Map([...streamed.value, ...(data.value?.alerts ?? [])].map((a) => [a.id, a]))
-    return [...once.values()].filter((a) => covers(a.origin)).sort((a, b) => Date.parse(whenOf(b)) - Date.parse(whenOf(a)))
+    return [...once.values()].filter((a) => covers(a.origin)).sort((a, b) => Date.parse(listedTimeOf(b)) - Date.parse(listedTimeOf(a)))
   })
 }
 

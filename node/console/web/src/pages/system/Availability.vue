@@ -1,18 +1,18 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { serverTime } from '../../clock'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { beijing } from '../../words/say'
+import { toBeijingTime } from '../../words/format'
 
 /** The site's availability by month, and its maintenance windows. */
 const { t } = useI18n()
-const { data, error, reload } = useLoad((o) => take(client.GET('/api/v1/availability', { ...o })), { every: 60_000 })
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/availability', { ...o })), { every: 60_000 })
 const rows = computed(() => (data.value?.months.length ? [{ ...data.value.year, month: t('availability.year') }, ...data.value.months] : []))
 const columns = computed(() => [
   t('availability.month'),
@@ -20,42 +20,42 @@ const columns = computed(() => [
 ])
 const two = (n: number) => String(Math.floor(n)).padStart(2, '0')
 const length = (seconds: number) => `${Math.floor(seconds / 3600)}:${two((seconds / 60) % 60)}:${two(seconds % 60)}`
-const minute = (at: string | number) => beijing(at).slice(0, 16)
+const minute = (at: string | number) => toBeijingTime(at).slice(0, 16)
 const shown = (at: string) => minute(at).replace('T', ' ')
 
 const draft = ref<{ from: string; to: string; reason: string }>()
-const { run, busy, error: failed } = useAction()
+const { run, busy, error: actionError } = useAction()
 const begin = () => (draft.value = { from: minute(serverTime() + 600_000), to: minute(serverTime() + 4_200_000), reason: '' })
 async function announce() {
   const { from, to, reason } = draft.value!
-  await take(client.POST('/api/v1/maintenance-windows', { body: { from: `${from}:00+08:00`, to: `${to}:00+08:00`, reason } }))
+  await unwrap(client.POST('/api/v1/maintenance-windows', { body: { from: `${from}:00+08:00`, to: `${to}:00+08:00`, reason } }))
   draft.value = undefined
   await reload()
 }
 async function cancel(id: string) {
-  await take(client.DELETE('/api/v1/maintenance-windows/{id}', { params: { path: { id } } }))
+  await unwrap(client.DELETE('/api/v1/maintenance-windows/{id}', { params: { path: { id } } }))
   await reload()
 }
 </script>
 
 <template>
-  <Topic class="dense" :title="t('availability.title')" :note="data && t('availability.note', { target: data.target_percent })">
+  <ContentSection class="dense" :title="t('availability.title')" :note="data && t('availability.note', { target: data.target_percent })">
     <template #end>
       <button class="button small" @click="begin">{{ t('availability.announce') }}</button>
     </template>
-    <ErrorMessage :text="error || (draft ? '' : failed)" />
+    <ErrorMessage :text="error || (draft ? '' : actionError)" />
     <p v-for="w in data?.maintenance" :key="w.id" class="inline">
       {{ t('availability.window', { from: shown(w.from), to: shown(w.to), reason: w.reason }) }}
       <button v-if="Date.parse(w.from) > serverTime()" class="button small" :disabled="busy" @click="run(() => cancel(w.id!))">
         {{ t('availability.cancel') }}
       </button>
     </p>
-    <Ask
+    <ConfirmDialog
       v-if="draft"
       :title="t('availability.announce')"
       :verb="t('availability.announce')"
       :ready="!busy"
-      :error="failed"
+      :error="actionError"
       @yes="run(announce)"
       @no="draft = undefined"
     >
@@ -71,7 +71,7 @@ async function cancel(id: string) {
         {{ t('availability.reason') }}
         <input v-model.trim="draft.reason" maxlength="200" required />
       </label>
-    </Ask>
+    </ConfirmDialog>
     <DataTable v-slot="{ row: m }" :columns :rows row-key="month">
       <td>{{ m.month }}</td>
       <td class="number">{{ m.percent.toFixed(3) }}%</td>
@@ -79,5 +79,5 @@ async function cancel(id: string) {
       <td class="number" :class="{ second: !m.unplanned_seconds }">{{ length(m.unplanned_seconds) }}</td>
       <td class="number" :class="m.met ? 'second' : 'bad'">{{ t(m.met ? 'availability.met' : 'availability.missed') }}</td>
     </DataTable>
-  </Topic>
+  </ContentSection>
 </template>

@@ -1,29 +1,29 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
 import Meter from '../../parts/Meter.vue'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import { translateServerText } from '../../words/node'
-import { bytes } from '../../words/say'
+import { formatBytes } from '../../words/format'
 
 /** The machines that keep the site's events; nothing where its nodes keep them. */
 const { t } = useI18n()
-const { data } = useLoad((o) => take(client.GET('/api/v1/storage-nodes', { ...o })), { every: 5000 })
+const { data } = useLoad((o) => unwrap(client.GET('/api/v1/storage-nodes', { ...o })), { every: 5000 })
 </script>
 
 <template>
-  <Topic v-if="data?.length" class="dense" :title="t('availability.nodes')">
+  <ContentSection v-if="data?.length" class="dense" :title="t('availability.nodes')">
     <DataTable v-slot="{ row: n }" :columns="[t('availability.address'), t('availability.disk')]" :rows="data" row-key="address">
       <td>{{ n.address }}</td>
       <td v-if="n.up">
         <span class="inline">
           <Meter :part="1 - n.free_bytes / (n.size_bytes || 1)" :tone="n.free_bytes > n.size_bytes / 5 ? 'low' : 'medium'" />
-          <span class="note">{{ bytes(n.size_bytes - n.free_bytes) }} / {{ bytes(n.size_bytes) }}</span>
+          <span class="note">{{ formatBytes(n.size_bytes - n.free_bytes) }} / {{ formatBytes(n.size_bytes) }}</span>
         </span>
       </td>
       <td v-else class="bad">{{ t('availability.down', { why: translateServerText(n.error ?? '') }) }}</td>
     </DataTable>
-  </Topic>
+  </ContentSection>
 </template>

@@ -2,17 +2,17 @@
 import { useI18n } from 'vue-i18n'
 import Reason from './Reason.vue'
 import { jpeg } from './website'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { download, useLoad } from '../../load'
-import Topic from '../../parts/Topic.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
-import { clock } from '../../words/say'
+import { formatTime } from '../../words/format'
 
 /** A page before and after. Its picture comes later than the rest, with the browser's next visit. */
 const { site, id, visited } = defineProps<{ site: string; id: string; visited?: string; past: boolean }>()
 const { t } = useI18n()
-const { data, error } = useLoad((o) => take(client.GET('/api/v1/website-evidence/{site}/{id}', { ...o, params: { path: { site, id } } })), {
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/website-evidence/{site}/{id}', { ...o, params: { path: { site, id } } })), {
   watch: () => visited,
 })
 const save = (name: string, content: BlobPart) => download(`${site}-${id}-${name}`, new Blob([content]))
@@ -20,7 +20,7 @@ const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charC
 </script>
 
 <template>
-  <Topic class="evidence" :title="t('websites.evidence')" :note="data && `${nameOf(site)} ${clock(data.at)}`">
+  <ContentSection class="evidence" :title="t('websites.evidence')" :note="data && `${nameOf(site)} ${formatTime(data.at)}`">
     <template #end>
       <button v-if="data?.source" class="link" @click="save('source.txt', data.source)">{{ t('websites.source') }}</button>
     </template>
@@ -43,7 +43,7 @@ const bytesOf = (base64: string) => Uint8Array.from(atob(base64), (c) => c.charC
       </div>
       <p v-if="data.sm3" class="note">SM3 {{ data.sm3 }}</p>
     </template>
-  </Topic>
+  </ContentSection>
 </template>
 
 <style scoped>

@@ -2,8 +2,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { sum } from '../../figures'
-import { dated } from '../../words/time'
+import { sum } from '../../alert-stats'
+import { formatDateTime } from '../../words/time'
 
 /** A bar an hour, the present one last. One with failed rounds stands higher, so that it reads without colour. */
 const { hours } = defineProps<{ hours: Schemas['WebsiteSeries'] }>()
@@ -11,7 +11,7 @@ const { t } = useI18n()
 const bars = computed(() =>
   (hours.rounds ?? []).map((rounds, i) => {
     const failed = hours.failed?.[i] ?? 0
-    const at = dated(new Date(Date.parse(hours.newest!) - i * 3_600_000).toJSON())
+    const at = formatDateTime(new Date(Date.parse(hours.newest!) - i * 3_600_000).toJSON())
     return { state: { looked: rounds, failed, all: failed && failed === rounds }, title: `${at} ${t('websites.failed', { rounds, failed })}` }
   }),
 )

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { client, Problem, take, type Schemas } from '../../api/client'
-import { everySite, placeOf, tree } from '../../tree'
-import Edit, { type Field } from '../office/Edit.vue'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
+import { allSites, placeOf, tree } from '../../tree'
+import Edit, { type Field } from '../dispatch/Edit.vue'
 
 type Entry = Schemas['WebsiteEntry']
 const { entry } = defineProps<{ entry: Partial<Entry> }>()
@@ -14,7 +14,7 @@ const fields: Field[] = [
   { name: 'name', required: true },
   { name: 'unit' },
   { name: 'every', type: 'number', example: '300' },
-  { name: 'from', type: 'several', options: everySite().map((s) => ({ value: s.site, label: placeOf(s.site) })) },
+  { name: 'from', type: 'several', options: allSites().map((s) => ({ value: s.site, label: placeOf(s.site) })) },
   { name: 'expect' },
   { name: 'trusted', type: 'list' },
   { name: 'addresses', type: 'list' },
@@ -22,19 +22,19 @@ const fields: Field[] = [
   { name: 'inside', type: 'checkbox' },
   { name: 'paused', type: 'checkbox' },
 ]
-const tidy = (value: Entry[keyof Entry]) => (Array.isArray(value) ? value.map((v) => v.trim()).filter(Boolean) : value || undefined)
+const normalize = (value: Entry[keyof Entry]) => (Array.isArray(value) ? value.map((v) => v.trim()).filter(Boolean) : value || undefined)
 
 async function save(draft: Entry) {
   const { id, url } = draft
   if (!entry.id) {
-    const { rows } = await take(client.GET('/api/v1/websites', { params: { query: { q: id } } }))
+    const { rows } = await unwrap(client.GET('/api/v1/websites', { params: { query: { q: id } } }))
     if (rows.some((r) => r.id === id && r.owner === tree.root?.site)) throw new Problem('refused', t('websites.taken'))
   }
-  const typed = Object.fromEntries(fields.map((f) => [f.name, tidy(draft[f.name as keyof Entry])]))
-  await take(client.POST('/api/v1/websites', { body: { websites: [{ ...typed, id, url }] } }))
+  const typed = Object.fromEntries(fields.map((f) => [f.name, normalize(draft[f.name as keyof Entry])]))
+  await unwrap(client.POST('/api/v1/websites', { body: { websites: [{ ...typed, id, url }] } }))
 }
 async function remove() {
-  await take(client.DELETE('/api/v1/websites/{id}', { params: { path: { id: entry.id! } } }))
+  await unwrap(client.DELETE('/api/v1/websites/{id}', { params: { path: { id: entry.id! } } }))
   emit('removed')
 }
 </script>

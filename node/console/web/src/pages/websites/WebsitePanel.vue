@@ -3,22 +3,22 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Evidence from './Evidence.vue'
 import Reason from './Reason.vue'
-import Vantage from './Vantage.vue'
+import ProbeSite from './ProbeSite.vue'
 import { available, findingsOf, type Website } from './website'
 import { useParam } from '../../address'
-import { client, take } from '../../api/client'
-import { tones } from '../../figures'
+import { client, unwrap } from '../../api/client'
+import { tones } from '../../alert-stats'
 import { useAction, useLoad } from '../../load'
-import Ask from '../../parts/Ask.vue'
-import Close from '../../parts/Close.vue'
-import Fires from '../../parts/Fires.vue'
-import Topic from '../../parts/Topic.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import CloseButton from '../../parts/CloseButton.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
-import { may } from '../../session'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { nameOf, tree } from '../../tree'
-import { clock, some } from '../../words/say'
-import { dated } from '../../words/time'
+import { formatTime, formatNames } from '../../words/format'
+import { formatDateTime } from '../../words/time'
 import { translateServerText } from '../../words/node'
 
 /** One website, named as owner/id: what is wrong, the evidence, and how each vantage sees it. */
@@ -28,7 +28,9 @@ const { t, locale } = useI18n()
 const { run, error } = useAction()
 const [owner, id = ''] = which.split('/')
 const params = { path: { id } }
-const { data: w, error: unread } = useLoad((o) => take(client.GET('/api/v1/websites/{id}', { ...o, params: { ...params, query: { owner } } })), { every: 2000 })
+const { data: w, error: loadError } = useLoad((o) => unwrap(client.GET('/api/v1/websites/{id}', { ...o, params: { ...params, query: { owner } } })), {
+  every: 2000,
+})
 
 const findings = computed(() => (w.value ? findingsOf(w.value) : []))
 const acceptable = computed(() => findings.value.filter((f) => f.lens !== 'reach' && f.lens !== 'checkup'))
@@ -56,21 +58,21 @@ const evidence = computed(() => {
 /** What the question has shown is accepted, and nothing that came since. */
 const accepting = ref<typeof acceptable.value>()
 async function accept() {
-  await take(client.POST('/api/v1/websites/{id}/accept', { params, body: { findings: accepting.value!.flatMap((f) => f.ids) } }))
+  await unwrap(client.POST('/api/v1/websites/{id}/accept', { params, body: { findings: accepting.value!.flatMap((f) => f.ids) } }))
   accepting.value = undefined
   toast(t('websites.accepted'))
 }
 async function check() {
-  await take(client.POST('/api/v1/websites/{id}/check', { params }))
+  await unwrap(client.POST('/api/v1/websites/{id}/check', { params }))
   toast(t('websites.checking'))
 }
 </script>
 
 <template>
-  <Topic>
+  <ContentSection>
     <p class="spread second">
       {{ id }} · {{ w?.url }}
-      <Close @click="emit('close')" />
+      <CloseButton @click="emit('close')" />
     </p>
     <template v-if="w">
       <h2 class="title">{{ w.name || w.id }}</h2>
@@ -79,51 +81,53 @@ async function check() {
       </p>
       <p class="inline">
         <RouterLink class="button main" :to="{ path: '/alerts', query: { q: `website:${id}` } }">{{ t('assets.alerts') }}</RouterLink>
-        <template v-if="owner === tree.root?.site && may('triage')">
+        <template v-if="owner === tree.root?.site && hasRight('triage')">
           <button class="button" @click="run(check)">{{ t('websites.check') }}</button>
           <button v-if="acceptable.length" class="button" @click="accepting = acceptable">{{ t('websites.accept') }}…</button>
           <button class="button" @click="emit('edit', w)">{{ t('assets.edit') }}</button>
         </template>
       </p>
     </template>
-    <ErrorMessage :text="error || unread" />
-  </Topic>
-  <Topic v-if="findings.length" :title="t('websites.findings')">
-    <Reason v-for="f in findings" :key="f.id" :sign="f">{{ t('websites.seen', { sites: some([...f.sites].map(nameOf)), at: clock(f.since) }) }}</Reason>
-  </Topic>
+    <ErrorMessage :text="error || loadError" />
+  </ContentSection>
+  <ContentSection v-if="findings.length" :title="t('websites.findings')">
+    <Reason v-for="f in findings" :key="f.id" :sign="f">
+      {{ t('websites.seen', { sites: formatNames([...f.sites].map(nameOf)), at: formatTime(f.since) }) }}
+    </Reason>
+  </ContentSection>
   <Evidence v-if="evidence" :key="evidence.id" v-bind="evidence" />
-  <Vantage v-for="v in w?.vantages" :key="v.site" v-bind="v" />
-  <Topic
+  <ProbeSite v-for="v in w?.vantages" :key="v.site" v-bind="v" />
+  <ContentSection
     v-if="checker?.checkups || checker?.forbidden"
     :title="t('websites.checkups')"
-    :note="checker.next_checkup && t('websites.next_checkup', { at: dated(checker.next_checkup) })"
+    :note="checker.next_checkup && t('websites.next_checkup', { at: formatDateTime(checker.next_checkup) })"
   >
     <p v-if="checker.forbidden" class="second inline" :title="checker.forbidden">
       {{ t('websites.forbidden') }}
       <RouterLink v-if="checker.site === tree.root?.site" class="button small" to="/assets/scans">{{ t('websites.authorise') }}</RouterLink>
     </p>
     <details v-for="(c, i) in checker.checkups" :key="c.at" :open="!i">
-      <summary>{{ dated(c.at) }} {{ t('websites.checkup', { ...c, n: c.weaknesses?.length ?? 0 }) }}</summary>
+      <summary>{{ formatDateTime(c.at) }} {{ t('websites.checkup', { ...c, n: c.weaknesses?.length ?? 0 }) }}</summary>
       <p v-if="c.error" class="warn">{{ translateServerText(c.error) }}</p>
       <p v-for="x in c.weaknesses" :key="x.id + x.path" class="line">
-        <Fires :severity="tones.indexOf(x.severity) + 1" />
+        <SeverityIcon :severity="tones.indexOf(x.severity) + 1" />
         <span>{{ locale === 'zh' ? x.title_zh : x.title }} {{ x.path }}</span>
       </p>
     </details>
-  </Topic>
-  <Topic v-if="episodes.length" :title="t('websites.history')">
+  </ContentSection>
+  <ContentSection v-if="episodes.length" :title="t('websites.history')">
     <p v-for="(e, i) in episodes" :key="i" class="line">
-      <span class="note">{{ clock(e.since) }}</span>
+      <span class="note">{{ formatTime(e.since) }}</span>
       <span>
-        {{ t(`websites.kind.${e.kind}`) }} · {{ nameOf(e.site) }} · {{ e.until ? t('websites.ended', { at: clock(e.until) }) : t('websites.ongoing') }}
+        {{ t(`websites.kind.${e.kind}`) }} · {{ nameOf(e.site) }} · {{ e.until ? t('websites.ended', { at: formatTime(e.until) }) : t('websites.ongoing') }}
       </span>
       <button v-if="e.evidence" class="link" @click="named = `${id}/${e.site}/${e.evidence}`">{{ t('websites.evidence') }}</button>
     </p>
-  </Topic>
-  <Ask v-if="accepting" :title="w?.name || id" :verb="t('websites.accept')" :error="error" @yes="run(accept)" @no="accepting = undefined">
+  </ContentSection>
+  <ConfirmDialog v-if="accepting" :title="w?.name || id" :verb="t('websites.accept')" :error="error" @yes="run(accept)" @no="accepting = undefined">
     <p class="second">{{ t('websites.accept_then') }}</p>
     <Reason v-for="f in accepting" :key="f.id" :sign="f" />
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

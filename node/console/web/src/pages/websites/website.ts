@@ -1,12 +1,12 @@
 import type { Schemas } from '../../api/client'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
 export type Website = Schemas['WebsiteRow']
 
 /** Rounded down: 100% is all. */
 export const available = ({ rounds, failed }: { rounds: number; failed: number }) =>
   rounds ? `${Math.floor((10_000 * (rounds - failed)) / rounds) / 100}%` : '—'
-export const millis = (ns: number) => count(Math.round(ns / 1e6))
+export const millis = (ns: number) => formatCount(Math.round(ns / 1e6))
 export const jpeg = (base64: string) => `data:image/jpeg;base64,${base64}`
 export const tone = { up: 'second', paused: 'second', unknown: 'warn', partly: 'warn', down: 'bad' }
 

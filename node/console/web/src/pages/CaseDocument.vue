@@ -1,0 +1,27 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import CasePage from './cases/CasePage.vue'
+import { crumbsOf, provideCaseDetails } from './cases/case-details'
+import Sent from './cases/Sent.vue'
+import Writing from './cases/Writing.vue'
+import { useParam } from '../address'
+import Heading from '../parts/Heading.vue'
+
+/** A paper of a case: the draft of `?form=`, or the report that `?sent=` names. */
+const { number } = defineProps<{ number: string }>()
+const { t } = useI18n()
+const caseDetails = provideCaseDetails(() => number)
+const [name, sent] = [useParam('form'), useParam('sent')]
+const meant = (form: { en: string }) => !name.value || form.en === name.value
+const form = computed(() => (sent.value ? undefined : caseDetails.view?.forms?.find((f) => meant(f.name))))
+const report = computed(() => caseDetails.view?.reports?.findLast((r) => (sent.value ? r.id === sent.value : meant(r.form))))
+</script>
+
+<template>
+  <CasePage v-slot="{ view }">
+    <Writing v-if="form" :key="form.name.en" :view :form />
+    <Sent v-else-if="report" :view :report />
+    <Heading v-else :title="t('cases.paper.none')" :crumbs="crumbsOf(view)" />
+  </CasePage>
+</template>

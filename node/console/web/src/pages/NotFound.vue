@@ -1,0 +1,36 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRoute } from 'vue-router'
+import rights from '../frame/rights.json' // not every role may ask the node for this; a browser test compares the two
+import { home } from '../router'
+import { session } from '../session'
+import { translateValue } from '../words/node'
+
+/** Stands at an address that has no page, or whose page needs a `right` that this person lacks. */
+const { right } = defineProps<{ right?: string }>()
+const { t } = useI18n()
+const route = useRoute()
+const named = (roles: string[] = []) => roles.map((role) => translateValue('users.role', role)).join(t('word.comma')) || t('users.role.none')
+const needed = computed(() => Object.entries(rights).flatMap(([role, held]) => (held.includes(right ?? '') ? role : [])))
+</script>
+
+<template>
+  <div class="nowhere">
+    <h1 class="title">{{ t(right ? 'frame.denied' : 'frame.unknown') }}</h1>
+    <p v-if="right">{{ t('frame.needs', { roles: named(needed), own: named(session.me?.roles) }) }}</p>
+    <p v-else>{{ t('frame.no_page', { path: route.path }) }}</p>
+    <RouterLink class="button" :to="home()">{{ t('frame.home') }}</RouterLink>
+  </div>
+</template>
+
+<style scoped>
+.nowhere {
+  display: grid;
+  justify-items: start;
+  gap: 12px;
+  max-width: 640px;
+  padding: 32px 20px;
+  overflow-wrap: anywhere;
+}
+</style>

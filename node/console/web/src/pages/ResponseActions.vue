@@ -1,0 +1,132 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useParam } from '../address'
+import { client, unwrap, type Schemas } from '../api/client'
+import { heading, joinParts, terms } from '../cases'
+import { now } from '../clock'
+import { useSelectedRow } from '../list'
+import { useLoad } from '../load'
+import AddButton from '../parts/AddButton.vue'
+import DataTable from '../parts/DataTable.vue'
+import Empty from '../parts/Empty.vue'
+import SplitView from '../parts/SplitView.vue'
+import Tabs from '../parts/Tabs.vue'
+import ContentSection from '../parts/ContentSection.vue'
+import ErrorMessage from '../parts/ErrorMessage.vue'
+import { hasRight } from '../session'
+import { formatTime, formatLatency } from '../words/format'
+import { formatCountdown, formatDuration } from '../words/time'
+import DeviceForm from './response/DeviceForm.vue'
+import OrderForm from './response/OrderForm.vue'
+import OrderPanel from './response/OrderPanel.vue'
+import { displayName } from '../words/node'
+
+type Device = Schemas['LinkageDevice']
+
+/** What other makers' devices were told to do; beside it the devices and the plan's rules, or one order. */
+const { t } = useI18n()
+const q = useParam('q')
+const limit = 200
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/linkage', { ...o, params: { query: { q: q.value, limit } } })), {
+  every: 2000,
+  watch: () => q.value,
+})
+const orders = computed(() => data.value?.orders ?? [])
+const devices = computed(() => data.value?.devices ?? [])
+const editing = ref<Device>()
+const ordering = ref<{ trial?: Device }>()
+
+const id = useSelectedRow('order', () => orders.value.map((o) => o.id!))
+const columns = computed(() => [
+  { label: t('word.time'), width: '14%' },
+  t('linkage.order'),
+  { label: t('linkage.device_by'), width: '20%' },
+  { label: t('linkage.standing'), width: '20%' },
+  { label: t('linkage.left'), width: '14%', number: true },
+])
+</script>
+
+<template>
+  <SplitView :side="t(id ? 'linkage.order' : 'linkage.devices')" :width="id ? 560 : 420">
+    <Tabs>
+      <AddButton v-if="hasRight('triage') && devices.length" @click="ordering = {}">{{ t('linkage.give') }}</AddButton>
+    </Tabs>
+    <div v-if="data" class="bar">
+      <b v-if="data.troubled" class="bad">{{ t('linkage.troubled', { n: data.troubled }) }}</b>
+      <b v-if="data.states.waiting" class="warn">{{ t('linkage.waiting', { n: data.states.waiting }) }}</b>
+      <span class="second">{{ t('linkage.summary', { n: data.states.active ?? 0, devices: devices.length }) }}</span>
+      <span v-if="orders.length === limit" class="note">{{ t('linkage.first', { n: limit }) }}</span>
+      <input v-model.lazy.trim="q" class="push" type="search" :aria-label="t('linkage.find')" :placeholder="t('linkage.find')" />
+    </div>
+    <ErrorMessage :text="error" />
+    <Empty v-if="data && !orders.length" :title="t(q ? 'linkage.no_match' : 'linkage.none')" :help="q ? '' : t('linkage.none_help')" />
+    <DataTable v-else v-model="id" v-slot="{ row: o }" class="list" :columns :rows="orders" row-key="id">
+      <td class="second">{{ formatTime(o.asked) }}</td>
+      <td>
+        <button :class="{ figure: !o.ended }">{{ t(`linkage.act.${o.act}`) }} {{ o.target }}</button>
+        <p class="note">{{ o.reason }}</p>
+      </td>
+      <td>
+        {{ o.device }}
+        <p class="note">{{ displayName(o.by) || t('linkage.by_rule', { id: o.rule }) }}</p>
+      </td>
+      <td>
+        <span :class="o.trouble ? 'bad' : o.state === 'waiting' ? 'warn' : o.ended ? 'second' : 'figure'">{{ t(`linkage.state.${o.state}`) }}</span>
+        <p v-if="o.trouble" class="note">{{ t('linkage.not_followed') }}</p>
+        <p v-else-if="o.began" class="note">{{ t('linkage.took', { time: formatLatency(o.decided!, o.began) }) }}</p>
+      </td>
+      <td class="number">{{ o.state === 'active' ? formatCountdown(Math.max(0, Date.parse(o.until) - now)) : '—' }}</td>
+    </DataTable>
+    <DeviceForm v-if="editing" :device="editing" @done="reload" @close="editing = undefined" />
+    <OrderForm v-if="ordering" :devices :trial="ordering.trial" @given="id = $event" @done="reload" @close="ordering = undefined" />
+
+    <template #side>
+      <OrderPanel v-if="id" :id :key="id" @done="reload" @close="id = ''" />
+      <template v-else-if="data">
+        <ContentSection :title="t('linkage.devices')">
+          <template #end>
+            <button v-if="hasRight('issue')" class="link" @click="editing = { profile: 'nftables' }">{{ t('linkage.add') }}</button>
+          </template>
+          <p v-if="!devices.length" class="note">{{ t('linkage.no_devices') }}</p>
+          <div v-for="d in devices" :key="d.id" class="device">
+            <p class="spread">
+              <span class="inline">
+                <b>{{ d.id }}</b>
+                <span v-for="act in d.acts" :key="act" class="tag">{{ t(`linkage.act.${act}`) }}</span>
+                <span v-if="d.dry" class="warn">{{ t('linkage.dry') }}</span>
+              </span>
+              <span v-if="hasRight('issue')" class="inline">
+                <button class="button small quiet" @click="ordering = { trial: d }">{{ t('linkage.try') }}</button>
+                <button class="button small quiet" @click="editing = d">{{ t('linkage.edit') }}</button>
+              </span>
+            </p>
+            <p class="note">{{ joinParts(d.profile, d.address, t(d.leased ? 'linkage.leased' : 'linkage.unleased')) }}</p>
+          </div>
+        </ContentSection>
+        <ContentSection :title="t('linkage.rules')">
+          <template #end>
+            <RouterLink to="/incidents/plans">{{ t('linkage.plan') }}</RouterLink>
+          </template>
+          <p v-if="!data.rules.length" class="note">{{ t('linkage.no_rules') }}</p>
+          <div v-for="r in data.rules" :key="r.id" class="rule">
+            <p>{{ heading(r.when) }} → {{ t(`linkage.act.${r.act}`) }} {{ formatDuration(r.for_ns / 1e6) }}</p>
+            <p class="note">
+              {{
+                joinParts(
+                  r.id,
+                  ...(r.devices ?? []),
+                  r.approve ? t('linkage.approver', { who: terms(r.approve) }) : t('linkage.at_once'),
+                  r.dry && t('linkage.dry'),
+                  r.clause,
+                )
+              }}
+            </p>
+          </div>
+        </ContentSection>
+      </template>
+    </template>
+  </SplitView>
+</template>
+
+<style scoped src="./dispatch/dispatch.css"></style>

@@ -1,0 +1,54 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { who } from './group'
+import Order from './Order.vue'
+import type { Schemas } from '../../api/client'
+import { now } from '../../clock'
+import { hasRight } from '../../session'
+import { tierOf, tree } from '../../tree'
+import { formatTime } from '../../words/format'
+
+/** Who did what about a group, at any tier. */
+defineProps<{ acts: Schemas['TriageAct'][]; origin: string }>()
+defineEmits<{ undo: [act: string] }>()
+const { t, te } = useI18n()
+const undoable = (a: Schemas['TriageAct']) => hasRight('triage') && !a.undone && a.verb !== 'undo' && tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
+</script>
+
+<template>
+  <ol class="course">
+    <li v-for="a in acts" :key="a.id">
+      <span class="second">{{ formatTime(a.at) }}</span>
+      <div>
+        <component :is="a.undone ? 's' : 'span'">
+          {{ who(a.by) }}
+          {{
+            te(`alerts.act.${a.verb}`)
+              ? t(`alerts.act.${a.late ? 'late' : a.isolate ? 'isolate' : a.verb}`, { to: who(a.to), source: a.order?.source })
+              : a.verb
+          }}
+        </component>
+        <p v-if="a.text" class="second text">{{ a.text }}</p>
+        <Order v-if="a.order && !a.undone && Date.parse(a.order.until) > now" :act="a" :origin />
+      </div>
+      <button v-if="undoable(a)" class="link" @click="$emit('undo', a.id)">{{ t('word.undo') }}</button>
+    </li>
+  </ol>
+</template>
+
+<style scoped>
+li {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr) auto;
+  gap: 12px;
+  align-items: start;
+  padding-block: 2px;
+  overflow-wrap: anywhere;
+}
+s {
+  color: var(--ink3);
+}
+.text {
+  white-space: pre-wrap;
+}
+</style>

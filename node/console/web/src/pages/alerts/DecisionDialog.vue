@@ -1,0 +1,84 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { DecisionPrompt } from './deciding'
+import { contains, isMe, originOf, title, wayUp, who, type Decision, type Person } from './group'
+import { client, unwrap } from '../../api/client'
+import { useLoad } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { nameOf, tree } from '../../tree'
+import { formatTime, formatCount, formatNames } from '../../words/format'
+
+/** Asks for what a decision needs: a reason, a note, whom to hand to; and before an act on all that match, says how many they are. */
+const { verb, ids, groups, matches } = defineProps<DecisionPrompt & { error: string; progress: string }>()
+const emit = defineEmits<{ answer: [Omit<Decision, 'groups'>]; cancel: [] }>()
+const { t } = useI18n()
+const text = ref('')
+const suppress = ref<Decision['suppress'] | ''>('')
+const days = ref(30)
+const to = ref<Person>()
+
+const colleagues = useLoad(async (o) => (verb === 'hand' ? unwrap(client.GET('/api/v1/triage/people', o)) : []))
+const origins = computed(() => [...new Set(ids.map(originOf))])
+const needsWords = computed(() => verb === 'false' || verb === 'note' || verb === 'hand')
+const receivers = computed(() => {
+  const sites = [...wayUp(origins.value[0]!), tree.root?.parent ?? ''].filter((site) => site && origins.value.every((origin) => contains(site, origin)))
+  return [...(colleagues.data.value ?? []), ...sites.map((site) => ({ site }))].filter((p) => !isMe(p))
+})
+const places = computed(() => formatNames(origins.value.map(nameOf)))
+
+/** A suppression goes by the packets' source and target, and either may be the victim: so it names them. */
+function ends(kept: string) {
+  const [g, second] = groups
+  const list = second || !kept ? [] : [kept !== 'target' && g?.source, kept !== 'source' && g?.target].filter(Boolean)
+  return list.length ? ` (${list.join(' → ')})` : ''
+}
+function answer() {
+  emit('answer', { verb, text: text.value, to: to.value, ...(suppress.value && { suppress: suppress.value, hours: days.value * 24 }) })
+}
+function enter(e: KeyboardEvent) {
+  if (e.isComposing) return
+  e.preventDefault()
+  const field = e.target as HTMLTextAreaElement
+  field.form?.requestSubmit()
+}
+</script>
+
+<template>
+  <ConfirmDialog
+    :title="matches ? t('alertlist.all.ask', { verb: t(`alerts.verb.${verb}`), n: formatCount(ids.length) }) : t(`alerts.ask.${verb}`)"
+    :verb="t(`alerts.verb.${verb}`)"
+    :error="error || colleagues.error.value"
+    :ready="!progress"
+    @yes="answer"
+    @no="emit('cancel')"
+  >
+    <template v-if="matches">
+      <p class="second">{{ t('alertlist.all.then', { n: formatCount(ids.length), limit: formatCount(matches.limit) }) }}</p>
+      <p v-if="matches.partial" class="warn">{{ t('alerts.partial', { at: formatTime(matches.partial) }) }}</p>
+    </template>
+    <p v-else class="second clip">{{ groups.length > 1 ? t('alerts.selected', { n: groups.length }) : title(groups[0]!) }}</p>
+    <label v-if="verb === 'hand'" class="labelled">
+      {{ t('alerts.ask.to') }}
+      <select v-model="to" required>
+        <option v-for="p in receivers" :key="JSON.stringify(p)" :value="p">{{ who(p) }}</option>
+      </select>
+    </label>
+    <label v-if="needsWords" class="labelled">
+      {{ t(`alerts.ask.${verb}_text`) }}
+      <textarea v-model.trim="text" rows="3" maxlength="1000" :required="verb !== 'hand'" @keydown.enter.exact="enter" />
+    </label>
+    <label v-if="verb === 'false' && !matches" class="labelled">
+      {{ t('alerts.suppress.title') }}
+      <select v-model="suppress">
+        <option v-for="s in ['', 'pair', 'source', 'target']" :key="s" :value="s">{{ t(`alerts.suppress.${s || 'none'}`) }}{{ ends(s) }}</option>
+      </select>
+    </label>
+    <label v-if="suppress" class="labelled">
+      {{ t('alerts.suppress.days') }}
+      <input v-model="days" type="number" min="1" max="90" required />
+      <span class="note">{{ t('alerts.suppress.then', { places }) }}</span>
+    </label>
+    <p v-if="progress" class="note" role="status">{{ progress }}</p>
+  </ConfirmDialog>
+</template>

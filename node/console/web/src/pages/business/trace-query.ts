@@ -1,0 +1,26 @@
+import { computed, ref } from 'vue'
+import { useParam } from '../../address'
+import type { Schemas } from '../../api/client'
+import { serverTime } from '../../clock'
+import { toBeijingTime } from '../../words/format'
+
+export type TraceQuery = Schemas['LeakQuestion']
+
+/** What is being traced. A clue is somebody's personal data, so it alone stays out of the address and the browser's history. */
+export function useTraceQuery() {
+  const parts = Object.entries({ alert: useParam('alert'), account: useParam('account'), address: useParam('address'), clue: ref('') })
+  const traceQuery = computed<TraceQuery | undefined>(() =>
+    parts.some(([, part]) => part.value) ? Object.fromEntries(parts.map(([name, part]) => [name, part.value])) : undefined,
+  )
+  const setTraceQuery = (q: TraceQuery) => parts.forEach(([name, part]) => (part.value = q[name as keyof TraceQuery] ?? ''))
+  return { traceQuery, setTraceQuery }
+}
+
+/** Where a log names no account, an address stands for it. */
+export const queryForActor = (actor: string): TraceQuery => (/^(\d+\.){3}\d+$|:.*:/.test(actor) ? { address: actor } : { account: actor })
+
+/** The midnight in Beijing with which the last days begin, today among them. */
+export const since = (days: number) => `${toBeijingTime(serverTime() - (days - 1) * 86_400_000).slice(0, 10)}T00:00:00+08:00`
+
+/** The account in the entity of a business system's alert. */
+export const accountOf = (entity = '') => /^user:(.*), system:/.exec(entity)?.[1]

@@ -1,0 +1,48 @@
+<script setup lang="ts">
+import { FileCheck, FilePen } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { fieldNames, formAddress, type View } from './case-details'
+import { heading, joinParts, terms } from '../../cases'
+import ContentSection from '../../parts/ContentSection.vue'
+import { nameOf } from '../../tree'
+import { formatNames } from '../../words/format'
+import { formatMinute } from '../../words/time'
+
+/** Papers that are being written, and those that were sent. */
+const { view } = defineProps<{ view: View }>()
+const { t } = useI18n()
+const drafts = computed(() => (view.closed ? [] : (view.forms ?? [])).filter((f) => !view.reports?.some((r) => r.form.en === f.name.en)))
+const receivers = (receipts: { site: string }[] = []) => formatNames([...new Set(receipts.map((r) => nameOf(r.site)))])
+</script>
+
+<template>
+  <ContentSection v-if="drafts.length || view.reports?.length" :title="t('cases.paper.title')">
+    <ul class="papers">
+      <li v-for="r in view.reports?.toReversed()" :key="r.id" class="case-item">
+        <FileCheck class="icon" aria-hidden="true" />
+        <div>
+          <p class="inline">
+            <b>{{ heading(r.form) }}</b>
+            <span v-if="r.version > 1" class="tag">{{ t('cases.paper.version', { n: r.version }) }}</span>
+          </p>
+          <p class="note">
+            {{ joinParts(formatMinute(r.at), terms(r.to), r.receipts?.length && t('cases.paper.received', { sites: receivers(r.receipts) })) }}
+          </p>
+        </div>
+        <RouterLink class="link" :to="formAddress(view, r.form.en, { sent: r.id })">{{ t('needs.look') }}</RouterLink>
+      </li>
+      <li v-for="f in drafts" :key="f.name.en" class="case-item" :class="{ second: !f.begun }">
+        <FilePen class="icon" aria-hidden="true" />
+        <div>
+          <p class="inline">
+            <component :is="f.begun ? 'b' : 'span'">{{ heading(f.name) }}</component>
+            <span v-if="f.begun" class="tag">{{ t('cases.paper.draft') }}</span>
+          </p>
+          <p v-if="f.begun && f.missing?.length" class="note bad">{{ t('cases.paper.lacks', { fields: fieldNames(f.missing) }) }}</p>
+        </div>
+        <RouterLink class="link" :to="formAddress(view, f.name.en)">{{ t(f.begun ? 'cases.paper.go_on' : 'cases.paper.begin') }}</RouterLink>
+      </li>
+    </ul>
+  </ContentSection>
+</template>

@@ -1,0 +1,137 @@
+import { computed, inject, provide, proxyRefs, shallowRef, type InjectionKey } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
+import { casePath, capitalize, heading, joinParts, isUndelivered, sectionOf, term } from '../../cases'
+import { useLoad } from '../../load'
+import type { Stage } from '../../parts/Stages.vue'
+import { toast } from '../../toast'
+import { i18n } from '../../words'
+import { fieldName } from '../../words/fields'
+import './cases.css'
+
+export type View = Schemas['CaseView']
+type Offer = Schemas['CaseOffer']
+export type Entry = Schemas['CaseEntry']
+export type Form = Schemas['CaseForm']
+export type Line = Schemas['CaseLine']
+
+/** An offer as it is put to the person: `about` says whom or what it concerns. */
+export type EntryPrompt = Offer & { about?: string; title?: string }
+
+export type CaseDetails = ReturnType<typeof load>
+const key: InjectionKey<CaseDetails> = Symbol('dossier')
+
+/** Keeps one case current for a page and all its parts. The node says what can be done; the page only asks for what is left open. */
+export function provideCaseDetails(number: () => string): CaseDetails {
+  const caseDetails = load(number)
+  provide(key, caseDetails)
+  return caseDetails
+}
+
+export const useCaseDetails = () => inject(key)!
+
+function load(number: () => string) {
+  const { t } = useI18n()
+  const router = useRouter()
+  const params = () => ({ path: { number: number() } })
+  const loaded = useLoad(async (o) => (number() ? unwrap(client.GET('/api/v1/cases/{number}', { ...o, params: params() })) : undefined), {
+    every: 3000,
+    watch: number,
+  })
+  const view = computed(() => (loaded.data.value?.number === number() ? loaded.data.value : undefined))
+  const error = computed(() => ((loaded.rawError.value as Problem)?.code === 'not_found' ? t('cases.unknown', { number: number() }) : loaded.error.value))
+  const prompt = shallowRef<EntryPrompt>()
+
+  /** Shows what a change answers. Asking again gives up a look that began before it. */
+  async function change(call: Promise<View>): Promise<View> {
+    const fresh = await call.catch(rethrowLocalized)
+    loaded.data.value = fresh
+    void loaded.refresh()
+    return fresh
+  }
+  const post = (body: Entry, to = params()) => change(unwrap(client.POST('/api/v1/cases/{number}/events', { params: to, body })))
+
+  async function enter(entry: Entry, undo?: Entry) {
+    const to = params()
+    const fresh = await post(entry)
+    if (entry.what === 'notice sent' && isUndelivered(fresh)) return // a tick would pass for a notification: the page says what happened
+    toast(t('cases.entered', to.path), undo && (() => post(undo, to)))
+  }
+
+  /** What goes with a paper is done where that paper is written. */
+  function begin(offer: Offer, about?: string, title?: string) {
+    if (sendsDocument(offer)) void router.push(formAddress(view.value!, offer.form!, { for: offer.entry.what }))
+    else prompt.value = { ...offer, about, title }
+  }
+
+  /** Begins one of the program's own events, which every plan has. */
+  function beginOwn(what: string, ask: string[], entry: Partial<Entry> = {}, about?: string) {
+    begin({ name: { zh: what, en: what }, entry: { what, ...entry }, ask }, about)
+  }
+
+  /** The first of some events that is on offer, and not held back by anything but its form. */
+  function offered(...events: string[]): Offer | undefined {
+    const all = view.value ? offersOf(view.value).filter((o) => !isBlocked(o)) : []
+    return events.flatMap((what) => all.filter((o) => o.entry.what === what))[0]
+  }
+
+  return proxyRefs({ view, error, prompt, change, post, enter, begin, beginOwn, offered })
+}
+
+const sendsDocument = (o: Offer) => !!o.form && o.entry.what !== 'paper approved'
+
+function offersOf(v: View): Offer[] {
+  const holders = [...(v.clocks ?? []), ...(v.chains ?? []).flatMap((c) => c.steps), ...(v.tasks ?? [])]
+  return [...(v.offers ?? []), ...holders.flatMap((h) => h.offer ?? [])]
+}
+
+/** The plan's refusals bring their Chinese words in the hint. */
+export function rethrowLocalized(e: unknown): never {
+  throw e instanceof Problem && e.code === 'refused' && e.hint && i18n.global.locale.value === 'zh' ? new Problem(e.code, e.hint) : e
+}
+
+export const formAddress = (v: View, form: string, more = {}) => ({ path: `${casePath(v)}/report`, query: { form, ...more } })
+export { displayName } from '../../words/node'
+export const fieldNames = (names: string[] = []) => names.map(fieldName).join(i18n.global.t('word.comma'))
+
+/** A button says a verb; the plan names what has happened. An event of a plan's own keeps its name. */
+export function verbOf(o: Offer): string {
+  const { t, te } = i18n.global
+  if (o.entry.what === 'reported' && o.form) return t('cases.write')
+  const name = `cases.verb.${o.entry.said?.['via'] === 'phone' && o.entry.what === 'reported' ? 'called' : o.entry.what}`
+  return te(name) ? t(name) : heading(o.name)
+}
+
+/** Whether an offer waits for more than what is done on the page of its form. */
+export const isBlocked = (o?: Offer) => !!o?.refusal && !(sendsDocument(o) && (o.refusal.missing || o.entry.what === 'reported'))
+
+/** The step that the case's approvals wait for. Telling and filing hold nothing up. */
+export const nextStep = (v: View) => v.chains?.flatMap((c) => c.steps).find((s) => !s.at && s.offer && !s.offer.entry.to && !isBlocked(s.offer))
+
+/** Why something may not happen yet. */
+export function refusalText(o?: Pick<Offer, 'refusal'>): string {
+  const r = o?.refusal
+  if (!r) return ''
+  if (r.needs && r.say.en === 'wrong order') return i18n.global.t('cases.waits_for', [term(r.needs)])
+  const needs = term(r.needs) || fieldNames(r.missing)
+  return capitalize(needs ? i18n.global.t('cases.colon', [term(r.say), needs]) : term(r.say))
+}
+
+/** What a case's plan, or the one in force, lets people choose from. */
+export function useVocabulary(number?: string) {
+  return useLoad((o) => unwrap(client.GET('/api/v1/cases/vocabulary', { ...o, params: { query: { case: number } } })))
+}
+
+/** A ticket's notice is ticked only when it has reached somebody. */
+export const stagesOf = (v: View) =>
+  (v.stages ?? []).map((s): Stage => {
+    const passed = s.at && !(s.name.en === 'notice' && v.reach?.state === 'pending')
+    return { what: heading(s.name), at: s.at, state: s.missed ? 'missed' : s.now ? 'now' : passed ? 'done' : 'later' }
+  })
+
+/** The way from a paper back to its case. */
+export const crumbsOf = (v: View) => [
+  { text: i18n.global.t(`rail.${sectionOf(v.kind)}`), to: `/${sectionOf(v.kind)}` },
+  { text: joinParts(v.number, v.title), to: casePath(v) },
+]

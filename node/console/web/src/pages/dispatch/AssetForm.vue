@@ -1,0 +1,34 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import Edit, { type Field } from './Edit.vue'
+import { optionsOf, useContacts } from './dispatch'
+import { client, unwrap, type Schemas } from '../../api/client'
+
+type Asset = Schemas['DirectoryAsset']
+const { asset } = defineProps<{ asset: Partial<Asset> }>()
+const { t } = useI18n()
+const { unitOptions } = useContacts()
+const fields = (): Field[] => [
+  ...['name', 'ip'].map((name) => ({ name, required: true })),
+  ...['type', 'system', 'place', 'owner'].map((name) => ({ name })),
+  { name: 'unit', options: unitOptions.value },
+  { name: 'importance', required: true, options: optionsOf('assets.importance', ['general', 'important', 'especially_important']) },
+  { name: 'cii', type: 'checkbox' },
+  { name: 'data', type: 'several', options: optionsOf('assets.data', ['state_secret', 'sensitive', 'key_data']) },
+  { name: 'tags', type: 'list', wide: true },
+]
+const save = (body: Asset) => unwrap(client.POST('/api/v1/directory/assets', { body }))
+const remove = () => unwrap(client.DELETE('/api/v1/directory/assets/{id}', { params: { path: { id: asset.id! } } }))
+</script>
+
+<template>
+  <Edit
+    :title="asset.name ?? t('assets.add')"
+    :help="t('assets.required')"
+    words="entry"
+    :value="asset"
+    :fields="fields"
+    :save="save"
+    :remove="asset.id ? remove : undefined"
+  />
+</template>

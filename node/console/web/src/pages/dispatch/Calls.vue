@@ -1,0 +1,105 @@
+<script setup lang="ts">
+import { PhoneOff } from '@lucide/vue'
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Edit from './Edit.vue'
+import { listOf, localized, type Notice } from './dispatch'
+import Rounds from './Rounds.vue'
+import { client, unwrap } from '../../api/client'
+import { now } from '../../clock'
+import { useLoad } from '../../load'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { formatCountdown, formatMinute } from '../../words/time'
+
+/** The call that has waited longest, the rules by which it climbs, and the last test call. */
+const { t } = useI18n()
+const list = (only: 'calling' | 'test') => useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: { only } } })), { every: 4000 })
+const { data: calling, error, reload } = list('calling')
+const { data: tests, reload: reloadTests } = list('test')
+const { data: rules } = useLoad((o) => unwrap(client.GET('/api/v1/notify/rules', o)))
+const call = computed(() => calling.value?.notices.filter((n) => n.urgent).at(-1) ?? calling.value?.notices.at(-1))
+const test = computed(() => tests.value?.notices.filter((n) => n.confirm).filter((n, _, all) => n.key === all[0]!.key) ?? [])
+const silent = computed(() => test.value.filter((n) => !n.answer || n.rounds[1]?.at))
+
+const ending = ref<Notice>()
+const testing = ref(false)
+const end = (body: { text: string }) => unwrap(client.POST('/api/v1/notify/notices/{id}/confirm', { params: { path: { id: ending.value!.id! } }, body }))
+const sendTest = () => unwrap(client.POST('/api/v1/notify/tests', { body: {} }))
+</script>
+
+<template>
+  <ContentSection class="call" :title="t('notices.calling')">
+    <template v-if="call && hasRight('triage')" #end>
+      <button class="button small" @click="ending = call">
+        <PhoneOff class="icon" aria-hidden="true" />
+        {{ t('notices.end') }}
+      </button>
+    </template>
+    <ErrorMessage :text="error" />
+    <template v-if="call">
+      <p class="note">{{ localized(call.body) }}</p>
+      <OptionalLink class="plain" :to="call.link">
+        <b>{{ localized(call.title) }}</b>
+      </OptionalLink>
+      <p class="spread">
+        <b class="title" :class="{ bad: call.urgent }">{{ formatCountdown(Math.max(0, now - Date.parse(call.at))) }}</b>
+        <span class="note">{{ t(call.rounds.at(-1)!.at ? 'notices.last' : 'notices.next', { at: formatMinute(call.next!) }) }}</span>
+      </p>
+      <Rounds :notice="call" />
+    </template>
+    <p v-else-if="calling" class="second">{{ t('notices.quiet') }}</p>
+    <p class="spread">
+      <RouterLink to="/duty/notices">{{ t('notices.title') }}</RouterLink>
+      <RouterLink v-if="calling && calling.total > 1" to="/duty/notices?only=calling">{{ t('notices.more', { n: calling.total - 1 }) }}</RouterLink>
+    </p>
+  </ContentSection>
+  <ContentSection v-if="rules" :title="t('notices.rules')">
+    <template v-if="hasRight('system')" #end>
+      <RouterLink class="note link" to="/admin/notify">{{ t('channels.edit_rules') }}</RouterLink>
+    </template>
+    <dl>
+      <template v-for="(n, name) in { urgent: rules.wait_minutes, other: rules.patience_minutes, order: 0, below: rules.climb_minutes }" :key="name">
+        <dt>{{ t(`notices.rule.${name}`) }}</dt>
+        <dd>{{ t(`notices.then.${name}`, { n }) }}</dd>
+      </template>
+    </dl>
+  </ContentSection>
+  <ContentSection class="test" :title="t('notices.last_test')" :note="test[0] && formatMinute(test[0].at)">
+    <template v-if="hasRight('triage') || hasRight('system')" #end>
+      <button class="note link" @click="testing = true">{{ t('notices.test') }}…</button>
+    </template>
+    <p class="second">
+      {{ test[0] ? t('notices.reached', { n: test.length - silent.length, all: test.length }) : t('notices.never') }}
+      <RouterLink v-if="silent[0]" class="figure" to="/duty/notices?only=test">
+        {{ t('notices.silent', { names: listOf(silent.map((n) => n.rounds[0]?.people?.[0]?.name ?? t('duty.gap'))) }) }}
+      </RouterLink>
+    </p>
+  </ContentSection>
+  <Edit
+    v-if="ending"
+    :title="t('notices.end')"
+    :verb="t('notices.end')"
+    :help="localized(ending.title)"
+    words="notices.field"
+    :value="{ text: '' }"
+    :fields="[{ name: 'text', required: true, wide: true }]"
+    :save="end"
+    @done="reload"
+    @close="ending = undefined"
+  />
+  <Edit
+    v-if="testing"
+    :title="t('notices.test')"
+    :verb="t('notices.test')"
+    :help="t('notices.test_help')"
+    words=""
+    :value="{}"
+    :fields="[]"
+    :save="sendTest"
+    @done="reloadTests"
+    @close="testing = false"
+  />
+</template>

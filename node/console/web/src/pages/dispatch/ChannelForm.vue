@@ -1,0 +1,52 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import Edit, { type Field } from './Edit.vue'
+import { optionsOf, ways } from './dispatch'
+import { client, unwrap, type Schemas } from '../../api/client'
+
+/** A new channel, or changes to one. */
+type Channel = Schemas['NotifyChannel']
+const { channel } = defineProps<{ channel: Partial<Channel> }>()
+const { t } = useI18n()
+
+const secret: Field = { name: 'secret', type: 'password' }
+const roots: Field = { name: 'roots', type: 'long' }
+const body: Field = { name: 'body', type: 'long', example: '{"mobile": "{phone}", "content": "{text}", "key": "{secret}"}' }
+const forms: Record<Channel['kind'], [example: string, ...Field[]]> = {
+  sms: ['https://sms.example.gov.cn/send'],
+  mail: ['smtps://mail.example.gov.cn:465', { name: 'from', type: 'email', required: true, wide: true }, { name: 'user' }, secret, roots],
+  wecom: ['https://qyapi.weixin.qq.com/cgi-bin/webhook/send?key=…', roots],
+  dingtalk: ['https://oapi.dingtalk.com/robot/send?access_token=…', secret, roots],
+  webhook: ['https://oa.example.gov.cn/hook', secret, roots],
+  file: ['/srv/exchange/out'],
+}
+function smsFields(c: Channel): Field[] {
+  const protocol: Field = { name: 'protocol', options: optionsOf('channels.protocol', ['mas']), wide: true }
+  if (c.protocol === 'mas') return [protocol, ...['company', 'sign', 'user'].map((name) => ({ name, required: true })), secret, roots]
+  // A stored channel without it can still be switched on and off.
+  return [protocol, { name: 'user' }, secret, body, { name: 'expect', required: !c.version, wide: true, example: '"code":0' }, roots]
+}
+function fields(c: Channel): Field[] {
+  const [example, ...rest] = forms[c.kind]
+  const more = c.kind === 'sms' ? smsFields(c) : rest
+  const fresh = [
+    { name: 'id', required: true },
+    { name: 'kind', required: true, options: optionsOf('channels.way', ways) },
+  ]
+  return [...(c.version ? [] : fresh), { name: 'address', required: true, wide: true, example }, ...more, { name: 'off', type: 'checkbox' }]
+}
+const save = (body: Channel) => unwrap(client.POST('/api/v1/notify/channels', { body }))
+const remove = () => unwrap(client.DELETE('/api/v1/notify/channels/{id}', { params: { path: { id: channel.id! } } }))
+</script>
+
+<template>
+  <Edit
+    :title="channel.id ?? t('channels.add')"
+    :help="t('channels.help')"
+    words="channels.field"
+    :value="channel"
+    :fields="fields"
+    :save="save"
+    :remove="channel.id ? remove : undefined"
+  />
+</template>

@@ -1,0 +1,71 @@
+<script setup lang="ts">
+import { computed, reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Entries } from './dispatch'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { readAsBase64 } from '../../load'
+import ImportDialog from '../../parts/ImportDialog.vue'
+import RowList from '../../parts/RowList.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { usePreview } from '../../preview'
+import { translateServerText, translateValue } from '../../words/node'
+
+/** A table of units, persons or assets: what it would add, replace and leave out. */
+const { kind, file } = defineProps<{ kind: Entries; file: File }>()
+const emit = defineEmits<{ done: [Schemas['DirectoryImported']]; close: [] }>()
+const { t } = useI18n()
+const content = readAsBase64(file)
+const options = reactive({ overwrite: false, clear_empty: false })
+
+type Request = Omit<Schemas['TableImport'], 'content'>
+const send = async (request: Request) => unwrap(client.POST(`/api/v1/directory/${kind}/import`, { body: { ...request, content: await content } }))
+const preview = usePreview(
+  () => options,
+  (request) => send({ ...request, trial: true }),
+)
+const store = async (request: Request) => emit('done', await send(request))
+
+const rows = computed(() => (preview.answer ? preview.answer.added + preview.answer.changed : 0))
+const noHeadings = computed(() => preview.answer?.faults.find((f) => !f.row))
+const conflicts = computed(() => preview.answer?.faults.some((f) => f.code === 'conflict'))
+const keeps = computed(() => preview.answer?.notes?.some((n) => n.code === 'kept'))
+const columnOf = (name: string) => name && translateValue('entry', kind === 'persons' && name === 'name' ? 'person' : name)
+</script>
+
+<template>
+  <ImportDialog
+    v-slot="{ answer }"
+    v-model:columns="preview.columns"
+    :title="file.name"
+    :verb="t('office.import_rows', { n: rows })"
+    :preview
+    :storable="rows > 0"
+    :danger="options.overwrite || options.clear_empty"
+    :store
+    @close="emit('close')"
+  >
+    <ErrorMessage v-if="noHeadings" :text="translateServerText(noHeadings.text)" />
+    <p v-else>{{ t('office.trial', { added: answer.added, changed: answer.changed, unchanged: answer.unchanged }) }}</p>
+    <p v-for="n in answer.notes" :key="n.code" class="second">{{ t(`office.note.${n.code}`, { n: n.count }) }}</p>
+    <details v-if="answer.changes?.length" :open="options.overwrite || options.clear_empty">
+      <summary>{{ t('office.changes') }}</summary>
+      <RowList v-slot="{ row: c }" :rows="answer.changes" :label="t('office.changes')">
+        {{ t('office.change', { name: c.name, column: columnOf(c.column), from: c.from || t('office.empty'), to: c.to || t('office.empty') }) }}
+      </RowList>
+    </details>
+    <template v-if="answer.bad && !noHeadings">
+      <b class="bad">{{ t('office.bad', { n: answer.bad }) }}</b>
+      <RowList v-slot="{ row: f }" class="faults" :rows="answer.faults" :total="answer.bad" :label="t('office.bad', { n: answer.bad })">
+        <span :title="f.text">{{ t(`office.fault.${f.code}`, { column: columnOf(f.column), value: f.value, text: f.text }) }}</span>
+      </RowList>
+    </template>
+    <label v-if="conflicts || options.overwrite" class="inline">
+      <input v-model="options.overwrite" type="checkbox" name="overwrite" />
+      {{ t('office.overwrite') }}
+    </label>
+    <label v-if="keeps || options.clear_empty" class="inline">
+      <input v-model="options.clear_empty" type="checkbox" name="clear_empty" />
+      {{ t('office.clear_empty') }}
+    </label>
+  </ImportDialog>
+</template>

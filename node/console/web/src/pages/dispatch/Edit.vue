@@ -1,0 +1,120 @@
+<script setup lang="ts" generic="T extends object">
+import { computed, reactive, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Option } from './dispatch'
+import Several from './Several.vue'
+import { useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { toast } from '../../toast'
+
+export interface Field {
+  name: string
+  /** Without one it is a line of text, or with options one of them. A `list` is texts with commas between them. */
+  type?: 'checkbox' | 'date' | 'email' | 'list' | 'long' | 'number' | 'password' | 'several' | 'tel' | 'time'
+  options?: Option[]
+  required?: boolean
+  wide?: boolean
+  example?: string
+}
+
+/** A form over a copy of something. Its labels are in the group `words`. When the node refuses, what was typed stays. */
+const props = defineProps<{
+  title: string
+  words: string
+  value: Partial<T>
+  fields: Field[] | ((draft: T) => Field[])
+  save: (draft: T) => Promise<unknown>
+  remove?: () => Promise<unknown>
+  verb?: string
+  help?: string
+}>()
+const emit = defineEmits<{ close: []; done: [] }>()
+const { t } = useI18n()
+const { run, busy, error } = useAction()
+const draft = reactive(JSON.parse(JSON.stringify(props.value)))
+const shown = computed(() => (Array.isArray(props.fields) ? props.fields : props.fields(draft)))
+const removing = ref(false)
+
+const lists = shown.value.filter((f) => f.type === 'list').map((f) => f.name)
+for (const name of lists) draft[name] = draft[name]?.join(', ') ?? ''
+const result = (): T => ({ ...draft, ...Object.fromEntries(lists.map((name) => [name, draft[name].split(/[,，、;；]/)])) })
+
+async function finish(action: () => Promise<unknown>, message: string) {
+  const worked = await run(action)
+  emit('done') // also after a refusal, which may be for a change that the page has not seen
+  if (!worked) return
+  toast(message)
+  emit('close')
+}
+</script>
+
+<template>
+  <ConfirmDialog
+    class="edit"
+    :title="title"
+    :verb="verb ?? t('office.save')"
+    :error="error"
+    :ready="!busy"
+    @yes="finish(() => save(result()), t(verb ? 'office.done' : 'office.saved'))"
+    @no="emit('close')"
+  >
+    <p v-if="help" class="second">{{ help }}</p>
+    <div class="fields">
+      <template v-for="f in shown" :key="f.name">
+        <div v-if="f.type === 'several'" class="labelled second wide">
+          {{ t(`${words}.${f.name}`) }}
+          <Several v-model="draft[f.name]" :label="t(`${words}.${f.name}`)" :options="f.options!" />
+        </div>
+        <label v-else-if="f.type === 'checkbox'" class="inline wide">
+          <input v-model="draft[f.name]" type="checkbox" />
+          {{ t(`${words}.${f.name}`) }}
+        </label>
+        <label v-else class="labelled" :class="{ wide: f.wide || f.type === 'long' }">
+          {{ t(`${words}.${f.name}`) }}
+          <select v-if="f.options" v-model="draft[f.name]" :name="f.name" :required="f.required">
+            <option v-if="!f.required" :value="undefined">—</option>
+            <option v-for="o in f.options" :key="o.value" :value="o.value">{{ o.label }}</option>
+          </select>
+          <textarea v-else-if="f.type === 'long'" v-model="draft[f.name]" rows="3" :name="f.name" :required="f.required" :placeholder="f.example" />
+          <input v-else-if="f.type === 'password'" v-model="draft[f.name]" type="password" :name="f.name" autocomplete="new-password" />
+          <input
+            v-else
+            v-model="draft[f.name]"
+            :type="f.type === 'list' ? 'text' : f.type"
+            :name="f.name"
+            :required="f.required"
+            :placeholder="f.example"
+            autocomplete="off"
+          />
+        </label>
+      </template>
+    </div>
+    <slot :draft="draft as T" />
+    <button v-if="remove" type="button" class="button danger remove" @click="removing ? finish(remove, t('office.removed')) : (removing = true)">
+      {{ t(removing ? 'office.really' : 'office.remove') }}
+    </button>
+  </ConfirmDialog>
+</template>
+
+<style scoped>
+dialog.edit {
+  width: 600px;
+}
+.edit :deep(form) {
+  position: relative;
+}
+.fields {
+  display: grid;
+  grid-template-columns: 1fr 1fr;
+  gap: 10px 16px;
+}
+.wide {
+  grid-column: 1 / -1;
+  margin: 0;
+}
+.remove {
+  position: absolute;
+  bottom: 20px;
+  left: 20px;
+}
+</style>

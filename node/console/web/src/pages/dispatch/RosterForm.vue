@@ -1,0 +1,69 @@
+<script setup lang="ts">
+import { X } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import Edit from './Edit.vue'
+import { dayMs, dayOf, posts, type Option } from './dispatch'
+import Several from './Several.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { serverTime } from '../../clock'
+
+/** The roster from today on. Each list is turned to begin with today's person, so that saving it unchanged changes nothing. */
+type Roster = Schemas['DutyRoster']
+const { roster } = defineProps<{ roster?: Roster; people: Option[] }>()
+const { t } = useI18n()
+const today = dayOf(serverTime())
+const from = roster && roster.from > today ? roster.from : today
+const passed = (Date.parse(from) - Date.parse(roster?.from ?? from)) / dayMs
+const turned = (persons: string[] = []) => persons.map((_, i) => persons[(i + passed) % persons.length]!)
+const shift = (name: string, start: string, turns: Schemas['DutyTurn'][] = []) => ({
+  name,
+  start,
+  turns: posts.map((post) => ({ post, persons: turned(turns.find((turn) => turn.post === post)?.persons) })),
+})
+const shifts = roster?.shifts.map((s) => shift(s.name, s.start, s.turns)) ?? [shift(t('duty.day'), '08:00'), shift(t('duty.night'), '20:00')]
+
+const save = (r: Roster) =>
+  unwrap(client.PUT('/api/v1/duty/roster', { body: { ...r, shifts: r.shifts.map((s) => ({ ...s, turns: s.turns.filter((turn) => turn.persons.length) })) } }))
+</script>
+
+<template>
+  <Edit
+    v-slot="{ draft }"
+    :title="t('duty.plan')"
+    :help="t('duty.plan_help')"
+    words="duty.field"
+    :value="{ ...roster, from, shifts }"
+    :fields="[{ name: 'from', type: 'date', required: true }]"
+    :save="save"
+  >
+    <div v-for="(s, i) in draft.shifts" :key="i" class="shift">
+      <p class="spread">
+        <input v-model="s.name" :aria-label="t('duty.field.name')" :placeholder="t('duty.field.name')" maxlength="32" required />
+        <input v-model="s.start" :aria-label="t('duty.field.start')" type="time" required />
+        <button type="button" class="tool" :aria-label="t('office.remove')" :disabled="!draft.shifts[1]" @click="draft.shifts.splice(i, 1)">
+          <X class="icon" />
+        </button>
+      </p>
+      <template v-for="turn in s.turns" :key="turn.post">
+        <span class="second">{{ t(`duty.post.${turn.post}`) }}</span>
+        <Several v-model="turn.persons" again :label="`${s.name} ${t(`duty.post.${turn.post}`)}`" :options="[...people, { value: '', label: t('duty.gap') }]" />
+      </template>
+    </div>
+    <p v-if="draft.shifts.length < 6">
+      <button type="button" class="link" @click="draft.shifts.push(shift('', ''))">{{ t('duty.add_shift') }}</button>
+    </p>
+  </Edit>
+</template>
+
+<style scoped>
+.shift {
+  display: grid;
+  grid-template-columns: auto 1fr;
+  gap: 6px 12px;
+  padding-top: 12px;
+  border-top: 1px solid var(--line);
+}
+.shift p {
+  grid-column: 1 / -1;
+}
+</style>

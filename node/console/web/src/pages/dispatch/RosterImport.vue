@@ -1,0 +1,81 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { dayOf, hourOf, posts } from './dispatch'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { readAsBase64 } from '../../load'
+import DataTable from '../../parts/DataTable.vue'
+import ImportDialog from '../../parts/ImportDialog.vue'
+import RowList from '../../parts/RowList.vue'
+import { usePreview } from '../../preview'
+import { toast } from '../../toast'
+import { translateServerText } from '../../words/node'
+
+/** A roster from a table: the shifts that it would set, or the rows that keep it from being applied. */
+const { file } = defineProps<{ file: File }>()
+const emit = defineEmits<{ done: []; close: [] }>()
+const { t } = useI18n()
+const content = readAsBase64(file)
+
+type Request = Omit<Schemas['RosterImport'], 'content'>
+const send = async (request: Request) => unwrap(client.POST('/api/v1/duty/roster/import', { body: { ...request, content: await content } }))
+const preview = usePreview(
+  () => ({}),
+  (request) => send({ ...request, trial: true }),
+)
+async function store(request: Request) {
+  const { applied } = await send(request)
+  if (!applied) return preview.retry() // the directory has changed since the preview; the next one names the rows
+  toast(t('duty.import.done'))
+  emit('done')
+  emit('close')
+}
+
+const staffed = computed(() => posts.filter((post) => preview.answer?.watches.some((w) => w.seats.some((s) => s.post === post))))
+const holderOf = (seat?: Schemas['DutySeat']) => seat && (seat.name ?? t('duty.gap'))
+</script>
+
+<template>
+  <ImportDialog
+    v-slot="{ answer }"
+    v-model:columns="preview.columns"
+    :title="file.name"
+    :verb="t('duty.import.title')"
+    :preview
+    :storable="!preview.answer?.faults.length"
+    :store
+    @close="emit('close')"
+  >
+    <template v-if="answer.faults.length">
+      <b class="bad">{{ t('duty.import.bad') }}</b>
+      <RowList v-slot="{ row: f }" class="faults" :rows="answer.faults" :label="t('duty.import.bad')">
+        <span v-if="f.column || f.value">{{ t(f.value ? 'duty.import.cell' : 'duty.import.column', { column: f.column, value: f.value }) }}</span>
+        {{ translateServerText(f.text) }}
+      </RowList>
+    </template>
+    <template v-else>
+      <p>{{ t(answer.weekly || !answer.table ? 'duty.import.repeats' : 'duty.import.sets', { n: answer.watches.length }) }}</p>
+      <div class="watches" tabindex="0" role="group" :aria-label="t('duty.other_week')">
+        <DataTable
+          v-slot="{ row: w }"
+          :columns="[t('duty.import.start'), t('duty.import.shift'), ...staffed.map((post) => t(`duty.post.${post}`))]"
+          :rows="answer.watches"
+        >
+          <td>{{ dayOf(w.start) }} {{ hourOf(w.start) }}</td>
+          <td>{{ w.shift }}</td>
+          <td v-for="post in staffed" :key="post">{{ holderOf(w.seats.find((s) => s.post === post)) }}</td>
+        </DataTable>
+      </div>
+    </template>
+    <p v-for="note in answer.notes" :key="note" class="second">{{ translateServerText(note) }}</p>
+  </ImportDialog>
+</template>
+
+<style scoped>
+.watches {
+  max-height: 180px;
+  overflow: auto;
+  border: 1px solid var(--line);
+  border-radius: 6px;
+}
+</style>

@@ -1,0 +1,94 @@
+<script setup lang="ts">
+import { Download, Undo2 } from '@lucide/vue'
+import { ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import DirectoryImport from './DirectoryImport.vue'
+import type { Entries } from './dispatch'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
+import { download, useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import Menu from '../../parts/Menu.vue'
+import PickFile from '../../parts/PickFile.vue'
+import RowList from '../../parts/RowList.vue'
+import TemplateMenu from '../../parts/TemplateMenu.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { toast } from '../../toast'
+import type { Language } from '../../words'
+
+/** Tables in and out, and the undoing of an import. What a site `below` has filed can only go out. */
+const { kind, below } = defineProps<{ kind: Entries; below?: string }>()
+const emit = defineEmits<{ done: [] }>()
+const { t, locale } = useI18n()
+const { run, error } = useAction()
+const { run: runUndo, busy: undoing, error: undoError } = useAction()
+const file = shallowRef<File>()
+const asking = ref(false)
+const partly = shallowRef<Schemas['DirectoryUndone']>()
+
+function imported({ added, changed, bad, undo: id }: Schemas['DirectoryImported']) {
+  const of = kind // the page may show another kind by the time of the undo
+  file.value = undefined
+  toast(t(bad ? 'office.imported_partly' : 'office.imported', { n: added + changed, bad }), id ? () => undo(of, id) : undefined)
+  emit('done')
+}
+async function undo(of: Entries, id?: string) {
+  const undone = await unwrap(client.POST(`/api/v1/directory/${of}/import/undo`, { body: { id } }))
+  asking.value = false
+  partly.value = undone.refused ? undone : undefined
+  toast(t(undone.refused ? 'office.undo.partly' : 'office.undo.done', undone))
+  emit('done')
+}
+const undoLatest = () =>
+  undo(kind).catch((e: unknown) => {
+    if (!(e instanceof Problem && e.status === 404)) throw e
+    undoError.value = t('office.undo.none')
+  })
+async function give(format: 'xlsx' | 'csv') {
+  const body = { format, site: below, language: locale.value as Language }
+  const file: unknown = await unwrap(client.POST(`/api/v1/directory/${kind}/export`, { body, parseAs: 'blob' }))
+  download(`${t(`office.entries.${kind}`)}${below ?? ''}.${format}`, file as Blob)
+}
+</script>
+
+<template>
+  <ErrorMessage :text="error" />
+  <template v-if="!below">
+    <PickFile @picked="file = $event">{{ t('office.import') }}</PickFile>
+    <button type="button" class="tool" :aria-label="t('office.undo.latest')" :title="t('office.undo.latest')" @click="((asking = true), (undoError = ''))">
+      <Undo2 class="icon" aria-hidden="true" />
+    </button>
+    <TemplateMenu :path="`/api/v1/directory/${kind}/template`" />
+  </template>
+  <Menu class="button small">
+    <template #button>
+      <Download class="icon" aria-hidden="true" />
+      {{ t('office.export') }}
+    </template>
+    <p class="note">{{ below ? t('office.export_below', { site: below }) : t('office.export_own') }}</p>
+    <button @click="run(() => give('xlsx'))">Excel (XLSX)</button>
+    <button @click="run(() => give('csv'))">CSV</button>
+  </Menu>
+  <DirectoryImport v-if="file" :key="kind" :kind :file @done="imported" @close="file = undefined" />
+  <ConfirmDialog
+    v-if="asking"
+    :title="t('office.undo.latest')"
+    :then="[t('office.undo.which', { kind: t(`office.entries.${kind}`) }), t('office.undo.effect')]"
+    :verb="t('word.undo')"
+    :error="undoError"
+    :ready="!undoing"
+    danger
+    @yes="runUndo(undoLatest)"
+    @no="asking = false"
+  />
+  <ConfirmDialog v-if="partly" :title="t('office.undo.partly', partly)" :verb="t('word.close')" @yes="partly = undefined" @no="partly = undefined">
+    <RowList v-slot="{ row: r }" :rows="partly.refusals" :total="partly.refused" :label="t('office.undo.partly', partly)">
+      <span :title="r.text">{{ t(`office.undo.refusal.${r.code}`, r) }}</span>
+    </RowList>
+  </ConfirmDialog>
+</template>
+
+<style scoped>
+dialog {
+  white-space: normal;
+}
+</style>

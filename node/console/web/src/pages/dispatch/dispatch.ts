@@ -1,0 +1,52 @@
+import { computed } from 'vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { useLoad } from '../../load'
+import { i18n } from '../../words'
+import { toBeijingTime } from '../../words/format'
+import { translateServerText } from '../../words/node'
+
+export type Notice = Schemas['NotifyNotice']
+export type Watch = Schemas['DutyWatch']
+export type Entries = 'units' | 'persons' | 'assets'
+export type Option = { value: string; label: string }
+
+export const posts = ['leader', 'officer', 'analyst', 'backup'] as const
+export const ways = ['sms', 'mail', 'wecom', 'dingtalk', 'webhook', 'file'] as const
+export const dayMs = 86_400_000
+
+export const localized = (text: { zh: string; en: string }) => text[i18n.global.locale.value]
+export const dayOf = (at: string | number) => toBeijingTime(at).slice(0, 10)
+export const hourOf = (at: string | number) => toBeijingTime(at).slice(11, 16)
+export const listOf = (texts: (string | false | undefined)[] = []) => texts.filter(Boolean).join(i18n.global.t('word.comma'))
+export const optionsOf = (group: string, values: readonly string[]): Option[] => values.map((value) => ({ value, label: i18n.global.t(`${group}.${value}`) }))
+export const officerOf = (watch?: Watch) => watch?.seats.find((s) => s.post === 'officer')?.name
+
+const failures = {
+  inward: /own machine/,
+  contact: /directory has no/,
+  off: /switched off/,
+  code: /answers\D* (\d+)$/,
+  certificate: /certificate/,
+  silent: /^dial|timeout|no answer/,
+}
+
+/** Why a gateway did not take a message. The node says it in English; what is common gets Chinese words. */
+export function failureOf(error = ''): string {
+  const [name, pattern] = Object.entries(failures).find(([, pattern]) => pattern.test(error)) ?? []
+  return pattern && i18n.global.locale.value === 'zh' ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] }) : translateServerText(error)
+}
+
+/** The units and persons of this site, or of one below. */
+export function useContacts(site = () => '') {
+  const load = useLoad((o) => unwrap(client.GET('/api/v1/directory', { ...o, params: { query: { site: site() || undefined } } })), { watch: site })
+  const units = computed(() => new Map(load.data.value?.units.map((u) => [u.id, u])))
+  const persons = computed(() => new Map(load.data.value?.persons.map((p) => [p.id, p])))
+  const unitName = (id?: string) => units.value.get(id)?.name ?? ''
+  return {
+    ...load,
+    unitName,
+    person: (id?: string) => persons.value.get(id),
+    unitOptions: computed(() => [...units.value.values()].map((u) => ({ value: u.id!, label: u.name }))),
+    personOptions: computed(() => [...persons.value.values()].map((p) => ({ value: p.id!, label: `${p.name} ${unitName(p.unit)}`.trim() }))),
+  }
+}

@@ -1,0 +1,58 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { levelOf, services } from './activity'
+import { client, unwrap } from '../../api/client'
+import { useLoad } from '../../load'
+import CloseButton from '../../parts/CloseButton.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import Transcript from '../../parts/Transcript.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { formatTime, formatLatency } from '../../words/format'
+
+/** One connection to a decoy. It grows while the visitor stays. */
+const { id } = defineProps<{ id: string }>()
+const emit = defineEmits<{ close: [] }>()
+const { t } = useI18n()
+const { data: connection, error } = useLoad((o) => unwrap(client.GET('/api/v1/decoy-touches/{id}', { ...o, params: { path: { id } } })), { every: 2000 })
+const turns = computed(() =>
+  connection.value?.lines?.map((l) => ({ label: t(`decoys.deed.${l.deed}`), said: l.text, answer: l.answer, grave: levelOf[l.deed] === 1 })),
+)
+</script>
+
+<template>
+  <ContentSection>
+    <p class="spread second">
+      <span v-if="connection" class="inline">
+        <SeverityIcon :severity="levelOf[connection.deed]" word />
+        {{ connection.decoy }}
+        <span class="tag">{{ services[connection.service] }}</span>
+      </span>
+      <CloseButton @click="emit('close')" />
+    </p>
+    <template v-if="connection">
+      <h2 class="title">{{ connection.source }}</h2>
+      <p class="second">
+        {{
+          t(connection.ended ? 'decoys.stayed' : 'decoys.stays', {
+            at: formatTime(connection.began),
+            time: connection.ended && formatLatency(connection.began, connection.ended),
+          })
+        }}
+      </p>
+      <p class="inline">
+        <RouterLink class="button main" :to="{ path: '/alerts', query: { q: connection.source } }">{{ t('decoys.alerts') }}</RouterLink>
+        <RouterLink class="button" :to="{ path: '/search', query: { in: 'events', q: `source.ip:='${connection.source}'` } }">
+          {{ t('decoys.traffic') }}
+        </RouterLink>
+      </p>
+    </template>
+    <ErrorMessage :text="error" />
+  </ContentSection>
+  <ContentSection v-if="connection" :title="t('decoys.transcript')" :note="t('decoys.played')">
+    <Transcript v-if="turns" :turns />
+    <p v-else class="note">{{ t('decoys.mute') }}</p>
+    <p v-if="connection.more" class="note">{{ t('decoys.more', { n: connection.more }) }}</p>
+  </ContentSection>
+</template>

@@ -1,0 +1,124 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useParam } from '../../address'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { joinParts } from '../../cases'
+import { useSelectedRow } from '../../list'
+import { useLoad } from '../../load'
+import AddButton from '../../parts/AddButton.vue'
+import DataTable from '../../parts/DataTable.vue'
+import Empty from '../../parts/Empty.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import PageSummary from '../../parts/PageSummary.vue'
+import SplitView from '../../parts/SplitView.vue'
+import Tabs from '../../parts/Tabs.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { formatTime } from '../../words/format'
+import { levelOf, services } from './activity'
+import Hunt from './Hunt.vue'
+import ConnectionPanel from './ConnectionPanel.vue'
+import Edit, { type Field } from '../dispatch/Edit.vue'
+
+type Honeypot = Schemas['DecoyDecoy']
+
+/** Who has touched a decoy; beside it the decoys and their seven days, or one transcript. */
+const { t } = useI18n()
+const q = useParam('q')
+const limit = 200
+const { data: honeypots, reload } = useLoad((o) => unwrap(client.GET('/api/v1/decoys', o)), { every: 3000 })
+const { data: connections, error } = useLoad((o) => unwrap(client.GET('/api/v1/decoy-touches', { ...o, params: { query: { q: q.value, limit } } })), {
+  every: 5000,
+  watch: () => q.value,
+})
+
+const editing = ref<Partial<Honeypot>>()
+const fields = (d: Honeypot): Field[] => [
+  ...(d.version ? [] : [{ name: 'id', required: true }]),
+  { name: 'service', required: true, options: Object.entries(services).map(([value, label]) => ({ value, label })) },
+  { name: 'listen', required: true, example: '10.0.0.99:22' },
+  { name: 'node' },
+  { name: 'host', example: 'app-02' },
+  { name: 'ignore', type: 'list' },
+  { name: 'off', type: 'checkbox' },
+]
+const save = (d: Honeypot) => unwrap(client.POST('/api/v1/decoys', { body: { ...d, ignore: d.ignore?.map((text) => text.trim()).filter(Boolean) } }))
+const remove = () => unwrap(client.DELETE('/api/v1/decoys/{id}', { params: { path: { id: editing.value!.id! } } }))
+const standing = ({ off, state }: Honeypot) => state?.trouble ?? t(`decoys.state.${off ? 'off' : !state ? 'silent' : state.namespaces ? 'cell' : 'filter'}`)
+
+const id = useSelectedRow('touch', () => connections.value?.map((x) => x.id))
+const columns = computed(() => [
+  { label: t('word.time'), width: '13%' },
+  { label: t('decoys.source'), width: '18%' },
+  { label: t('decoys.decoy'), width: '18%' },
+  t('decoys.furthest'),
+])
+</script>
+
+<template>
+  <SplitView :side="t(id ? 'decoys.transcript' : 'decoys.title')" :width="480">
+    <Tabs>
+      <AddButton v-if="hasRight('issue')" @click="editing = { service: 'ssh' }">{{ t('decoys.add') }}</AddButton>
+    </Tabs>
+    <PageSummary v-if="honeypots" :text="t('decoys.summary', { n: honeypots.filter((d) => d.state?.address).length })">{{ t('decoys.alarms') }}</PageSummary>
+    <div class="bar">
+      <input v-model.lazy.trim="q" type="search" :aria-label="t('decoys.find')" :placeholder="t('decoys.find')" />
+      <span v-if="connections?.length === limit" class="note">{{ t('decoys.newest', { n: limit }) }}</span>
+    </div>
+    <ErrorMessage :text="error" />
+    <Empty v-if="connections && !connections.length" :title="t(q ? 'decoys.no_match' : 'decoys.none')" :help="q ? '' : t('decoys.none_help')" />
+    <DataTable v-else v-model="id" v-slot="{ row: x }" class="list" :columns :rows="connections" row-key="id">
+      <td class="second">{{ formatTime(x.began) }}</td>
+      <td>
+        <button>{{ x.source }}</button>
+      </td>
+      <td>
+        {{ x.decoy }}
+        <p class="note">{{ services[x.service] }}</p>
+      </td>
+      <td>
+        <span class="inline">
+          <SeverityIcon :severity="levelOf[x.deed]" />
+          {{ t(`decoys.deed.${x.deed}`) }}
+        </span>
+        <p class="note mono">{{ x.gist }}</p>
+      </td>
+    </DataTable>
+    <Edit
+      v-if="editing"
+      words="decoys.field"
+      :title="editing.id ?? t('decoys.add')"
+      :help="t('decoys.add_help')"
+      :value="editing"
+      :fields
+      :save
+      :remove="editing.id ? remove : undefined"
+      @done="reload"
+      @close="editing = undefined"
+    />
+
+    <template #side>
+      <ConnectionPanel v-if="id" :id :key="id" @close="id = ''" />
+      <template v-else-if="honeypots">
+        <Hunt v-if="honeypots.length || connections?.length" @source="q = $event" />
+        <ContentSection :title="t('decoys.title')">
+          <p v-if="!honeypots.length" class="note">{{ t('decoys.no_decoys') }}</p>
+          <div v-for="d in honeypots" :key="d.id" class="decoy">
+            <p class="spread">
+              <span class="inline">
+                <b>{{ d.id }}</b>
+                <span class="tag">{{ services[d.service] }}</span>
+              </span>
+              <button v-if="hasRight('issue')" class="button small quiet" @click="editing = d">{{ t('decoys.edit') }}</button>
+            </p>
+            <p class="note" :class="{ bad: d.state?.trouble }">{{ joinParts(d.node, d.state?.address ?? d.listen, standing(d)) }}</p>
+          </div>
+        </ContentSection>
+      </template>
+    </template>
+  </SplitView>
+</template>
+
+<style scoped src="../dispatch/dispatch.css"></style>

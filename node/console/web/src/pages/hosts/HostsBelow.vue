@@ -1,0 +1,36 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useScope } from '../../address'
+import type { Schemas } from '../../api/client'
+import DataTable from '../../parts/DataTable.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import { nameOf } from '../../tree'
+import { formatCount } from '../../words/format'
+import { formatMinute } from '../../words/time'
+import { scoreTone } from './hosts'
+import Trend from './Trend.vue'
+
+/** The figures that have climbed from the sites below, the worst first. */
+const props = defineProps<{ fleets: Schemas['FleetFigures'][] }>()
+const { t } = useI18n()
+const { covers } = useScope()
+const rows = computed(() => props.fleets.filter((f) => f.trend && covers(f.site)).sort((a, b) => a.score - b.score))
+const counts = ['hosts', 'poor', 'in_use', 'isolated', 'silent'] as const
+const columns = computed(() => [
+  ...['site', 'score', 'trend'].map((c) => t(`hosts.column.${c}`)),
+  ...[...counts, 'at'].map((c) => ({ label: t(`hosts.column.${c}`), number: true })),
+])
+</script>
+
+<template>
+  <ContentSection class="below" :title="t('hosts.below')" :note="t('hosts.below_note')">
+    <DataTable v-slot="{ row: f }" :columns :rows row-key="site">
+      <td>{{ nameOf(f.site) }}</td>
+      <td :class="scoreTone(f.score)">{{ f.score }}</td>
+      <td><Trend :points="f.trend" small /></td>
+      <td v-for="c in counts" :key="c" class="number">{{ formatCount(f[c]) }}</td>
+      <td class="number second">{{ formatMinute(f.at) }}</td>
+    </DataTable>
+  </ContentSection>
+</template>

@@ -1,7 +1,0 @@
-import { client, take } from '../../api/client'
-import type { CallOptions } from '../../load'
-
-/** What an order for an address would cut off of the site's own. */
-export async function coverageOf(target: string, o?: CallOptions) {
-  return (await take(client.GET('/api/v1/linkage/coverage', { ...o, params: { query: { target } } }))).covers
-}

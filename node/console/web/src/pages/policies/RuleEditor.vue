@@ -1,0 +1,223 @@
+<script setup lang="ts">
+import { Package } from '@lucide/vue'
+import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { useAction, useLoad } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import Meter from '../../parts/Meter.vue'
+import PickFile from '../../parts/PickFile.vue'
+import Progress from '../../parts/Progress.vue'
+import SplitView from '../../parts/SplitView.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight, session } from '../../session'
+import { toast } from '../../toast'
+import { nameOf } from '../../tree'
+import { formatBytes, formatTime, formatCount, formatNames, titleOf } from '../../words/format'
+import Cell from './Cell.vue'
+import Hits from './Hits.vue'
+import Override from './Override.vue'
+import { effectOf, takeBack, type Action } from './overrides'
+import { addressOf, base64, mayChange, states, statusOf, those } from './policy'
+import RuleText from './RuleText.vue'
+import Silenced from './Silenced.vue'
+import { unfold } from './text'
+
+/** One rule, or a new one: written, checked by the node while it is typed, tried on a capture, and issued with its set. */
+const { rule } = defineProps<{ rule?: Schemas['TrafficRule']; hits?: string }>()
+const capture = defineModel<File>('capture')
+const emit = defineEmits<{ issued: [sid: string] }>()
+const { t } = useI18n()
+const blank = 'alert http $EXTERNAL_NET any -> $HOME_NET any (msg:"LOCAL"; flow:established,to_server; http.uri; content:"/shell.jsp"; sid:1000001; rev:1;)'
+const captureBytesMax = 8 << 20
+
+const original = unfold(rule?.text ?? blank)
+const draftKey = `fengsui.rule.${session.me?.name}.${rule?.sid ?? 'new'}`
+const text = ref(sessionStorage.getItem(draftKey) ?? original)
+const rested = ref(text.value)
+const changed = computed(() => text.value !== original)
+let typing = 0
+watch(text, (now) => {
+  if (changed.value) sessionStorage.setItem(draftKey, now)
+  else sessionStorage.removeItem(draftKey)
+  clearTimeout(typing)
+  typing = window.setTimeout(() => (rested.value = now), 250)
+})
+onScopeDispose(() => clearTimeout(typing))
+
+const check = useLoad((o) => unwrap(client.POST('/api/v1/rules/check', { ...o, body: { text: rested.value } })), { watch: () => rested.value })
+const mistake = computed(() => (rested.value === text.value && !check.busy.value ? check.data.value?.[0] : undefined))
+
+const trial = shallowRef<Schemas['Trial'] & { text: string }>()
+const { run: attempt, busy: trying, error: trialError } = useAction()
+function tryOn(file: File) {
+  if (file.size > captureBytesMax) return void (trialError.value = t('rules.large'))
+  void attempt(async () => {
+    capture.value = file
+    trial.value = undefined
+    const body = { text: text.value, before: rule?.text, capture: await base64(file) }
+    trial.value = { ...(await unwrap(client.POST('/api/v1/rules/trial', { body }))), text: body.text }
+  })
+}
+
+const set = rule && !rule.builtin ? { ...rule, kind: 'ruleset' } : undefined
+const { data: status } = useLoad(async (o) => set && statusOf(set, o), { every: 3000 })
+const lagging = computed(() =>
+  states
+    .slice(1)
+    .map((state) => ({ state, sites: those(status.value?.sites ?? [], state) }))
+    .filter((l) => l.sites.length),
+)
+
+const hindrance = computed(() => {
+  if (!hasRight('issue')) return t('rules.no_right')
+  if (rule?.builtin) return t('rules.builtin')
+  if (rule && !mayChange(rule)) return t('rules.from_above', { site: nameOf(rule.issuer) })
+  return mistake.value ? t('rules.wrong') : changed.value ? '' : t('rules.unchanged')
+})
+const asking = ref(false)
+const overriding = ref<Action>()
+const name = ref(rule?.name ?? 'local')
+const { run, busy, error } = useAction()
+async function issue() {
+  const edit = { text: text.value, off: rule?.commented }
+  const p = await unwrap(client.POST('/api/v1/rules', { body: { ...edit, name: name.value, sid: rule?.sid, replaces: rule?.version } }))
+  sessionStorage.removeItem(draftKey)
+  asking.value = false
+  toast(t('policies.done', { n: p.version }))
+  emit('issued', /[;(]\s*sid\s*:\s*(\d+)/.exec(edit.text)?.[1] ?? '')
+}
+</script>
+
+<template>
+  <SplitView :side="t('rules.about')" :width="340">
+    <ContentSection>
+      <div>
+        <div class="spread">
+          <h2 class="title clip">{{ rule ? titleOf(rule) || rule.sid : t('rules.fresh') }}</h2>
+          <p class="inline">
+            <button v-if="rule && hasRight('issue')" class="button" @click="overriding = rule.off ? 'enable' : 'disable'">
+              {{ t(rule.off ? 'overrides.action.enable' : 'overrides.action.disable') }}…
+            </button>
+            <button v-if="!rule?.builtin" class="button main" :disabled="!!hindrance" @click="asking = true">
+              {{ rule ? t('rules.into', { n: rule.version + 1 }) : t('rules.verb.put') }}…
+            </button>
+          </p>
+        </div>
+        <p class="spread">
+          <span class="inline second">
+            {{ rule && `${rule.sid}:${rule.rev} · ${rule.builtin ? t('overrides.builtin') : `${rule.name} v${rule.version}`}` }}
+            <span v-if="rule?.off" class="tag">{{ t('rules.off') }}</span>
+            <button v-if="changed" class="link" @click="text = original">{{ t('rules.discard') }}</button>
+          </span>
+          <span class="note">{{ hindrance }}</span>
+        </p>
+      </div>
+      <RuleText v-model="text" :original="original" :mistake="mistake" />
+      <ErrorMessage :text="check.error.value" />
+    </ContentSection>
+    <ContentSection :title="t('rules.try')" :note="trial && t(trial.text === text ? 'rules.this_draft' : 'rules.older_draft')">
+      <template #end>
+        <button v-if="capture" class="button small" @click="tryOn(capture)">{{ t('rules.again') }}</button>
+        <PickFile @picked="tryOn">{{ t(capture ? 'rules.another' : 'rules.choose') }}</PickFile>
+      </template>
+      <p v-if="capture" class="inline">
+        <Package class="icon" aria-hidden="true" />
+        <span class="clip">{{ capture.name }}</span>
+        <span class="note">{{ formatBytes(capture.size) }}</span>
+      </p>
+      <p v-else class="second">{{ t('rules.try_help') }}</p>
+      <Progress v-if="trying" :title="t('rules.trying')" />
+      <ErrorMessage :text="trialError" />
+      <Hits v-if="trial" :trial="trial" />
+    </ContentSection>
+    <ConfirmDialog
+      v-if="asking"
+      :title="t('rules.ask.put')"
+      :then="[t('rules.then', { name }), ...(rule?.group ? [t('rules.edit_lost')] : [])]"
+      :verb="t('rules.verb.put')"
+      :ready="!busy"
+      :error="error"
+      @yes="run(issue)"
+      @no="asking = false"
+    >
+      <label v-if="!rule" class="labelled">
+        {{ t('policies.kind.ruleset') }}
+        <input v-model.trim="name" required />
+      </label>
+    </ConfirmDialog>
+    <Override v-if="overriding" :action="overriding" :rule @done="emit('issued', String(rule?.sid))" @close="overriding = undefined" />
+    <template #side>
+      <ContentSection v-if="rule" :title="t('overrides.local')">
+        <template #end>
+          <RouterLink to="/policies/overrides">{{ t('overrides.all') }}</RouterLink>
+        </template>
+        <p v-for="o in rule.overrides" :key="o.issuer + o.text">
+          {{ effectOf(o) }}
+          <span class="note">{{ [o.selector, nameOf(o.issuer), o.note].filter(Boolean).join(' · ') }}</span>
+          <button v-if="mayChange(o)" class="link undo" :disabled="busy" @click="run(() => takeBack(o).then(() => emit('issued', String(rule.sid))))">
+            {{ t('overrides.remove') }}
+          </button>
+        </p>
+        <p v-if="rule.silent" class="second">{{ t('overrides.silent') }}</p>
+        <p v-else-if="!rule.overrides" class="second">{{ t('overrides.lasts') }}</p>
+        <ErrorMessage :text="asking ? '' : error" />
+        <p v-if="hasRight('issue')" class="inline">
+          <button v-for="a in ['level', 'threshold'] as const" :key="a" class="button small" @click="overriding = a">{{ t(`overrides.action.${a}`) }}…</button>
+        </p>
+      </ContentSection>
+      <ContentSection :title="t('rules.cost')" :note="t('rules.on_capture')">
+        <template v-if="trial">
+          <div v-for="k in ['packets', 'checks', 'matches'] as const" :key="k" class="cost">
+            <p class="spread">
+              {{ t(`rules.${k}`) }}
+              <b>{{ formatCount(trial[k]) }}</b>
+            </p>
+            <Meter :part="Math.log1p(trial[k]) / Math.log1p(trial.packets)" />
+          </div>
+          <p class="note">{{ t('rules.time', { n: formatCount(Math.round(trial.time_ns / 1000)) }) }}</p>
+        </template>
+        <p v-else class="second">{{ t('rules.cost_help') }}</p>
+      </ContentSection>
+      <ContentSection v-if="status" :title="t('rules.where')">
+        <template #end>
+          <RouterLink :to="addressOf(status.policy)">{{ t('rules.rollout') }}</RouterLink>
+        </template>
+        <p class="cells"><Cell v-for="s in status.sites" :key="s.site" :state="s.state" :title="nameOf(s.site)" /></p>
+        <p>{{ t('policies.in_force', { n: those(status.sites, 'applied').length, all: status.sites.length }) }}</p>
+        <dl v-for="l in lagging" :key="l.state">
+          <dt :class="{ bad: ['refused', 'unknown'].includes(l.state) }">{{ t(`policies.said.${l.state}`) }}</dt>
+          <dd>{{ formatNames(l.sites.map((s) => nameOf(s.site))) }}</dd>
+        </dl>
+      </ContentSection>
+      <Silenced v-if="rule" :sid="rule.sid" />
+      <ContentSection v-if="rule && hits" :title="t('rules.hits')">
+        <template #end>
+          <RouterLink :to="{ path: '/alerts', query: { q: rule.sid } }">{{ hits }}</RouterLink>
+        </template>
+      </ContentSection>
+      <ContentSection v-if="status" :title="t('rules.versions')">
+        <dl v-for="v in status.versions" :key="v.version">
+          <dt>v{{ v.version }}</dt>
+          <dd>{{ t('policies.issued', { by: nameOf(v.issuer), at: formatTime(v.created) }) }}</dd>
+        </dl>
+      </ContentSection>
+    </template>
+  </SplitView>
+</template>
+
+<style scoped>
+.cells {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 3px;
+}
+.undo {
+  margin-left: 8px;
+}
+.cost {
+  display: grid;
+  gap: 3px;
+}
+</style>

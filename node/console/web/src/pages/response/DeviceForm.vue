@@ -1,0 +1,74 @@
+<script setup lang="ts">
+import { reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Edit, { type Field } from '../dispatch/Edit.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { heading } from '../../cases'
+import { useLoad } from '../../load'
+
+type Device = Schemas['LinkageDevice']
+type Draft = Device & { key?: string }
+
+/** How a device is reached. Its profile says which fields it takes. */
+const { device } = defineProps<{ device: Device }>()
+const { t } = useI18n()
+const { data: profiles } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/profiles', o)))
+const profileOf = (d: Draft) => profiles.value?.find((p) => p.name === d.profile)
+const settings = reactive({ ...device.settings })
+const settingsOf = (d: Draft) => (d.profile ? profileOf(d)?.settings : device.settings) ?? {}
+
+function fields(d: Draft): Field[] {
+  const via = profileOf(d)?.via
+  const kinds = (profiles.value ?? []).filter((p) => p.via !== 'script').map((p) => ({ value: p.name, label: heading(p.title) }))
+  const all: (Field | false)[] = [
+    !device.id && { name: 'id', required: true },
+    { name: 'profile', wide: !!device.id, options: kinds },
+    !d.profile && { name: 'text', type: 'long', required: true },
+    via !== 'agent' && { name: 'address', required: true, example: via === 'http' ? 'https://…' : '10.0.0.1:22' },
+    via !== 'agent' && { name: 'fingerprint', example: 'SHA256:…' },
+    via !== 'agent' && { name: 'user' },
+    via !== 'agent' && { name: 'secret', type: 'password' },
+    via !== 'agent' && via !== 'http' && { name: 'key', type: 'long' },
+    { name: 'networks', type: 'list', example: '10.106.0.0/16' },
+    { name: 'spare', type: 'list' },
+    { name: 'dry', type: 'checkbox' },
+  ]
+  return all.filter((f) => !!f)
+}
+
+function save({ key, ...d }: Draft) {
+  const trimAll = (list?: string[]) => list?.map((text) => text.trim()).filter(Boolean)
+  const given = Object.fromEntries(Object.entries(settings).filter(([name, value]) => value && name in settingsOf(d)))
+  const body = { ...d, secret: key || d.secret, networks: trimAll(d.networks), spare: trimAll(d.spare), settings: given }
+  return unwrap(client.POST('/api/v1/linkage/devices', { body }))
+}
+const remove = () => unwrap(client.DELETE('/api/v1/linkage/devices/{id}', { params: { path: { id: device.id! } } }))
+</script>
+
+<template>
+  <Edit
+    v-slot="{ draft }"
+    words="linkage.field"
+    :title="device.id ?? t('linkage.add')"
+    :help="t('linkage.add_help')"
+    :value="device"
+    :fields
+    :save
+    :remove="device.id ? remove : undefined"
+  >
+    <div class="settings">
+      <label v-for="(usual, name) in settingsOf(draft)" :key="name" class="labelled">
+        {{ t('linkage.setting', { name }) }}
+        <input v-model.trim="settings[name]" :placeholder="usual" :required="!usual" />
+      </label>
+    </div>
+  </Edit>
+</template>
+
+<style scoped>
+.settings {
+  display: grid;
+  grid-template-columns: 1fr 1fr;
+  gap: 10px 16px;
+}
+</style>

@@ -1,0 +1,66 @@
+<script setup lang="ts">
+import { ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { coverageOf } from './coverage'
+import Edit, { type Field } from '../dispatch/Edit.vue'
+import Covers from '../policies/Covers.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { formatDuration } from '../../words/time'
+
+type Device = Schemas['LinkageDevice']
+type Draft = Omit<Schemas['LinkageRequest'], 'for_ns'> & { minutes: string }
+
+/** An order by hand or, with `trial`, a dry one for that device. */
+const { devices, trial } = defineProps<{ devices: Device[]; trial?: Device }>()
+const emit = defineEmits<{ given: [id: string] }>()
+const { t } = useI18n()
+const acts = (['block', 'isolate'] as const).filter((act) => (trial ? [trial] : devices).some((d) => d.acts?.includes(act)))
+const blank: Partial<Draft> = { act: acts[0], minutes: '60', reason: trial && t('linkage.try') }
+const what: Field[] = [
+  { name: 'act', required: true, options: acts.map((value) => ({ value, label: t(`linkage.act.${value}`) })) },
+  { name: 'target', required: true, example: '203.0.113.9' },
+]
+const how: Field[] = [
+  { name: 'minutes', required: true, options: [10, 60, 480, 1440, 7 * 1440, 30 * 1440].map((n) => ({ value: String(n), label: formatDuration(n * 60_000) })) },
+  { name: 'reason', required: true },
+  { name: 'devices', type: 'several', options: devices.map((d) => ({ value: d.id!, label: d.id! })) },
+  { name: 'dry', type: 'checkbox' },
+]
+
+const asked = shallowRef<{ act: string; target: string; covers?: Schemas['Coverage'] }>()
+const confirmed = ref(false)
+const coversOf = (d: Partial<Draft>) => (!d.dry && d.act === asked.value?.act && d.target?.trim() === asked.value?.target ? asked.value?.covers : undefined)
+
+/** An address of the site's own is named first. A confirmation holds for that address and act alone. */
+async function confirm({ act, target }: Pick<Draft, 'act' | 'target'>) {
+  if (!coversOf({ act, target })) {
+    confirmed.value = false
+    asked.value = { act, target, covers: await coverageOf(target) }
+  }
+  if (asked.value?.covers && !confirmed.value) throw Object.assign(new Error(t('covers.unconfirmed')), { name: '' }) // a question, not a failure
+}
+
+async function save({ minutes, ...draft }: Draft) {
+  const body = { ...draft, target: draft.target.trim(), for_ns: Number(minutes) * 60e9 }
+  if (!trial && !body.dry) await confirm(body)
+  const [first] = trial
+    ? await unwrap(client.POST('/api/v1/linkage/devices/{id}/trials', { params: { path: { id: trial.id! } }, body }))
+    : await unwrap(client.POST('/api/v1/linkage/orders', { body }))
+  emit('given', first!.id!)
+}
+</script>
+
+<template>
+  <Edit
+    v-slot="{ draft }"
+    words="linkage.field"
+    :title="trial?.id ?? t('linkage.give')"
+    :verb="t(trial ? 'linkage.try' : 'linkage.give')"
+    :help="t(trial ? 'linkage.try_help' : 'linkage.give_help')"
+    :value="blank"
+    :fields="trial ? what : [...what, ...how]"
+    :save
+  >
+    <Covers v-if="coversOf(draft)" v-model="confirmed" :covers="coversOf(draft)!" :act="draft.act" />
+  </Edit>
+</template>

@@ -1,0 +1,110 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { coverageOf } from './coverage'
+import Edit from '../dispatch/Edit.vue'
+import Covers from '../policies/Covers.vue'
+import { client, unwrap } from '../../api/client'
+import { heading } from '../../cases'
+import { useAction, useLoad } from '../../load'
+import CloseButton from '../../parts/CloseButton.vue'
+import StepList, { type Signature } from '../../parts/StepList.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import Transcript from '../../parts/Transcript.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { formatLatency } from '../../words/format'
+import { formatDuration } from '../../words/time'
+import { displayName } from '../../words/node'
+
+/** One order: why it was given, who agreed, and all that the device has answered. */
+const { id } = defineProps<{ id: string }>()
+const emit = defineEmits<{ done: []; close: [] }>()
+const { t } = useI18n()
+const params = { path: { id } }
+const { data: order, error: loadError, reload } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
+const waiting = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
+const { data: covers } = useLoad(async (o) => (waiting() ? coverageOf(waiting()!, o) : undefined), { watch: waiting })
+const { run, error } = useAction()
+const ending = ref<'decline' | 'lift' | 'forget'>()
+
+const steps = computed<Signature[]>(() => {
+  const o = order.value!
+  const all = [
+    { what: t('linkage.step.asked'), at: o.asked, who: displayName(o.by), office: o.rule && t('linkage.by_rule', { id: o.rule }) },
+    ...(o.approvals ?? []).map((a) => ({ what: t('linkage.step.approved'), at: a.at, who: displayName(a.who), office: heading(a.role) })),
+    ...(o.dry ? [] : [{ what: t('linkage.step.began'), at: o.began, office: o.began && t('linkage.took', { time: formatLatency(o.decided!, o.began) }) }]),
+    { what: t('linkage.step.ended'), at: o.ended, who: displayName(o.lifted?.who), office: o.lifted?.reason ?? (o.began && t('linkage.by_itself')) },
+  ]
+  const next = all.find((s) => !s.at)
+  return all.map((s) => ({ ...s, state: s.at ? 'done' : s !== next ? 'later' : o.ended ? 'missed' : 'now' }))
+})
+const turns = computed(() =>
+  order.value?.said?.map((e) => ({
+    label: t(`linkage.phase.${e.dry ? 'would_' : ''}${e.shows ?? e.phase}`),
+    said: e.sent,
+    answer: e.answer || e.error,
+    grave: !!e.error,
+  })),
+)
+
+async function changed() {
+  emit('done')
+  await reload()
+}
+const approve = () => run(() => unwrap(client.POST('/api/v1/linkage/orders/{id}/approve', { params })).then(changed))
+function end({ reason }: { reason: string }) {
+  const verb = ending.value === 'decline' ? 'decline' : 'lift'
+  return unwrap(client.POST(`/api/v1/linkage/orders/{id}/${verb}`, { params, body: { reason, forget: ending.value === 'forget' } }))
+}
+</script>
+
+<template>
+  <ContentSection>
+    <p class="spread second">
+      <span class="inline">
+        {{ order?.device }}
+        <span v-if="order" class="tag state">{{ t(`linkage.state.${order.state}`) }}</span>
+      </span>
+      <CloseButton @click="emit('close')" />
+    </p>
+    <template v-if="order">
+      <h2 class="title">{{ t(`linkage.act.${order.act}`) }} {{ order.target }}</h2>
+      <p class="second">{{ order.reason }} · {{ formatDuration(order.for_ns / 1e6) }}</p>
+      <Covers v-if="covers" :covers />
+      <p v-if="order.theirs" class="second">{{ t('linkage.theirs') }}</p>
+      <p v-if="order.trouble" class="bad">{{ t(order.ended ? 'linkage.failed' : 'linkage.retrying', { why: order.trouble }) }}</p>
+      <p class="inline">
+        <template v-if="order.state === 'waiting' && hasRight('cases')">
+          <button class="button main" @click="approve">{{ t('linkage.approve') }}</button>
+          <button class="button" @click="ending = 'decline'">{{ t('linkage.decline') }}</button>
+        </template>
+        <template v-if="!order.ended && hasRight('triage')">
+          <button v-if="order.state === 'undoing'" class="button danger" @click="ending = 'forget'">{{ t('linkage.forget') }}</button>
+          <button v-else class="button" @click="ending = 'lift'">{{ t('linkage.lift') }}</button>
+        </template>
+        <RouterLink v-if="order.case && hasRight('cases')" class="button" :to="`/incidents/${order.case}`">{{ order.case }}</RouterLink>
+        <RouterLink class="button" :to="order.group ? `/alerts/${order.group}` : { path: '/alerts', query: { q: order.target } }">
+          {{ t('linkage.alerts') }}
+        </RouterLink>
+      </p>
+    </template>
+    <ErrorMessage :text="error || loadError" />
+  </ContentSection>
+  <ContentSection v-if="order"><StepList :steps /></ContentSection>
+  <ContentSection v-if="turns" :title="t('linkage.said')" :note="t(order?.dry ? 'linkage.said_dry' : 'linkage.said_note')">
+    <Transcript :turns />
+  </ContentSection>
+  <Edit
+    v-if="ending"
+    words="linkage.field"
+    :title="t(`linkage.${ending}`)"
+    :verb="t(`linkage.${ending}`)"
+    :help="ending === 'forget' ? t('linkage.forget_help') : ''"
+    :value="{ reason: '' }"
+    :fields="[{ name: 'reason', required: true, wide: true }]"
+    :save="end"
+    @done="changed"
+    @close="ending = undefined"
+  />
+</template>

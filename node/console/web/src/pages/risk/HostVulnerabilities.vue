@@ -1,0 +1,39 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { levelOf, titleOf, toVulnerabilities } from './risk'
+import { client, unwrap } from '../../api/client'
+import { useLoad } from '../../load'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import ContentSection from '../../parts/ContentSection.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+
+/** The weaknesses that wait on one host, for any page about it. It takes the right to read alerts. */
+const { site, host } = defineProps<{ site: string; host: string }>()
+const { t } = useI18n()
+const query = () => ({ scope: `${site}!`, host, limit: 8 })
+const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+</script>
+
+<template>
+  <ContentSection class="host-weaknesses" :title="t('weakness.title')" :note="data && String(data.total)">
+    <template #end>
+      <RouterLink v-if="data?.total" :to="toVulnerabilities({ site, host })">{{ t('word.all') }}</RouterLink>
+    </template>
+    <ErrorMessage :text="error" />
+    <RouterLink v-for="w in data?.rows" :key="w.id" class="plain line" :to="toVulnerabilities(w, w.id)">
+      <SeverityIcon :severity="levelOf(w)" />
+      <span>{{ titleOf(w) }}</span>
+      <span class="note">{{ t(`weakness.only.${w.exploited ? 'exploited' : w.kind}`) }}</span>
+    </RouterLink>
+    <p v-if="data && !data.total" class="note">{{ t('weakness.none_here') }}</p>
+  </ContentSection>
+</template>
+
+<style scoped>
+.line {
+  display: grid;
+  grid-template-columns: 48px 1fr auto;
+  align-items: center;
+  gap: 8px;
+}
+</style>

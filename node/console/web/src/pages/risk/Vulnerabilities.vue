@@ -1,0 +1,151 @@
+<script setup lang="ts">
+import { Download, X } from '@lucide/vue'
+import { computed, reactive, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import ImportReport from './ImportReport.vue'
+import { elsewhere, endpointOf, fileOf, levelOf, pageSize, titleOf } from './risk'
+import Sentence from './Sentence.vue'
+import VulnerabilityPanel from './VulnerabilityPanel.vue'
+import Pager from '../dispatch/Pager.vue'
+import { useOneOf, useParam, useScope } from '../../address'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { joinParts } from '../../cases'
+import { sum } from '../../alert-stats'
+import { useSelectedRow, useOffset } from '../../list'
+import { useLoad } from '../../load'
+import Choice from '../../parts/Choice.vue'
+import DataTable from '../../parts/DataTable.vue'
+import Empty from '../../parts/Empty.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
+import PickFile from '../../parts/PickFile.vue'
+import SplitView from '../../parts/SplitView.vue'
+import Tabs from '../../parts/Tabs.vue'
+import TemplateMenu from '../../parts/TemplateMenu.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { formatCount } from '../../words/format'
+import { formatMinute } from '../../words/time'
+
+/** What to mend first; or the same counted by asset, zone or system. */
+const { t } = useI18n()
+const states = ['open', 'ticketed', 'accepted', 'false', 'mended'] as const
+const selections = ['exploited', 'exposed', 'important', 'critical', 'high', 'medium', 'low', 'flaw', 'configuration', 'password'] as const
+const views = ['list', 'asset', 'zone', 'system'] as const
+const state = useOneOf('state', ['', ...states])
+const only = useOneOf('only', ['', ...selections])
+const by = useOneOf('by', views)
+const q = useParam('q')
+const { scope } = useScope()
+const within = reactive({ host: useParam('host'), zone: useParam('zone'), system: useParam('system') })
+const filter = () => ({ ...within, scope: scope.value, q: q.value, state: state.value || undefined, only: only.value || undefined })
+const offset = useOffset(filter)
+const query = () => ({ ...filter(), by: by.value === 'list' ? undefined : by.value, offset: offset.value, limit: pageSize })
+const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/weaknesses', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const chosen = useSelectedRow('weakness', () => data.value?.rows.map((w) => w.id))
+const report = shallowRef<File>()
+
+const filtered = () => Object.values({ ...filter(), scope: '' }).some(Boolean)
+const named = (value: string) => (value === '-' ? t('weakness.unassigned') : value)
+function descend(g: Schemas['WeaknessGroup']) {
+  if (g.site) scope.value = `${g.site}!`
+  within[by.value === 'zone' || by.value === 'system' ? by.value : 'host'] = g.value
+  by.value = 'list'
+}
+const groupColumns = computed(() => [
+  { label: t(`weakness.by.${by.value}`), width: '36%' },
+  { label: t('weakness.hosts'), number: true },
+  ...[1, 2, 3, 4].map((level) => ({ label: t(`severity.${level}`), number: true })),
+  { label: t('weakness.sum'), number: true },
+])
+const columns = computed(() => [
+  { label: t('weakness.priority'), width: '76px' },
+  { label: t('weakness.title'), width: '36%' },
+  t('risk.asset'),
+  { label: t('weakness.level'), width: '108px' },
+  { label: t('weakness.form.state'), width: '108px', number: true },
+])
+</script>
+
+<template>
+  <SplitView :side="t('weakness.title')" :width="480">
+    <Tabs />
+    <Sentence v-if="data" :text="t(state ? 'weakness.sentence' : 'weakness.sentence_waiting', { n: formatCount(data.total), hosts: formatCount(data.hosts) })">
+      <span :class="{ warn: !data.catalog }">{{ t(data.catalog ? 'weakness.order' : 'weakness.no_catalog') }}</span>
+    </Sentence>
+    <div class="bar">
+      <Choice v-model="by" :label="t('office.show')" :options="views.map((value) => ({ value, label: t(`weakness.by.${value}`) }))" />
+      <select v-model="state" :aria-label="t('weakness.form.state')">
+        <option value="">{{ t('weakness.waiting') }}</option>
+        <option v-for="s in states" :key="s" :value="s">{{ t(`weakness.state.${s}`) }} {{ formatCount(data?.counts[s]) }}</option>
+      </select>
+      <select v-model="only" :aria-label="t('weakness.any')">
+        <option value="">{{ t('weakness.any') }}</option>
+        <option v-for="s in selections" :key="s" :value="s">{{ t(`weakness.only.${s}`) }} {{ formatCount(data?.counts[s]) }}</option>
+      </select>
+      <input v-model.lazy.trim="q" type="search" :aria-label="t('weakness.find')" :placeholder="t('weakness.find')" />
+      <template v-for="(value, name) in within" :key="name">
+        <button v-if="value" class="button small" :title="t('risk.unfilter')" @click="within[name] = ''">
+          {{ named(value) }}
+          <X class="icon" aria-hidden="true" />
+        </button>
+      </template>
+      <span v-if="!chosen" class="inline push">
+        <PickFile v-if="hasRight('triage')" @picked="report = $event">{{ t('weakness.import') }}</PickFile>
+        <TemplateMenu v-if="hasRight('triage')" path="/api/v1/weaknesses/template" />
+        <a class="button small" :href="fileOf('/weaknesses/table', filter())" download>
+          <Download class="icon" aria-hidden="true" />
+          {{ t('weakness.export') }}
+        </a>
+      </span>
+    </div>
+    <ErrorMessage :text="error" />
+    <Empty v-if="data && !data.total && filtered()" :title="t('risk.no_match')">
+      <RouterLink to="/risk/weaknesses" :aria-current="false">{{ t('risk.unfilter') }}</RouterLink>
+    </Empty>
+    <Empty v-else-if="data && !data.total" :title="t('weakness.none_here')" :help="t('weakness.none_help')" />
+    <DataTable
+      v-else-if="data?.groups"
+      v-slot="{ row: g }"
+      class="list groups"
+      :columns="groupColumns"
+      :rows="data.groups"
+      :row-key="(g) => g.site + g.value"
+      :pickable="(g) => g.value"
+      @pick="descend"
+    >
+      <td>
+        <button v-if="g.value">{{ joinParts(g.name, named(g.value), g.site && elsewhere(g.site)) }}</button>
+        <template v-else>{{ t('weakness.rest') }}</template>
+      </td>
+      <td class="number second">{{ formatCount(g.hosts) }}</td>
+      <td v-for="(n, i) in g.levels" :key="i" class="number" :class="{ bad: n && !i, note: !n }">{{ formatCount(n) }}</td>
+      <td class="number figure">{{ formatCount(sum(g.levels)) }}</td>
+    </DataTable>
+    <template v-else-if="data">
+      <DataTable v-model="chosen" v-slot="{ row: w }" class="list" :columns :rows="data.rows" row-key="id">
+        <td class="page-title">{{ w.priority }}</td>
+        <td>
+          <button>{{ titleOf(w) }}</button>
+          <p class="note">{{ joinParts(w.number ?? t(`weakness.only.${w.kind}`), w.component, w.potential && t('weakness.unconfirmed')) }}</p>
+        </td>
+        <td>
+          <span :class="{ warn: !w.asset.name }">{{ w.asset.name ?? t('risk.mark.unregistered') }}</span>
+          <p class="note">{{ joinParts(elsewhere(w.site), endpointOf(w), !!w.points.exposed && t('risk.mark.exposed')) }}</p>
+        </td>
+        <td>
+          <SeverityIcon :severity="levelOf(w)" word />
+          <p v-if="w.exploited" class="note">{{ t('weakness.only.exploited') }}</p>
+        </td>
+        <td class="number">
+          {{ t(`weakness.state.${w.state}`) }}
+          <p class="note">{{ formatMinute(w.mended ?? w.first) }}</p>
+        </td>
+      </DataTable>
+      <Pager v-model="offset" :total="Math.min(data.total, 100 * pageSize)" :size="pageSize" />
+    </template>
+    <ImportReport v-if="report" :file="report" @done="reload" @close="report = undefined" />
+    <template v-if="chosen" #side><VulnerabilityPanel :id="chosen" :key="chosen" @done="reload" @close="chosen = ''" /></template>
+  </SplitView>
+</template>
+
+<style scoped src="../dispatch/dispatch.css"></style>

@@ -1,0 +1,134 @@
+import { computed, proxyRefs, ref, shallowRef, watch } from 'vue'
+import { narrowed, oneOf, split } from './language'
+import { rowsOf } from './rows'
+import { useList, useOneOf, useParam, useScope } from '../../address'
+import { client, Problem, unwrap, type Schemas } from '../../api/client'
+import { serverTime } from '../../clock'
+import { useAction, useLoad, type CallOptions } from '../../load'
+import { siteOf } from '../../tree'
+
+type Request = Schemas['QueryRequest']
+type Result = Schemas['QueryResult']
+export type SearchState = ReturnType<typeof useSearch>
+
+export const stores = ['events', 'logs', 'alerts'] as const
+export const spans = ['15m', '1h', '24h', '7d', '30d']
+export const deadline = 10 // seconds that sites have for an answer
+const page = 100
+const maxRows = 2000 // more than this is for an export
+const facetFields = {
+  events: ['event.dataset', 'source.ip', 'destination.ip', 'destination.port'],
+  logs: ['event.dataset', 'source.ip', 'event.action'],
+  alerts: ['event.severity', 'rule.category', 'source.ip', 'destination.ip'],
+}
+
+/** 15m, 24h or 7d in milliseconds; anything else is an hour. */
+export function lengthOf(span: string): number {
+  const [, n = '1', unit = 'h'] = /^([1-9]\d{0,6})([mhd])$/.exec(span) ?? []
+  return Number(n) * { m: 60_000, h: 3_600_000, d: 86_400_000 }[unit]!
+}
+
+/** A round step, in milliseconds, that cuts a time into at most 100 bars. */
+const stepOf = (length: number) =>
+  1000 * ([1, 5, 10, 30, 60, 300, 900, 3600, 10_800, 43_200].find((s) => length <= s * 100_000) ?? 86_400 * Math.ceil(length / 8.64e9))
+
+/** The node takes two questions of a person at once, and needs a moment to notice that one was given up. */
+export async function ask(body: Request, o?: CallOptions, tries = 10): Promise<Result> {
+  try {
+    return await unwrap(client.POST('/api/v1/query', { ...o, body }))
+  } catch (e) {
+    if (!(e instanceof Problem) || e.code !== 'busy' || !tries) throw e
+    await new Promise((later) => setTimeout(later, 300))
+    return ask(body, o, tries - 1)
+  }
+}
+
+/** The question in the address, and its answer as it comes: rows first, then the histogram, then the facets. */
+export function useSearch() {
+  const { scope, site } = useScope()
+  const text = useParam('q')
+  const store = useOneOf('in', stores)
+  const span = useParam('span', '1h')
+  const from = useParam('from')
+  const to = useParam('to')
+  const ticked = useList('only') // field=value
+
+  const chosen = (field: string) => ticked.value.filter((x) => x.startsWith(`${field}=`)).map((x) => x.slice(field.length + 1))
+  const choose = (field: string, values: string[]) =>
+    (ticked.value = [...ticked.value.filter((x) => !x.startsWith(`${field}=`)), ...values.map((v) => `${field}=${v}`)])
+  const fields = computed(() => facetFields[store.value])
+  const exprWithout = (field?: string) =>
+    narrowed(
+      text.value,
+      fields.value.filter((f) => f !== field && chosen(f).length).map((f) => oneOf(f, chosen(f))),
+    )
+  const expr = computed(() => exprWithout())
+  /** What stands behind `|` is computed by one site alone. */
+  const piped = computed(() => split(text.value)[1] !== '')
+
+  const asked = shallowRef<Request>()
+  const pages = shallowRef<Result[]>([])
+  const histogram = shallowRef<{ step: number; bars: { at: number; n: number }[] }>()
+  const facets = ref<Record<string, Schemas['ValueCount'][]>>({})
+
+  async function answer(o: CallOptions) {
+    const until = Date.parse(to.value) || serverTime()
+    const since = Date.parse(from.value) || until - lengthOf(span.value)
+    const where = scope.value ? (piped.value ? scope.value.replace(/!?$/, '!') : scope.value) : piped.value ? 'site' : 'subtree'
+    const body = {
+      expr: expr.value,
+      store: store.value,
+      scope: where,
+      since: new Date(since).toISOString(),
+      until: new Date(until).toISOString(),
+      deadline_ns: deadline * 1e9,
+    }
+    if (body.store !== asked.value?.store) facets.value = {}
+    asked.value = body
+    pages.value = []
+    histogram.value = undefined
+    pages.value = [await ask({ ...body, limit: page }, o)]
+    if (piped.value) return
+
+    const step = stepOf(until - since)
+    const steps = await ask({ ...body, step_ns: step * 1e6 }, o)
+    const counts = new Map(steps.steps?.map((s) => [Date.parse(s.at), s.count]))
+    const first = since - (since % step)
+    const times = Array.from({ length: Math.ceil((until - first) / step) }, (_, i) => first + i * step)
+    histogram.value = { step, bars: times.map((at) => ({ at, n: counts.get(at) ?? 0 })) }
+    for (const top of fields.value) {
+      const values = await ask({ ...body, expr: exprWithout(top), top, limit: 15 }, o)
+      facets.value[top] = (values.top ?? []).filter((v) => v.value)
+    }
+  }
+  const load = useLoad(answer, { watch: () => [expr.value, store.value, span.value, from.value, to.value, scope.value] })
+
+  const result = computed(() => pages.value[0])
+  const rows = computed(() => pages.value.flatMap(rowsOf))
+  const missing = computed(() => [
+    ...new Map(
+      pages.value
+        .flatMap((p) => p.sites)
+        .filter((s) => s.status !== 'answered')
+        .map((s) => [s.site, s]),
+    ).values(),
+  ])
+  const next = computed(() => (rows.value.length < maxRows ? pages.value.at(-1)?.next : undefined))
+  const paging = useAction()
+  const more = () =>
+    paging.run(async () => {
+      const body = asked.value!
+      const further = await ask({ ...body, limit: page, after: next.value })
+      if (body === asked.value) pages.value = [...pages.value, further]
+    })
+
+  // A site can be back a moment before it takes questions, so this looks at every word from the tree, not only at the change.
+  const follow = ref(true)
+  watch(site, () => {
+    if (follow.value && missing.value.some((s) => s.status === 'offline' && siteOf(s.site)?.link === 'online' && !siteOf(s.site)?.foreign)) void load.refresh()
+  })
+
+  const error = computed(() => load.error.value || paging.error.value)
+  const address = { text, store, span, from, to, scope, ticked, chosen, choose }
+  return proxyRefs({ ...load, ...address, error, expr, piped, fields, asked, result, rows, missing, histogram, facets, next, more, follow })
+}

@@ -1,0 +1,226 @@
+<script setup lang="ts">
+import { computed, ref, shallowRef, watch, watchEffect } from 'vue'
+import { useI18n } from 'vue-i18n'
+import Collectors from './Collectors.vue'
+import LandMap from './LandMap.vue'
+import Latest from './Latest.vue'
+import Meanwhile from './Meanwhile.vue'
+import Sentence from './Sentence.vue'
+import Side from './Side.vue'
+import type { Situation } from './situation'
+import { useParam } from '../../address'
+import type { Alert } from '../../api/client'
+import { noAlertsText } from '../../blind-spots'
+import { totalCounts } from '../../reconciliation'
+import { toAlerts, type AlertStats as Stats } from '../../alert-stats'
+import { useKeys } from '../../keys'
+import TableToggle from '../../parts/TableToggle.vue'
+import Empty from '../../parts/Empty.vue'
+import HourlyAlerts from '../../parts/HourlyAlerts.vue'
+import TierDiagram from '../../parts/TierDiagram.vue'
+import OptionalLink from '../../parts/OptionalLink.vue'
+import PlaceTable from '../../parts/PlaceTable.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
+import { tree, type TreeSite } from '../../tree'
+import { formatCount } from '../../words/format'
+
+/** The duty desk's home, the same at every tier: people first, then the world. */
+const { s, site } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
+const { t } = useI18n()
+const table = useParam('table')
+const mapped = computed(() => !s.zoned && !s.cut && s.land)
+
+// Rows never move under somebody who is about to click one.
+const held = ref(false)
+const pointed = ref(false)
+const focused = ref(false)
+const rows = shallowRef<Alert[]>([])
+watchEffect(() => {
+  if (!held.value && !pointed.value && !focused.value) rows.value = s.latest.slice(0, 6)
+})
+watch(
+  () => site.site,
+  () => (held.value = pointed.value = focused.value = false),
+)
+useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (held.value = !held.value) }])
+</script>
+
+<template>
+  <div class="desk">
+    <div class="world">
+      <div class="spread opening">
+        <div>
+          <Sentence :s="s" />
+          <i18n-t :keypath="s.cut ? 'situation.cut_help' : 'situation.hour'" tag="p" class="second" scope="global">
+            <template #n>
+              <OptionalLink class="figure" :to="toAlerts({ from: stats.since })">{{ formatCount(s.hour) }}</OptionalLink>
+            </template>
+            <template #pending>
+              <RouterLink class="figure warn" to="/sites">{{ formatCount(totalCounts(tree.streams).pending) }}</RouterLink>
+            </template>
+            <template #limits>{{ s.limits && `· ${s.limits}` }}</template>
+          </i18n-t>
+          <ErrorMessage :text="s.error" />
+        </div>
+        <div class="inline views">
+          <TableToggle icon />
+          <slot />
+        </div>
+      </div>
+      <div class="scene" :class="{ mapped: mapped && !table }">
+        <div v-if="table" class="listed"><PlaceTable :places="s.places" /></div>
+        <LandMap v-else-if="mapped" :land="mapped" :site="site" :places="s.places" :pulses="s.pulses" legend />
+        <Collectors v-else-if="s.sensors && !s.cut" :sensors="s.sensors" :zones="s.places">
+          <TierDiagram :site="site" :places="s.places" :pulses="s.pulses" />
+        </Collectors>
+        <TierDiagram v-else :site="site" :places="s.places" :pulses="s.pulses" />
+        <Meanwhile v-if="s.cut && tree.status && s.health" class="beside" :status="tree.status" :health="s.health" />
+        <HourlyAlerts v-else class="hours" :class="{ beside: table }" :stats="stats" :height="56" />
+      </div>
+      <section v-if="hasRight('alerts')" class="live">
+        <div class="inline">
+          <h2 class="region">{{ t('situation.live') }}</h2>
+          <span class="note wide-only">{{ s.median === undefined ? '' : t('situation.median', { ms: formatCount(s.median) }) }}</span>
+          <button class="link" @click="held = !held">{{ t(held ? 'situation.resume' : 'situation.hold') }}</button>
+          <RouterLink to="/alerts">{{ t('situation.all') }}</RouterLink>
+        </div>
+        <Latest
+          v-if="rows.length"
+          :alerts="rows"
+          :zoned="s.zoned"
+          @pointerenter="pointed = true"
+          @pointerleave="pointed = false"
+          @focusin="focused = true"
+          @focusout="focused = false"
+        />
+        <Empty v-else :title="t('situation.none')" :help="noAlertsText(t('situation.none_help'))">
+          <RouterLink to="/sensors">{{ t('situation.to_sensors') }}</RouterLink>
+        </Empty>
+      </section>
+    </div>
+    <Side class="people" :s="s" :site="site" :stats="stats" />
+  </div>
+</template>
+
+<style scoped>
+.desk {
+  display: grid;
+  grid: minmax(0, 1fr) / minmax(0, 1fr) clamp(340px, 30%, 480px);
+  height: 100%;
+  min-height: 700px;
+}
+.world {
+  display: flex;
+  flex-direction: column;
+}
+.opening {
+  align-items: start;
+  padding: 10px 20px 0;
+}
+.views {
+  gap: 14px;
+  margin-top: 2px;
+}
+.scene {
+  position: relative;
+  flex: 1;
+  display: flex;
+  gap: 24px;
+  min-height: 0;
+  margin: 8px 20px;
+}
+.scene > :first-child {
+  flex: 1;
+}
+.listed {
+  overflow: auto;
+}
+.beside {
+  flex: 0 0 290px;
+  align-self: center;
+}
+.hours:not(.beside) {
+  position: absolute;
+  top: 8px;
+  width: 280px;
+  font-size: 12px;
+}
+.mapped .hours {
+  inset: auto 0 0 auto;
+}
+.live {
+  height: 252px;
+  border-top: 1px solid var(--line);
+}
+.live > .inline {
+  display: flex;
+  gap: 14px;
+  height: 40px;
+  padding: 0 20px;
+}
+.live .note {
+  flex: 1;
+}
+.people {
+  border-left: 1px solid var(--line);
+  overflow: auto;
+}
+@media (max-width: 700px) {
+  /* The sentence, what needs attention, live alerts, the drawing, then the other figures. */
+  .desk {
+    display: flex;
+    flex-direction: column;
+    height: auto;
+    min-height: 0;
+  }
+  .world,
+  .people {
+    display: contents;
+  }
+  .opening {
+    flex-direction: column;
+    order: -3;
+    padding: 12px 16px;
+  }
+  .people > :deep(:is(.head, .list)) {
+    order: -2;
+  }
+  .live {
+    order: -1;
+    height: auto;
+    border-top: 0;
+  }
+  .live > .inline {
+    padding: 0 16px;
+    white-space: nowrap;
+  }
+  .live > .inline > a {
+    line-height: 40px;
+  }
+  .live h2 {
+    flex: 1;
+  }
+  .scene {
+    flex: none;
+    flex-direction: column;
+    gap: 16px;
+    margin: 0;
+    padding: 16px;
+    border-block: 1px solid var(--line);
+  }
+  .scene > :first-child {
+    flex: none;
+  }
+  .scene > .land {
+    height: 380px;
+  }
+  .scene .hours,
+  .beside {
+    position: static;
+    flex: none;
+    align-self: stretch;
+    width: auto;
+  }
+}
+</style>

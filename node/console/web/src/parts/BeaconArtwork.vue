@@ -1,0 +1,220 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Schemas } from '../api/client'
+import { formatTime, formatCount } from '../words/format'
+
+/** Hills with towers. With a tree they are its sites, and fires mark the way of the newest alert; without one it is only a picture. */
+const { tree } = defineProps<{ title: string; help: string; tree?: Schemas['Glimpse'] }>()
+const { t } = useI18n()
+
+interface Tower {
+  x: number
+  tier: number
+  name: string
+  note?: string
+  lit: boolean
+  cut?: boolean
+  above?: Tower
+}
+const width = 772
+const tiers = [
+  { y: 262, size: 0.55 },
+  { y: 408, size: 0.72 },
+  { y: 582, size: 0.96 },
+]
+const hills = [
+  'M-900 380Q-200 440 0 358C130 298 260 304 405 305S640 300 772 342Q1000 410 1700 360',
+  'M-900 460Q-200 520 0 488C150 462 240 460 380 470S620 450 772 480Q1000 520 1700 470',
+  'M-900 640Q-200 690 0 672C110 668 200 646 330 650S560 680 772 648Q1000 620 1700 670',
+]
+
+function emblem(): Tower[] {
+  const province = { x: 570, tier: 0, name: t('login.tier.province'), lit: true }
+  const city = { x: 200, tier: 1, name: t('login.tier.city'), lit: true, above: province }
+  return [province, city, { x: 520, tier: 2, name: t('login.tier.county'), lit: true, above: city }]
+}
+
+/** There is room for two sites below each: those where something happens. */
+function towersOf({ sites, origin, detected }: Schemas['Glimpse']): Tower[] {
+  const way = new Set<string>()
+  for (let at = origin; at && !way.has(at); at = sites.find((s) => s.site === at)?.parent) way.add(at)
+  const weight = (s: Schemas['GlimpseSite']) => 2 * Number(way.has(s.site)) + Number(!s.online)
+  function place(s: Schemas['GlimpseSite'], tier: number, left: number, room: number, above?: Tower): Tower[] {
+    const note = !s.online ? t('welcome.cut') : s.site === origin && detected ? t('welcome.seen', { at: formatTime(detected) }) : ''
+    const tower = { x: left + room / 2, tier, name: s.name || s.site, note, lit: way.has(s.site), cut: !s.online, above }
+    const below = sites
+      .filter((c) => tier < 2 && c.parent === s.site)
+      .sort((a, b) => weight(b) - weight(a))
+      .slice(0, 2)
+      .sort((a, b) => a.site.localeCompare(b.site))
+    const each = below.length > 1 ? room / 2 : room * 0.75
+    return [tower, ...below.flatMap((c, i) => place(c, tier + 1, left + i * each, each, tower))]
+  }
+  return place(sites[0]!, 0, 0, width - 40)
+}
+const towers = computed(() => (tree ? towersOf(tree) : emblem()).map((tower) => ({ ...tower, ...tiers[tower.tier]! })))
+
+function line(from: Tower, to: Tower) {
+  const [y, top] = [tiers[from.tier]!.y - (from.lit ? 48 : 12), tiers[to.tier]!.y + 34]
+  return `M${from.x} ${y}Q${from.x + (to.x - from.x) / 5} ${top} ${to.x + 28 * Math.sign(from.x - to.x)} ${top}`
+}
+</script>
+
+<template>
+  <figure class="beacons">
+    <svg :viewBox="`0 0 ${width} 868`" preserveAspectRatio="xMidYMax meet" role="img" :aria-label="towers.map((p) => `${p.name} ${p.note ?? ''}`).join(', ')">
+      <g v-for="(hill, tier) in hills" :key="tier" :class="`tier${tier}`">
+        <g v-for="p in towers.filter((p) => p.tier === tier)" :key="p.x" :class="{ lit: p.lit, cut: p.cut }">
+          <path v-if="p.above" class="way" :d="line(p, p.above)" />
+          <g :transform="`translate(${p.x} ${p.y}) scale(${p.size})`">
+            <path class="tower" d="M-27 0h9v7h6V0h9v7h6V0h9v7h6V0h9v20h-2l9 110h-68l9-110h-2z" />
+            <path class="window" d="M-16 52v-8a5 5 0 0 1 10 0v8zM6 52v-8a5 5 0 0 1 10 0v8z" />
+            <template v-if="p.lit">
+              <path class="fire" d="M0-42c8 10 14 16 14 25a14 14 0 0 1-28 0c0-6 3-9 5-12 1 3 2 4 4 5-1-7 1-13 5-18z" />
+              <path class="window" d="M0-22c3 4 6 7 6 11a6 6 0 0 1-12 0c0-4 3-7 6-11z" />
+            </template>
+          </g>
+          <text :x="p.x + 12 + 30 * p.size" :y="p.y + 10 * p.tier - 6">
+            <tspan class="name">{{ p.name }}</tspan>
+            <tspan :x="p.x + 12 + 30 * p.size" dy="18">{{ p.note }}</tspan>
+          </text>
+        </g>
+        <path class="hill" :d="`${hill}V870H-900z`" />
+      </g>
+      <path class="near" d="M-900 740Q-200 790 0 764C140 744 300 728 440 738S660 766 772 758Q1000 740 1700 760V870H-900z" />
+    </svg>
+    <dl v-if="tree">
+      <div>
+        <dt>{{ t('welcome.arrived') }}</dt>
+        <dd>{{ formatCount(tree.alerts) }}</dd>
+      </div>
+      <div v-if="tree.origin">
+        <dt>{{ t('welcome.median') }}</dt>
+        <dd>{{ t('welcome.ms', { n: formatCount(Math.round(tree.climb_ms)) }) }}</dd>
+      </div>
+      <div>
+        <dt>{{ t('welcome.shed') }}</dt>
+        <dd>{{ formatCount(tree.shed) }}</dd>
+      </div>
+      <div v-if="tree.issued">
+        <dt>{{ t('welcome.applied', { at: formatTime(tree.issued) }) }}</dt>
+        <dd>{{ tree.applied }}</dd>
+      </div>
+    </dl>
+    <figcaption>
+      <b>{{ title }}</b>
+      {{ help }}
+    </figcaption>
+  </figure>
+</template>
+
+<style scoped>
+/* A painting, with colours of its own that no theme changes. */
+.beacons {
+  position: relative;
+  height: 100%;
+  overflow: hidden;
+  background: #e8ecec;
+  color: #12302f;
+}
+svg {
+  position: absolute;
+  inset: 0;
+  width: 100%;
+  height: 100%;
+}
+.tier0 {
+  --hill: #d3dedc;
+  --tower: #9fb6b4;
+}
+.tier1 {
+  --hill: #adc0bf;
+  --tower: #809b9a;
+}
+.tier2 {
+  --hill: #748f8e;
+  --tower: #4e6f6e;
+}
+.hill {
+  fill: var(--hill);
+}
+.tower {
+  fill: var(--tower);
+}
+.near,
+.tier2 .lit .tower {
+  fill: #2b4a49;
+}
+.window {
+  fill: #d3dedc;
+}
+.lit .window {
+  fill: #f0b477;
+}
+.fire {
+  fill: #e0690f;
+}
+.way {
+  fill: none;
+  stroke: #5c7d7c;
+  stroke-width: 1.6;
+  stroke-dasharray: 0.1 7;
+  stroke-linecap: round;
+}
+.lit .way {
+  stroke: #de6a12;
+  stroke-width: 2.4;
+}
+.cut .way {
+  stroke: #c8281c;
+  stroke-dasharray: 7;
+}
+text {
+  fill: currentColor;
+}
+.cut text {
+  fill: #86150e;
+}
+.name {
+  font-size: 14px;
+  font-weight: 600;
+}
+figcaption {
+  position: absolute;
+  left: 64px;
+  top: 60px;
+  display: grid;
+  gap: 4px;
+  font-size: 16px;
+  line-height: 24px;
+}
+figcaption b {
+  font-size: 28px;
+  line-height: 38px;
+}
+dl {
+  position: absolute;
+  inset: auto 0 0;
+  display: flex;
+  gap: 40px;
+  padding: 0 64px 32px;
+  background: #2b4a49;
+  color: #eef3f2;
+}
+dl div {
+  display: flex;
+  flex-direction: column-reverse;
+  justify-content: flex-end;
+}
+dd {
+  font-size: 22px;
+  line-height: 28px;
+  font-weight: 600;
+}
+@media (max-width: 1000px) {
+  .beacons {
+    display: none;
+  }
+}
+</style>

@@ -1,0 +1,26 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { chartOf, sum, toAlerts, type AlertStats as Stats } from '../alert-stats'
+import BarChart from './BarChart.vue'
+import { formatCount } from '../words/format'
+
+/** The alerts of 24 hours. A bar, or a range of them, leads to its alerts: those of `scope` where that is not the page's. */
+const { stats, scope } = defineProps<{ stats: Stats; scope?: string }>()
+const { t } = useI18n()
+const router = useRouter()
+const between = (first: number, last: number) => toAlerts({ from: stats.hours[first]?.at, to: stats.hours[last + 1]?.at, scope })
+const chart = computed(() => chartOf(stats.hours, 'hour'))
+const bars = computed(() => chart.value.bars.map((bar, i) => ({ ...bar, to: between(i, i) })))
+const maxCount = computed(() => Math.max(...stats.hours.map((h) => sum(h.levels))))
+
+function show(first: number, last: number) {
+  const to = between(first, last)
+  if (to) void router.push(to)
+}
+</script>
+
+<template>
+  <BarChart :title="t('situation.hours')" :note="t('situation.peak', { n: formatCount(maxCount) })" :series="chart.series" :bars="bars" @range="show" />
+</template>

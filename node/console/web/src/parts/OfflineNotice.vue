@@ -1,0 +1,16 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useScope } from '../address'
+import { nameOf, offlineSitesBelow, isUnreachable } from '../tree'
+import { formatNames } from '../words/format'
+
+/** Names the sites in scope whose numbers are old. Shows nothing while all are heard. */
+const { t } = useI18n()
+const { site, alone } = useScope()
+const offlineSites = computed(() => (site.value && isUnreachable(site.value) ? [site.value] : alone.value ? [] : offlineSitesBelow(site.value)))
+</script>
+
+<template>
+  <span v-if="offlineSites.length" class="bad">{{ t('word.silent_sites', { sites: formatNames(offlineSites.map((s) => nameOf(s.site))) }) }}</span>
+</template>

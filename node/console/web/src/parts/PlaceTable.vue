@@ -1,0 +1,24 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import DataTable from './DataTable.vue'
+import OptionalLink from './OptionalLink.vue'
+import type { Place } from '../alert-stats'
+import { formatCount } from '../words/format'
+
+/** What a map or a ladder shows, as a table. */
+defineProps<{ places: Place[] }>()
+const { t } = useI18n()
+const columns = computed(() => [t('places.name'), t('places.line'), { label: t('places.load'), number: true }, { label: t('places.critical'), number: true }])
+</script>
+
+<template>
+  <DataTable v-slot="{ row: p }" class="places" :columns :rows="places" row-key="key">
+    <td>
+      <OptionalLink :to="p.to">{{ p.name }}</OptionalLink>
+    </td>
+    <td :class="{ bad: p.state === 'offline', warn: p.state === 'behind' }">{{ p.linkProblem || t('line.well') }}</td>
+    <td class="number">{{ formatCount(p.load) }}</td>
+    <td class="number" :class="{ bad: p.critical }">{{ p.critical ?? '—' }}</td>
+  </DataTable>
+</template>

@@ -1,0 +1,30 @@
+<script setup lang="ts">
+import type { RouteLocationRaw } from 'vue-router'
+import OptionalLink from './OptionalLink.vue'
+import Meter from './Meter.vue'
+import { formatCount } from '../words/format'
+
+/** A few numbers beside bars of their size; each line leads to what it counts. */
+const { lines } = defineProps<{ lines: { label: string; n: number; tone?: 'low' | 'medium' | 'high' | 'critical'; to?: RouteLocationRaw }[] }>()
+const part = (n: number) => n / Math.max(...lines.map((l) => l.n))
+</script>
+
+<template>
+  <div class="ranks">
+    <OptionalLink v-for="(l, i) in lines" :key="i" class="plain rank" :to="l.to">
+      <span class="clip" :title="l.label">{{ l.label }}</span>
+      <Meter :part="part(l.n)" :tone="l.tone" />
+      <b class="number">{{ formatCount(l.n) }}</b>
+    </OptionalLink>
+  </div>
+</template>
+
+<style scoped>
+.rank {
+  display: grid;
+  grid-template-columns: var(--label, 11.5em) 1fr minmax(3.6em, auto);
+  align-items: center;
+  gap: 10px;
+  min-height: var(--row, 24px);
+}
+</style>

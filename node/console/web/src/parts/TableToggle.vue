@@ -1,0 +1,27 @@
+<script setup lang="ts">
+import { ChartColumn, Table2 } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import { useParam } from '../address'
+import { useKeys } from '../keys'
+
+/** Turns the charts of a page into tables and back: `?table=1`. */
+defineProps<{ icon?: boolean }>()
+const { t } = useI18n()
+const table = useParam('table')
+const toggle = () => (table.value = table.value ? '' : '1')
+useKeys([{ keys: ['t'], labelKey: 'keys.table', handler: toggle }])
+</script>
+
+<template>
+  <button type="button" class="link inline" @click="toggle">
+    <component :is="table ? ChartColumn : Table2" v-if="icon" class="icon" aria-hidden="true" />
+    {{ t(table ? 'word.chart' : 'word.table') }}
+  </button>
+</template>
+
+<style scoped>
+button {
+  min-height: 24px;
+  white-space: nowrap;
+}
+</style>
