@@ -9,12 +9,12 @@ import { unclaimedGroups } from './watch'
 import { i18n } from './words'
 import { formatAge, toBeijingTime, formatCount } from './words/format'
 
-// The node's counts of alerts, and how drawings and charts are made of them. A list of levels runs from critical to low.
+// The node's alert statistics, and their conversion to diagrams and charts. A list of levels runs from critical to low.
 
 export type AlertStats = Schemas['Situation']
 const { t } = i18n.global
 
-/** The counts of some origins, or of all. */
+/** Polls the alert statistics of the given origins, or of all origins. */
 export function useAlertStats(origins: () => string[] | undefined) {
   const querySerializer = { array: { style: 'form', explode: false } } as const
   return useLoad((o) => unwrap(client.GET('/api/v1/situation', { ...o, querySerializer, params: { query: { origins: origins() } } })), {
@@ -26,16 +26,16 @@ export function useAlertStats(origins: () => string[] | undefined) {
 export const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0)
 export const tones = ['critical', 'high', 'medium', 'low'] as const
 
-/** Alerts by level in the last hour or 24 hours: all that were counted, or those of a site and below. */
+/** Counts alerts by level for the last hour or 24 hours: all of them, or those of `site` and the sites below it. */
 export function levelsOf(stats: AlertStats | undefined, span: 'hour' | 'day', site?: TreeSite): number[] {
   const codes = site ? allSites(site).map((s) => s.site) : Object.keys(stats?.sites ?? {})
   return tones.map((_, i) => sum(codes.map((code) => stats?.sites[code]?.[span][i] ?? 0)))
 }
 
-/** The way to the alerts behind a number, for who may see them. */
+/** Returns a link to the filtered list of alerts, if the user may see alerts. */
 export const toAlerts = (query: Record<string, string | string[] | undefined>) => (hasRight('alerts') ? { path: '/alerts', query } : undefined)
 
-/** The worst `levels` of each hour or day as a chart, the worst on top. */
+/** Builds a chart of the `levels` most severe levels for each hour or day, with the most severe on top. */
 export function chartOf(periods: Schemas['Period'][], step: 'hour' | 'day', levels = 4): { series: Series[]; bars: Bar[] } {
   const shown = [...Array(levels).keys()].reverse()
   const severity = levels < 4 ? shown.map((i) => String(i + 1)) : undefined
@@ -49,21 +49,21 @@ export function chartOf(periods: Schemas['Period'][], step: 'hour' | 'day', leve
   }
 }
 
-/** What a drawing shows below a site: a child, or a zone. */
+/** An item that a diagram shows below a site: a child site or a zone. */
 export interface Place {
   key: string
   name: string
   state: LinkState
-  /** What is wrong with its line, in words. */
+  /** A description of the problem with its link, or ''. */
   linkProblem: string
   /** Alerts in the last hour. */
   load: number
-  /** Groups of critical alerts that nobody has taken, where that is known. */
+  /** The number of unclaimed groups of critical alerts, if known. */
   critical?: number
   to?: RouteLocationRaw
 }
 
-/** Groups of a level that nobody has taken, at a site and below. */
+/** Counts the unclaimed alert groups of a level, at a site and below it. */
 export function countUnclaimed(site: TreeSite, level: number): number {
   const codes = allSites(site).map((s) => s.site)
   return sum((unclaimedGroups.value?.sites ?? []).filter((w) => w.level === level && codes.includes(w.site)).map((w) => w.count))
@@ -88,10 +88,10 @@ export function placesBelow(site: TreeSite, stats: AlertStats | undefined, to: (
   }))
 }
 
-/** The zones of a site without children: those in which something happened, and the quiet ones that are known. */
+/** Returns the zones of a site without children: those with alerts, and the `known` ones without. */
 export function zonesOf(stats: AlertStats | undefined, code: string | undefined, known: string[] = []): Place[] {
   const loads = new Map(stats?.zones.map((z) => [z.value, z.count]))
-  // Only the first few groups that wait come with their zone.
+  // The node sends the zone only for the first few unclaimed groups.
   const named = unclaimedGroups.value?.first.filter((g) => g.origin === code && g.level === 1) ?? []
   const complete = named.length === (unclaimedGroups.value?.sites.find((w) => w.site === code && w.level === 1)?.count ?? 0)
   return [...new Set([...known, ...[...loads.keys()].sort()])].map((name) => ({

@@ -7,13 +7,13 @@ import { localizedWording } from './words/wording'
 
 export type BlindSpot = Schemas['BlindSpot']
 
-/** Why this node may miss attacks, the worst first. They come with the tree, so no page says that all is well before they are known. */
+/** Reasons why this node may miss attacks, worst first. They are loaded with the tree, so no page reports a healthy state before they are known. */
 export const blindSpots = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.severity !== 'note'))
 
-/** Those that keep alerts from being raised. */
+/** The blind spots that prevent alerts from being raised. */
 export const detectionGaps = computed(() => blindSpots.value.filter((s) => s.severity === 'blind' && !['no_notification', 'nobody_on_duty'].includes(s.id)))
 
-/** The page on which it is mended, for who may open that. */
+/** Returns the page on which a blind spot can be fixed, if the user may open it. */
 export function remedyOf(s: BlindSpot): { verb: string; to: string } | undefined {
   const sensors = { verb: 'sensors', to: '/sensors' }
   switch (s.id) {
@@ -29,7 +29,7 @@ export function remedyOf(s: BlindSpot): { verb: string; to: string } | undefined
   return sensors
 }
 
-/** What an empty list of alerts says: `usual`, unless there could be none. */
+/** Returns the text for an empty list of alerts: `usual`, unless a blind spot prevents alerts. */
 export function noAlertsText(usual: string): string {
   const { t } = i18n.global
   return detectionGaps.value.length ? t('blind.no_alerts', { why: detectionGaps.value.map((s) => localizedWording(s.title)).join(t('word.comma')) }) : usual

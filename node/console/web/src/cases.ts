@@ -10,14 +10,14 @@ import { translateValue } from './words/node'
 import { planWord, readablePlanText } from './plan-labels'
 import { toBeijingTime } from './words/format'
 
-// What all pages know of incidents, warnings and tickets.
+// State and helpers for incidents, warnings and tickets, shared by all pages.
 
 export type Row = Schemas['CaseRow']
 export type Clock = Schemas['CaseClock']
 export type Word = Schemas['CaseWord']
 export type Kind = Schemas['CaseOpening']['kind']
 
-// Each kind is asked for by itself: a hundred overdue tickets must not crowd out the call that an incident owes.
+// Each kind is polled separately, so that a hundred overdue tickets cannot push an incident's due phone call out of the result.
 const pollSchedules = [
   { kind: 'incident', every: 5000 },
   { kind: 'warning', every: 15_000 },
@@ -26,15 +26,15 @@ const pollSchedules = [
 ] as const
 const dueByKind = shallowReactive(new Map<Kind, Schemas['CaseDue'][]>())
 
-/** Whether a ticket was sent and has reached nobody. */
+/** Reports whether a ticket was sent but reached no recipient. */
 export const isUndelivered = (c: Row) => c.reach?.state === 'nobody' || c.reach?.state === 'failed'
 
-/** Open clocks of all cases that this person may see; of each kind the soonest first. */
+/** The open clocks (deadlines) of all cases that the user may see. Within each kind, the soonest is first. */
 export const openClocks = computed(() => [...dueByKind.values()].flat())
-/** Warnings in force, the gravest first. */
+/** The warnings in force, most severe first. */
 export const warningsInForce = shallowRef<Row[]>([])
 
-/** Keeps `due` and `inForce` current. */
+/** Keeps `openClocks` and `warningsInForce` current. */
 export function watchCases() {
   dueByKind.clear()
   warningsInForce.value = []
@@ -48,16 +48,16 @@ export function watchCases() {
   })
 }
 
-/** Whether the person works at the site's centre, and not for one unit. */
+/** Reports whether the user works at the site's security centre rather than for one unit. */
 export const isStaff = () => hasRight('alerts')
 
 export const sectionOf = (kind: string) => (kind === 'period' ? 'warnings' : `${kind}s`)
 export const casePath = (c: Pick<Row, 'kind' | 'number'>) => `/${sectionOf(c.kind)}/${c.number}`
 
-/** A word of the plan within a sentence, several of them, and one that begins a line. */
+/** Formats a term of the plan for use within a sentence. `terms` formats a list, and `heading` capitalizes a term. */
 export const term = (w?: Word) => (w ? planWord(w) : '')
 export const terms = (words: Word[] = []) => words.map(term).join(i18n.global.t('word.comma'))
-/** The answers that decide a level. */
+/** Formats the grading answers that determine a level. */
 export const reasons = (words: Word[] = []) => words.map((w) => readablePlanText(w)).join(i18n.global.t('word.comma'))
 export const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1)
 export const heading = (w?: Word) => capitalize(term(w))
@@ -65,11 +65,11 @@ export const joinParts = (...parts: unknown[]) => parts.filter(Boolean).join(' �
 
 export const levelOf = (l?: Schemas['CaseLevel']) =>
   l ? i18n.global.t('cases.level', { key: l.key, name: readablePlanText(l.name, 'level') }) : i18n.global.t('flag.none')
-/** Of a key period or exercise: which it is, and its days. */
+/** Formats the type and the dates of a key period or exercise. */
 export const daysOf = (c: Row) =>
   c.mode ? `${translateValue('warnings.mode', c.mode)} ${[c.from, c.until].map((day) => toBeijingTime(day ?? '').slice(5, 10)).join(' – ')}` : ''
 
-/** What a clock asks for: 电话报告. */
+/** Formats the action that a clock requires, such as 电话报告 (report by phone). */
 export const obligationOf = (c: Clock) => capitalize(c.via ? i18n.global.t('cases.by_way', { via: term(c.via), what: term(c.what) }) : term(c.what))
 export const partiesOf = (c: Clock) => [heading(c.from), terms(c.to)].filter(Boolean).join(' → ')
 
@@ -77,15 +77,15 @@ export function deadlineTimesOf(c: Clock): DeadlineTimes {
   return { start: c.start ?? '', due: c.due, alarm: c.alarm ?? c.again, done: c.done, paused: c.state === 'paused' }
 }
 
-const urgentWithinMs = 4 * 3_600_000 // what ends later is for the next shift
+const urgentWithinMs = 4 * 3_600_000 // later deadlines are left to the next shift
 
-/** Whether a clock needs a person now. */
+/** Reports whether a clock needs attention now. */
 export function isUrgent(c: Clock): boolean {
   const r = deadlineStatus(deadlineTimesOf(c), now.value)
   return r.red || (r.state === 'running' && r.ms < urgentWithinMs) || (r.state === 'counting' && !!c.alarm)
 }
 
-/** How many cases wait for this person under a word of the rail. A ticket waits for its unit while its clock runs, and for the centre while it does not. */
+/** Counts the cases that wait for the user in a navigation section. A ticket waits for its unit while its clock runs, and for the centre otherwise. */
 export function countWaitingCases(rail: string): number {
   if (rail === 'tickets' && isStaff() && !hasRight('triage')) return 0
   const waits = (c: Clock) => (rail !== 'tickets' ? isUrgent(c) : c.state !== (isStaff() ? 'running' : 'paused'))

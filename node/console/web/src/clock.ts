@@ -3,14 +3,15 @@ import { client } from './api/client'
 
 let clockOffsetMs = 0 // milliseconds that the node's clock is ahead of this computer's
 
-/** The node's time. A desk whose own clock is wrong must not make an alert look older or younger than it is. */
+/** Returns the node's time, so that a wrong clock on the user's computer does not make an alert look older or newer than it is. */
 export const serverTime = () => Date.now() + clockOffsetMs
 
-/** The node's time, once a second. */
+/** The node's time, updated once a second. */
 export const now = ref(serverTime())
 window.setInterval(() => (now.value = serverTime()), 1000)
 
-// An answer's date is cut to the second, and was written at some moment between question and answer: only what that cannot explain is corrected.
+// The Date header is truncated to the second and is written at some time between request and response. The offset is corrected only when it is outside
+// the range that this allows.
 const requestStartTimes = new WeakMap<Request, number>()
 client.use({
   onRequest: ({ request }) => void requestStartTimes.set(request, Date.now()),

@@ -1,4 +1,7 @@
-/** What a spreadsheet might run as a formula. It is the rule of the node's exports (analyze/document), so that an import takes the apostrophe off again. */
+/**
+ * Matches text that a spreadsheet might run as a formula. The node's exports use the same rule (analyze/document), so an import removes the apostrophe
+ * again.
+ */
 const formula = /^'*(?:[\t\r]|[' \t\r\n]*[=+\-@＝＋－＠])/
 
 function cell(value: unknown = '') {

@@ -1,23 +1,23 @@
-/** The moments of a deadline. Without `due` no number is printed in the plan: nobody is late, and the time taken is shown. */
+/** The times of a deadline. `due` is absent when the plan sets no time limit: the deadline cannot be missed, and the elapsed time is shown. */
 export interface DeadlineTimes {
   start: string
   due?: string
   done?: string
   paused?: boolean
-  /** When one without a number turns red. */
+  /** The time at which a deadline without `due` turns red. */
   alarm?: string
 }
 
 export interface DeadlineStatus {
   state: 'running' | 'counting' | 'paused' | 'over' | 'met' | 'late'
-  /** Milliseconds: left while it runs, beyond it when it is over or was late, else since the start. */
+  /** Milliseconds: the time left while running, the time overdue when over or late, and otherwise the time since the start. */
   ms: number
   /** How much of the time is used, from 0 to 1. */
   part: number
   red: boolean
 }
 
-/** What a deadline shows at a moment. It turns red when less than a third is left. */
+/** Returns the status of a deadline at the time `now`. It turns red when less than a third of the time is left. */
 export function deadlineStatus(m: DeadlineTimes, now: number): DeadlineStatus {
   if (m.paused) return { state: 'paused', ms: 0, part: 0, red: false }
   const elapsed = Math.max(0, (m.done ? Date.parse(m.done) : now) - Date.parse(m.start))

@@ -1,6 +1,6 @@
 const byteOrderMarks = { 'utf-8': [0xef, 0xbb, 0xbf], 'utf-16le': [0xff, 0xfe], 'utf-16be': [0xfe, 0xff] }
 
-/** UTF-16 without a byte order mark shows by the zero bytes beside its ASCII characters. */
+/** Detects UTF-16 without a byte order mark by the zero bytes next to its ASCII characters. */
 function detectUtf16(bytes: Uint8Array) {
   const zeros = (parity: number) => bytes.subarray(0, 4096).filter((b, i) => b === 0 && i % 2 === parity).length
   const [even, odd] = [zeros(0), zeros(1)]
@@ -14,13 +14,13 @@ function encodingOf(bytes: Uint8Array): string {
   const text = new TextDecoder().decode(bytes)
   const count = (pattern: RegExp) => text.match(pattern)?.length ?? 0
   const [wide, bad] = [count(/[\u0800-\ufffc]/g), count(/\ufffd/g)]
-  // UTF-8 with a few stray bytes must fail as UTF-8: GB 18030 would make nonsense of it without failing.
+  // UTF-8 with a few stray bytes must fail as UTF-8, because GB 18030 would decode it to garbage without an error.
   if (bad) return wide > bad ? 'utf-8' : 'gb18030'
-  // A few Chinese characters, such as 郑伟, are valid UTF-8 in GBK too, and read as letters of rare alphabets.
+  // A few Chinese characters in GBK, such as 郑伟, are also valid UTF-8, where they decode to letters of rare alphabets.
   return !wide && /[\u0220-\u02bf\u0460-\u05ff]/.test(text) ? 'gb18030' : 'utf-8'
 }
 
-/** A text file in UTF-8, UTF-16 or GB 18030, with LF and without a byte order mark. It is undefined for a damaged file, and for one that is not text. */
+/** Decodes a file in UTF-8, UTF-16 or GB 18030 to text with LF line endings and no byte order mark. Returns undefined for a damaged or binary file. */
 export function decodeText(bytes: Uint8Array): string | undefined {
   let text: string
   try {

@@ -3,9 +3,9 @@ import { storedRef } from './stored-ref'
 import { session } from './session'
 
 export interface Binding {
-  /** 'j', 'ArrowDown', 'Shift X', 'Ctrl K', or two after one another: 'g s'. */
+  /** 'j', 'ArrowDown', 'Shift X', 'Ctrl K', or a sequence of two keys: 'g s'. */
   keys: string[]
-  /** Key of the words that `?` shows for it. */
+  /** The translation key of the label in the `?` list. */
   labelKey: string
   handler: (e: KeyboardEvent) => unknown
   when?: () => boolean
@@ -13,16 +13,16 @@ export interface Binding {
 
 const layers = shallowReactive(new Set<Binding[]>())
 
-/** Keys of one character can be switched off: they get in the way of speech input (WCAG 2.1.4). */
+/** Single-character shortcuts can be switched off, because they interfere with speech input (WCAG 2.1.4). */
 export const singleKeyShortcutsOn = storedRef('letters', true)
 
-/** Gives a component keys for as long as it lives. Who came last is asked first: a panel before its page, the page before the frame. */
+/** Registers shortcuts until the component is unmounted. The latest take precedence: a panel over its page, and the page over the frame. */
 export function useKeys(bindings: Binding[]) {
   layers.add(bindings)
   onScopeDispose(() => layers.delete(bindings))
 }
 
-/** All keys of the page, in the order in which they are asked. */
+/** Returns all shortcuts of the page, in order of precedence. */
 export const bindings = () => [...layers].reverse().flat()
 
 function keyName(e: KeyboardEvent): string {
@@ -31,7 +31,7 @@ function keyName(e: KeyboardEvent): string {
   return e.shiftKey ? `Shift ${e.key.toUpperCase()}` : e.key.toLowerCase()
 }
 
-/** Whether a key means something to what has the focus. */
+/** Reports whether a key press must not trigger a shortcut, for example because the focused element uses it. */
 function shouldIgnoreKey(e: KeyboardEvent): boolean {
   if (e.defaultPrevented || e.isComposing || e.altKey || session.locked || document.querySelector('dialog[open]')) return true
   if (e.ctrlKey || e.metaKey || e.key === 'Escape') return false
@@ -41,12 +41,12 @@ function shouldIgnoreKey(e: KeyboardEvent): boolean {
   return e.key.length === 1 && !singleKeyShortcutsOn.value
 }
 
-const sequenceTimeoutMs = 1500 // milliseconds between the two keys of a pair
+const sequenceTimeoutMs = 1500 // between the two keys of a sequence
 let firstKey = { name: '', at: -Infinity }
 
-/** Does what a key stands for. The frame hands it every key. */
+/** Runs the shortcut for a key press. The frame calls it for every key. */
 export function handleKey(e: KeyboardEvent) {
-  if (!e.key || shouldIgnoreKey(e)) return // filling in a password sends an event without a key
+  if (!e.key || shouldIgnoreKey(e)) return // password autofill sends an event without a key
   const name = e.timeStamp - firstKey.at < sequenceTimeoutMs ? `${firstKey.name} ${keyName(e)}` : keyName(e)
   const usable = bindings().filter((b) => b.when?.() ?? true)
   const begins = name.length === 1 && usable.some((b) => b.keys.some((k) => k.startsWith(`${name} `)))

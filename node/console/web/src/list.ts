@@ -2,7 +2,7 @@ import { computed, nextTick, ref, watch } from 'vue'
 import { useParam } from './address'
 import { useKeys } from './keys'
 
-/** The offset of a list, which goes back to the top when its filter changes. */
+/** Returns the offset of a list. It is reset to 0 when the filter changes. */
 export function useOffset(filter: () => unknown) {
   const offset = ref(0)
   watch(
@@ -12,7 +12,7 @@ export function useOffset(filter: () => unknown) {
   return offset
 }
 
-/** The keys of a list that has a panel. The chosen row stays in sight. */
+/** Registers the shortcuts of a list with a detail panel, and keeps the selected row in view. */
 export function useListKeys(move: (by: number) => unknown, close: () => unknown) {
   async function step(by: number) {
     move(by)
@@ -26,7 +26,7 @@ export function useListKeys(move: (by: number) => unknown, close: () => unknown)
   ])
 }
 
-/** Which row has its panel open, as a value of the address that the keys change. */
+/** Binds the row whose panel is open to a query parameter, which the list's shortcuts change. */
 export function useSelectedRow(name: string, ids: () => string[] | undefined) {
   const selected = useParam(name)
   const move = (by: number, all = ids() ?? []) => (selected.value = all[all.indexOf(selected.value) + by] ?? selected.value)

@@ -2,15 +2,15 @@ import { computed, reactive, ref } from 'vue'
 import type { Alert } from './api/client'
 import { now, serverTime } from './clock'
 
-const batchDelayMs = 250 // milliseconds: a burst of thousands is drawn four times a second, not once for each
+const batchDelayMs = 250 // a burst of thousands of alerts is rendered four times a second, not once for each
 const reconnectDelayMs = 1000
-const gracePeriodMs = 3000 // a stream that is back by then was not broken
-const silenceTimeoutMs = 10_000 // a line that swallows everything gives no error
+const gracePeriodMs = 3000 // a stream that reconnects within this time does not count as broken
+const silenceTimeoutMs = 10_000 // a connection that drops all packets raises no error
 
 const lostAt = ref(0)
 const lastResponseAt = ref(0)
 
-/** Whether what the page shows is current, and if not, of when it is. */
+/** Whether the page's data is stale (`broken`), and the time at which it was last current. */
 export const live = reactive({
   broken: computed(
     () => (lostAt.value > 0 && now.value - lostAt.value > gracePeriodMs) || (lastResponseAt.value > 0 && now.value - lastResponseAt.value > silenceTimeoutMs),
@@ -18,7 +18,7 @@ export const live = reactive({
   last: computed(() => new Date(Math.min(lostAt.value || now.value, lastResponseAt.value || now.value))),
 })
 
-/** Whoever asks the node every few seconds tells of each answer here, and with false that none is expected any more. */
+/** Records a response to the periodic poll of the node. Call it with false when polling stops. */
 export function recordResponse(expecting = true) {
   lastResponseAt.value = expecting ? serverTime() : 0
 }
@@ -27,7 +27,7 @@ type Listener = (fresh: Alert[]) => void
 const listeners = new Set<Listener>()
 let closeStream: () => void
 
-/** Hands new alerts to take, the newest first, until the returned function is called. All listeners of a page share one stream. */
+/** Passes new alerts to `listener`, newest first, until the returned function is called. All listeners of a page share one stream. */
 export function subscribeToAlerts(listener: Listener): () => void {
   if (!listeners.size) closeStream = openAlertStream()
   listeners.add(listener)
@@ -36,7 +36,7 @@ export function subscribeToAlerts(listener: Listener): () => void {
   }
 }
 
-/** Keeps a stream open, going on behind the last alert it saw. The browser would do that too, but gives up for good at the first refusal. */
+/** Keeps the stream open, resuming after the last alert received. The browser's own reconnection stops permanently at the first error response. */
 function openAlertStream(): () => void {
   let stream: EventSource
   let position = ''

@@ -10,8 +10,8 @@ export type CallOptions = {
 }
 
 /**
- * Keeps the answer to a question: asked at once, when what is watched changes, and `every` milliseconds after each answer.
- * Only the newest question is answered; the last answer stays while the next one fails.
+ * Loads data immediately, whenever the `watch` value changes, and `every` milliseconds after each response. Only the latest request updates the result,
+ * and a failed request keeps the previous data. `error` is the translated text of `rawError`.
  */
 export function useLoad<T>(request: (o: CallOptions) => Promise<T>, options: { every?: number; watch?: () => unknown } = {}) {
   const data = shallowRef<T>()
@@ -46,7 +46,7 @@ export function useLoad<T>(request: (o: CallOptions) => Promise<T>, options: { e
   return { data, rawError, error: computed(() => (rawError.value ? describeError(rawError.value) : '')), busy, reload, refresh: () => load(true), cancel }
 }
 
-/** Something that a person does: once at a time, and with its error kept for the place where it arose. */
+/** Runs a user action, one at a time, and keeps its error text so that it can be shown next to the action. */
 export function useAction() {
   const busy = ref(false)
   const error = ref('')
@@ -67,14 +67,14 @@ export function useAction() {
   return { run, busy, error }
 }
 
-/** Hands the person a file. */
+/** Saves `content` as a downloaded file. */
 export function download(name: string, content: Blob) {
   const href = URL.createObjectURL(content)
   Object.assign(document.createElement('a'), { href, download: name }).click()
   URL.revokeObjectURL(href)
 }
 
-/** A file that the person has chosen, as the API takes it. */
+/** Reads a file as Base64, the form in which the API takes it. */
 export const readAsBase64 = (file: File) =>
   new Promise<string>((resolve, reject) => {
     const reader = new FileReader()

@@ -1,6 +1,6 @@
 import { createApp, watch } from 'vue'
 import App from './App.vue'
-import './pages/evidence/reason' // forgets stated reasons at logout, on whatever page that happens
+import './pages/evidence/reason' // clears saved reasons at logout, on any page
 import { router } from './router'
 import { session, watchActivity } from './session'
 import { i18n } from './words'
@@ -13,7 +13,7 @@ followTheme()
 watchActivity()
 createApp(App).use(i18n).use(router).mount('#app')
 
-// A session that ended anywhere ends everywhere: the address is kept for when somebody is back.
+// Whenever the session ends, go to the login page, and keep the current URL to return to after the next login.
 watch(
   () => session.me,
   (me) => {

@@ -1,7 +1,7 @@
 import { i18n } from './words'
 
-// A plan's English words are also the names that cases store, and sites of different releases know a shipped plan by the digest of its text. So neither can
-// be reworded, and what people read instead is here.
+// Display labels for the terms of a plan. Cases store a plan's English terms as names, and sites of different releases identify a shipped plan by the
+// digest of its text, so the plan itself cannot be reworded.
 
 interface Word {
   zh: string
@@ -27,7 +27,7 @@ const facts = new Map([
   ['data.threat', 'threat from the data'],
 ])
 
-/** The node names an office in Chinese by the tier of the case's site, and in English as the plan stores it. */
+/** The node names an authority in Chinese by the tier of the case's site, but in English as the plan stores it. */
 const tiers: [RegExp, string][] = [
   [/^(省|自治区)/, 'provincial'],
   [/^上级/, 'higher'],
@@ -37,14 +37,14 @@ const tiers: [RegExp, string][] = [
   [/^市/, 'city'],
 ]
 
-/** A word of a plan in the reader's language. */
+/** Returns a term of a plan in the user's language. */
 export function planWord(w: Word): string {
   const text = w[i18n.global.locale.value]
   const tier = w.zh !== w.en && tiers.find(([begins]) => begins.test(w.zh))?.[1]
   return labels.get(text) ?? (tier ? text.replace(/^(county|city|provincial)(?= )/, tier) : text)
 }
 
-/** The name of a level, or a text made of grading questions and answers, without identifiers such as `fairly_large`. */
+/** Formats the name of a level, or a text made of grading criteria and answers, without identifiers such as `fairly_large`. */
 export function readablePlanText(w: Word, of: 'level' | 'facts' = 'facts'): string {
   const text = planWord(w)
   if (i18n.global.locale.value === 'zh') return text

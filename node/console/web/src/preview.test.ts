@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest'
 import { effectScope, nextTick, shallowRef } from 'vue'
 import { usePreview } from './preview'
 
-/** A preview whose calls the test answers. */
+/** Starts a preview whose requests the test answers. */
 function start() {
   const options = shallowRef<{ file: string } | undefined>({ file: 'a' })
   const calls: { request: object; resolve: (answer: string) => void; reject: (e: Error) => void }[] = []

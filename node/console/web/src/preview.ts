@@ -1,23 +1,23 @@
 import { computed, onScopeDispose, shallowRef, watch } from 'vue'
 
-/** The field for a heading of a file; an empty one leaves the column out. It holds only what the user has corrected. */
+/** Maps a column heading of a file to a field; an empty field omits the column. It holds only the user's corrections. */
 export type Mapping = Record<string, string>
 
 export interface Preview<Request, Answer> {
   columns: Mapping
-  /** The last answer. It stays while the next is awaited or fails, so that a wrong mapping can be corrected. */
+  /** The last response. It is kept while the next request is pending or fails, so that a wrong mapping can be corrected. */
   readonly answer?: Answer
-  /** The present request, once it has been previewed. Nothing else may be stored. */
+  /** The current request, once it has been previewed. No other request may be stored. */
   readonly checked?: Request
   readonly error?: unknown
   readonly busy: boolean
-  /** Asks again after a failure. */
+  /** Repeats the request after a failure. */
   retry(): void
 }
 
 /**
- * Previews an import, and again whenever its options or its mapping change. No options means no import: the answer and the mapping are forgotten.
- * Calls go one at a time, because each carries the whole file.
+ * Previews an import, and again whenever its options or its mapping change. Undefined options mean no import, and clear the response and the mapping.
+ * Requests are sent one at a time, because each carries the whole file.
  */
 export function usePreview<Options extends object, Answer>(
   options: () => Options | undefined,

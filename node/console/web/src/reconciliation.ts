@@ -16,21 +16,21 @@ export function totalCounts(counts: RecordCounts[]): RecordCounts {
   return sum
 }
 
-// The order in which a line carries them (cascade/wire/class.go); the others follow.
+// The order in which a link sends record classes (cascade/wire/class.go). Other classes follow these.
 const classPriority = ['warning', 'incident', 'ticket', 'alarm', 'alert', 'audit', 'authentication']
 const rank = (name: string) => classPriority.indexOf(name) + 1 || classPriority.length + 1
 
-/** One account a class, the most urgent first. */
+/** Sums the counts by record class, the most urgent class first. */
 export function byClass(counts: ClassCounts[]): ClassCounts[] {
   const classes = [...new Set(counts.map((a) => a.class))].sort((a, b) => rank(a) - rank(b))
   return classes.map((name) => ({ class: name, ...totalCounts(counts.filter((a) => a.class === name)) }))
 }
 
-/** The way from an origin to here: what it last said it has produced, against its lanes in this site's ledger. */
+/** Reconciles an origin with this site: compares the counts that the origin last reported with its streams in this site's ledger. */
 export function countsFromOrigin(reported: Record<string, number>, streams: Schemas['Balance'][]): ClassCounts[] {
   return [...new Set([...Object.keys(reported), ...streams.map((l) => l.class)])].map((name) => {
     const here = totalCounts(streams.filter((l) => l.class === name))
-    const produced = Math.max(reported[name] ?? 0, here.produced) // records can be faster than the word about them
+    const produced = Math.max(reported[name] ?? 0, here.produced) // records can arrive before the report that counts them
     return { class: name, produced, delivered: here.produced - here.shed, shed: here.shed, pending: produced - here.produced }
   })
 }

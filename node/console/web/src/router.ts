@@ -8,9 +8,9 @@ declare module 'vue-router' {
     open?: boolean
     right?: string
     rail?: string
-    /** Key of the words by which it stands among the pages of its word of the rail. */
+    /** The translation key of the page's tab within its navigation section (`rail`). */
     tab?: string
-    /** Its tab is not for a unit's users. */
+    /** The tab is hidden from a unit's users. */
     staff?: boolean
     /** The page fills the screen, without the frame. */
     fullScreen?: boolean
@@ -21,7 +21,7 @@ const Cases = () => import('./pages/Cases.vue')
 const NotFound = () => import('./pages/NotFound.vue')
 const CaseDocument = () => import('./pages/CaseDocument.vue')
 
-/** Every page is an address. A right says who may open it: the rail shows it to nobody else, and others are told which role it needs. */
+/** Every page has a route. `right` is required to open it: other users do not see it in the navigation, and its URL shows them which role it needs. */
 const routes: RouteRecordRaw[] = [
   { path: '/login', name: 'login', component: () => import('./pages/Login.vue'), meta: { open: true } },
   { path: '/welcome', name: 'welcome', component: () => import('./pages/Welcome.vue'), meta: { open: true } },
@@ -122,7 +122,7 @@ const routes: RouteRecordRaw[] = [
   { path: '/:rest(.*)*', name: 'home', component: NotFound },
 ]
 
-/** A number does not tell the kind of its case. Of one that cannot be read, the incident's page says why. */
+/** Looks up the page of a case, since a number does not reveal its kind. If the case cannot be read, the incident page shows the error. */
 async function pageOfCase(number: string): Promise<string> {
   const fallback = `/incidents/${encodeURIComponent(number)}`
   return unwrap(client.GET('/api/v1/cases/{number}', { params: { path: { number } } })).then(casePath, () => fallback)
@@ -130,7 +130,7 @@ async function pageOfCase(number: string): Promise<string> {
 
 export const router = createRouter({ history: createWebHistory(), routes })
 
-/** The first page that somebody may open. */
+/** Returns the first page that the user may open. */
 export function home(): string {
   const first = routes.find((r) => r.meta?.right && hasRight(r.meta.right))
   return first ? first.path.replace(/\/:.*$/, '') : '/me'
@@ -144,7 +144,7 @@ router.beforeEach(async (to) => {
   return to.path === '/' ? home() : true
 })
 
-// The scope goes along to the next page, except on the way back, where the address is there before the page.
+// Carry the scope over to the next page, except on back navigation, where the URL has already changed before the page.
 router.beforeEach((to, from) => {
   const { scope } = from.query
   const back = router.options.history.location === to.fullPath

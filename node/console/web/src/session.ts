@@ -1,7 +1,7 @@
 import { reactive } from 'vue'
 import { client, onInterruption, Problem, backgroundHeaders, unwrap, type Me } from './api/client'
 
-/** Who is logged in. There is one of it, as there is one person before the screen. */
+/** The logged-in user. There is a single session for the whole console. */
 export const session = reactive({ me: null as Me | null, locked: false, known: false })
 
 export async function refreshSession(userActive = false): Promise<Me | null> {
@@ -30,7 +30,7 @@ export async function lock() {
   session.locked = true
 }
 
-/** Who types or scrolls is there, though nothing is sent; and a page that asks for nothing must lock too. */
+/** Polls the session, and reports typing or scrolling as activity even though it sends no request. Polling also locks a page that makes no requests. */
 export function watchActivity() {
   let active = false
   for (const event of ['keydown', 'pointerdown', 'wheel']) window.addEventListener(event, () => (active = true), { capture: true, passive: true })

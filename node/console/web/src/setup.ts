@@ -3,7 +3,7 @@ import { client, unwrap, type Schemas } from './api/client'
 import type { CallOptions } from './load'
 import { hasRight } from './session'
 
-/** How far the first steps at this node are. The top bar and the checklist show the same answer. */
+/** The progress of this node's setup checklist, shared by the top bar and the checklist. */
 export const setup = shallowRef<Schemas['Setup']>()
 
 export const loadSetup = async (o: CallOptions) => (setup.value = hasRight('system') ? await unwrap(client.GET('/api/v1/setup', o)) : undefined)

@@ -1,6 +1,6 @@
 import { ref, watch, type Ref } from 'vue'
 
-/** A choice that this browser remembers. */
+/** Returns a ref that is persisted in localStorage. */
 export function storedRef<T>(name: string, fallback: T): Ref<T> {
   const key = `fengsui.${name}`
   const value = ref(fallback) as Ref<T>

@@ -6,7 +6,7 @@ const systemDark = ref(system.matches)
 const chosenTheme = storedRef<'dark' | 'light' | ''>('theme', '')
 const forceDark = ref(false)
 
-/** The theme is the system's until somebody chooses. */
+/** The theme follows the system until the user chooses one. */
 export const dark = computed(() => forceDark.value || (chosenTheme.value ? chosenTheme.value === 'dark' : systemDark.value))
 
 export function followTheme() {
@@ -18,7 +18,7 @@ export function chooseTheme(to: 'dark' | 'light') {
   chosenTheme.value = to
 }
 
-/** For a page that is printed light whatever was chosen. Returns the way to print it. */
+/** Makes a page print in the light theme, regardless of the chosen theme. Returns a function that prints it. */
 export function useLightPrint() {
   const paint = (e: Event) => document.documentElement.classList.toggle('dark', dark.value && e.type === 'afterprint')
   for (const event of ['beforeprint', 'afterprint']) {
@@ -28,7 +28,7 @@ export function useLightPrint() {
   return () => window.print()
 }
 
-/** For a page that is dark whatever was chosen. */
+/** Forces the dark theme for a page, regardless of the chosen theme. */
 export function useDark() {
   forceDark.value = true
   onScopeDispose(() => (forceDark.value = false))

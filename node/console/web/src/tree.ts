@@ -7,7 +7,7 @@ import { i18n } from './words'
 export type TreeSite = Schemas['TopologySite']
 export type LinkState = 'well' | 'behind' | 'offline' | 'none'
 
-/** This site, everything below it, and its line upward, as last told. */
+/** This site, all sites below it, and its link to the parent, as last reported by the node. */
 export const tree = shallowReactive({
   root: null as TreeSite | null,
   status: null as Schemas['Status'] | null,
@@ -30,25 +30,25 @@ export function pathTo(code = ''): TreeSite[] {
   return !site ? [] : site === tree.root ? [site] : [...pathTo(site.parent), site]
 }
 
-/** By its GB/T 2260 code: 0 a province, 1 a city, 2 a county, 3 what lies below. */
+/** Returns the tier of a GB/T 2260 code: 0 for a province, 1 for a city, 2 for a county, and 3 below that. */
 export const tierOf = (code: string) => (code.length > 6 ? 3 : code.endsWith('0000') ? 0 : code.endsWith('00') ? 1 : 2)
 
-/** A site knows the names of those below it; its parent it calls by the tier. */
+/** Returns the name of a site. Only the names of the sites below are known, so the parent is named by its tier. */
 export const nameOf = (code: string) => siteOf(code)?.name || (code === tree.root?.parent ? i18n.global.t(`tier.above.${tierOf(code)}`) : code)
 
-/** A place with what it lies in, as people say it: 广州市 · 天河区. */
+/** Returns the name of a site after that of its parent, such as 广州市 · 天河区. */
 export function placeOf(code: string): string {
   const names = pathTo(code).map((s) => nameOf(s.site))
   return names.slice(1).slice(-2).join(' · ') || nameOf(code)
 }
 
-/** Since when this site has had no line to its parent; nothing while it has one. */
+/** When this site lost the link to its parent; undefined while the link is up. */
 export const disconnectedSince = computed(() => tree.status?.parent?.cut_since)
 
-/** A site that does not answer, or is out of sight behind one that does not. */
+/** Reports whether a site is offline, or hidden behind an offline site. */
 export const isUnreachable = (site?: TreeSite | null) => site?.link === 'offline' || site?.link === 'unknown'
 
-/** The sites below one that do not answer, without those that are only out of sight behind them. */
+/** Returns the offline sites below a site, without those that are only hidden behind them. */
 export function offlineSitesBelow(site: TreeSite | null): TreeSite[] {
   return childrenOf(site).flatMap((c) => (c.link === 'offline' ? [c] : offlineSitesBelow(c)))
 }
@@ -57,20 +57,20 @@ const streamsOf = (code: string) => tree.streams.filter((l) => l.origin === code
 const countsBySite = computed(() => new Map(allSites().map((s) => [s.site, countsFromOrigin(s.counts ?? {}, streamsOf(s.site))])))
 const countsOf = (sites: TreeSite[]) => sites.flatMap((s) => countsBySite.value.get(s.site) ?? [])
 
-/** The books of a site and all below it: of their way to here, or, of this site itself, of the way to its parent. */
+/** Returns the reconciliation of a site and all below it: for delivery to this site or, for this site itself, to its parent. */
 export const reconciliationOf = (site: TreeSite) => byClass(site.link === 'self' && site.parent ? tree.streams : countsOf(allSites(site)))
 
-const backlogThreshold = 1000 // records: fewer are under way on any busy line
+const backlogThreshold = 1000 // records; any busy link has fewer in flight
 
 export function stateOf(site: TreeSite): LinkState {
   if (site.link !== 'online') return site.link === 'offline' ? 'offline' : site.link === 'self' ? 'well' : 'none'
   return totalCounts(countsOf(allSites(site).filter((s) => s.link === 'online'))).pending >= backlogThreshold ? 'behind' : 'well'
 }
 
-/** The roll call of a site's children. */
+/** Returns the code, name and link state of each child of a site. */
 export const childStatesOf = (site?: TreeSite | null) => childrenOf(site).map((s) => ({ code: s.site, name: nameOf(s.site), state: stateOf(s) }))
 
-/** Looks again every few seconds until the returned function is called. */
+/** Polls the tree every few seconds until the returned function is called. */
 export function watchTree(): () => void {
   let timer = 0
   let stopped = false
@@ -85,7 +85,7 @@ export function watchTree(): () => void {
       Object.assign(tree, { root, status, streams })
       if (!stopped) recordResponse()
     } catch (e) {
-      if (!stopped && e instanceof Problem && e.code === 'locked') recordResponse() // anything else ends in the top bar saying that the data has stopped
+      if (!stopped && e instanceof Problem && e.code === 'locked') recordResponse() // after any other error, the top bar reports stale data
     }
     if (!stopped) timer = window.setTimeout(refresh, 3000)
   }

@@ -6,10 +6,10 @@ import { hasRight } from './session'
 import { lastToast } from './toast'
 import { watchTree } from './tree'
 
-/** Groups of alerts that nobody has taken, over the whole tree. */
+/** The unclaimed alert groups of the whole tree. */
 export const unclaimedGroups = shallowRef<Schemas['TriageWaiting']>()
 
-/** Keeps `tree`, `waiting` and what is due current. The frame does it for all its pages, the wall for itself. */
+/** Keeps `tree`, `unclaimedGroups` and the case clocks current. The frame calls it for all its pages, and the wall display for itself. */
 export function useSharedPolling() {
   unclaimedGroups.value = undefined
   watchCases()
@@ -17,5 +17,5 @@ export function useSharedPolling() {
   onScopeDispose(watchTree())
   const { data, refresh } = useLoad((o) => unwrap(client.GET('/api/v1/triage/waiting', o)), { every: 4000 })
   watch(data, (fresh) => (unclaimedGroups.value = fresh))
-  watch(lastToast, refresh) // somebody has just done something
+  watch(lastToast, refresh) // the user has just completed an action
 }

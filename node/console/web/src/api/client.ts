@@ -6,7 +6,7 @@ export type Schemas = components['schemas']
 export type Alert = Schemas['Alert']
 export type Me = Schemas['Me']
 
-/** What the node says when it does not do something (RFC 9457), with a code that never changes. */
+/** An error response of the node (RFC 9457). Its code is stable. */
 export class Problem extends Error {
   constructor(
     readonly code: string,
@@ -30,7 +30,7 @@ client.use({
   },
 })
 
-/** Called when a session has ended or waits for a factor, wherever that shows first. */
+/** Called by any request that finds the session ended, or locked until a second factor is given. */
 let interruptionHandler: (code: string) => void = () => undefined
 export function onInterruption(f: (code: string) => void) {
   interruptionHandler = f
@@ -38,7 +38,7 @@ export function onInterruption(f: (code: string) => void) {
 
 type CallResult<T> = { data?: T; error?: unknown; response: Response }
 
-/** Takes what a call answered, or throws its Problem. */
+/** Returns the data of an API response, or throws its Problem. */
 async function unwrap<T>(call: Promise<CallResult<T>>): Promise<T> {
   let answer: CallResult<T>
   try {
@@ -54,7 +54,7 @@ async function unwrap<T>(call: Promise<CallResult<T>>): Promise<T> {
   throw problem
 }
 
-/** Calls that a page makes by itself say so: they do not keep the session awake. */
+/** Marks a request that a page makes automatically. Such a request does not count as session activity. */
 const backgroundHeaders = { 'Fengsui-Quiet': '1' }
 
 export { client, backgroundHeaders, unwrap }

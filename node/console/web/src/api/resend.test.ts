@@ -3,7 +3,7 @@ import { fetchWithRetry } from './resend'
 
 const problem = (status: number, code: string) => new Response(JSON.stringify({ code }), { status, headers: { 'Content-Type': 'application/problem+json' } })
 
-/** Posts to a node that gives these answers, then no_quorum for ever; null is a broken line. */
+/** Posts to a fake node that gives these responses, then no_quorum forever. A null response is a network failure. */
 async function post(path: string, ...answers: (Response | null)[]) {
   const sent: string[] = []
   vi.useFakeTimers()

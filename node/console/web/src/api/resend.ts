@@ -1,13 +1,13 @@
-/** How long to wait before each further attempt: together longer than a site takes to elect a leader. */
+/** The delay before each retry. The total is longer than a site takes to elect a leader. */
 const retryDelaysMs = [250, 500, 1000, 2000, 4000]
 
-/** No attempt begins later than this: somebody is waiting. */
+/** No retry starts later than this, because the user is waiting. */
 const retryWindowMs = 20_000
 
-/** A login takes no key, since nobody is known yet; sent twice it would count as two tries. */
+/** A login takes no idempotency key, since the user is not known yet. If it were resent, it would count as two attempts. */
 const loginPath = /\/api\/v1\/login(\/|$)/
 
-/** Whether an answer means "not now": the site is between two leaders, the door is crowded, or a proxy has lost the node. */
+/** Reports whether a failure is temporary: the site is electing a leader, the node is limiting requests, or a proxy cannot reach the node. */
 async function isTransientFailure(response: Response): Promise<boolean> {
   if (response.status === 429) return response.headers.has('Retry-After')
   if (response.status !== 502 && response.status !== 503) return false
@@ -15,7 +15,7 @@ async function isTransientFailure(response: Response): Promise<boolean> {
   return (await response.clone().json()).code === 'no_quorum'
 }
 
-/** fetch, but a write carries an Idempotency-Key and is sent again under it until the node has answered: one click has one effect. */
+/** Like fetch, but a write carries an Idempotency-Key and is retried with the same key until the node answers, so that one click takes effect once. */
 export async function fetchWithRetry(request: Request): Promise<Response> {
   if (request.method === 'GET' || loginPath.test(request.url)) return fetch(request)
   request.headers.set('Idempotency-Key', crypto.getRandomValues(new Uint32Array(4)).join('-'))

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { now } from '../clock'
 import { toBeijingTime } from '../words/format'
 
-/** The node's clock. It is a part of its own so that nothing else is drawn anew every second. */
+/** The node's clock. It is a separate component so that nothing else is re-rendered every second. */
 const { t } = useI18n()
 </script>
 

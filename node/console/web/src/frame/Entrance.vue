@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import Mark from './Mark.vue'
 import { setLanguage } from '../words'
 
-/** Both doors, login and welcome: the picture at the left, what to do at the right. */
+/** The layout of the login and welcome pages: artwork on the left, the form on the right. */
 const { t, locale } = useI18n()
 </script>
 

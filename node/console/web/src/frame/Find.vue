@@ -9,7 +9,7 @@ import { isAddress, toAddress } from '../pages/assets/assets'
 import { hasRight } from '../session'
 import { allSites, placeOf } from '../tree'
 
-/** Ctrl K: a case by its number, a page, a site, or a search for whatever was typed. */
+/** The Ctrl K box. It finds a case by number, a page or a site, or searches for the typed text. */
 const { t } = useI18n()
 const router = useRouter()
 const input = ref<HTMLInputElement>()
@@ -122,7 +122,7 @@ li {
   background: var(--soft);
 }
 @media (max-width: 700px) {
-  /* A magnifier, which covers the top bar while it has the focus. */
+  /* An icon that expands over the top bar while it has the focus. */
   .find {
     flex: none;
     width: 40px;

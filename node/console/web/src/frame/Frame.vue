@@ -23,7 +23,10 @@ import { setLanguage } from '../words'
 import { translateValue } from '../words/node'
 import { formatTime } from '../words/format'
 
-/** What stands around every page. When the node falls silent the bar says so and the page greys: old numbers never pass for new ones. */
+/**
+ * The layout around every page. When the node stops answering, the top bar reports it and the page turns grey, so that stale data is not taken for
+ * current.
+ */
 const { t, locale } = useI18n()
 const route = useRoute()
 const main = ref<HTMLElement>()

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { casePath, warningsInForce } from '../cases'
 import LevelFlag from '../parts/LevelFlag.vue'
 
-/** The gravest warning in force, above every page. */
+/** The most severe warning in force, shown above every page. */
 const { t } = useI18n()
 </script>
 

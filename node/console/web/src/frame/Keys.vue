@@ -3,7 +3,7 @@ import { onBeforeUnmount, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { bindings, singleKeyShortcutsOn, handleKey, useKeys, type Binding } from '../keys'
 
-/** Listens to the keyboard, and at `?` lists the keys of the page. */
+/** Handles keyboard shortcuts, and lists those of the page when `?` is pressed. */
 const { t } = useI18n()
 const dialog = ref<HTMLDialogElement>()
 const listed = shallowRef<Binding[]>([])

@@ -11,7 +11,7 @@ import { logOut, refreshSession, hasRight, session } from '../session'
 import { formatCount } from '../words/format'
 import Mark from './Mark.vue'
 
-/** A session that was quiet for too long waits for one factor. Nothing behind it is lost, and nothing behind it can be read: it lies above dialogs too. */
+/** The lock screen of an idle session, unlocked with one factor. The page behind it keeps its state but cannot be read: the screen covers dialogs too. */
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const dialog = ref<HTMLDialogElement>()

@@ -8,7 +8,7 @@ import { officerOf } from '../pages/dispatch/dispatch'
 import { hasRight } from '../session'
 import { lastToast } from '../toast'
 
-/** Who is on duty, and how much waits in this person's inbox: red when somebody is waiting for an answer. */
+/** Shows who is on duty and the count of the user's inbox. The count is red when a message awaits an answer. */
 const { t } = useI18n()
 const { data: overview, refresh: refreshOverview } = useLoad(async (o) => (hasRight('look') ? unwrap(client.GET('/api/v1/duty', o)) : undefined), {
   every: 60_000,

@@ -13,7 +13,10 @@ import { home } from '../router'
 import { hasRight, session } from '../session'
 import { unclaimedGroups } from '../watch'
 
-/** The pages that this person may open, and how much waits there. On a phone it is a bar at the bottom, with the first five until it is unfolded. */
+/**
+ * The navigation rail: the pages that the user may open, with counts of waiting items. On a phone it is a bottom bar that shows the first five until
+ * expanded.
+ */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
@@ -118,7 +121,7 @@ hr {
   border: 0;
   border-top: 1px solid var(--line2);
 }
-/* In a low window the words move closer, so that the last are not lost below its edge. */
+/* In a short window the entries are closer together, so that the last ones stay visible. */
 @media (max-height: 880px) and (min-width: 701px) {
   nav {
     gap: 0;

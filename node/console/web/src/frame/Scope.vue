@@ -9,7 +9,10 @@ import Menu from '../parts/Menu.vue'
 import SiteStatusBars from '../parts/SiteStatusBars.vue'
 import { childrenOf, disconnectedSince, nameOf, pathTo, childStatesOf, tierOf, type TreeSite } from '../tree'
 
-/** Where I am: the way from this site down to the scope, and who below it is present. A name leads up, the menu down. */
+/**
+ * The scope selector: the path from this site down to the scope, and the state of the sites below it. A name moves the scope up, and the menu moves it
+ * down.
+ */
 const { root } = defineProps<{ root: TreeSite }>()
 const { t } = useI18n()
 const { scope, site, alone } = useScope()

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useLoad } from '../load'
 import { loadSetup, progress, setup } from '../setup'
 
-/** The way back to the checklist, above every page until it is complete. */
+/** A link to the setup checklist, shown above every page until the checklist is complete. */
 const { t } = useI18n()
 useLoad(loadSetup, { every: 30_000 })
 </script>

@@ -10,12 +10,15 @@ import Menu from '../parts/Menu.vue'
 import { session } from '../session'
 import { formatTime } from '../words/format'
 
-/** One tone for a critical alert and another for a deadline that passes, also behind the lock. They cannot be switched off, only muted for a quarter of an hour. */
+/**
+ * Plays one tone for a critical alert and another for a missed deadline, even while the session is locked. Tones cannot be switched off, only muted for
+ * 15 minutes.
+ */
 const { t } = useI18n()
 const mutedUntil = storedRef('muted', 0)
 const muted = computed(() => mutedUntil.value > now.value)
-const blocked = ref(false) // browsers keep a page silent until somebody has touched it
-const pause = 5000 // a burst is one tone
+const blocked = ref(false) // browsers block audio until the user interacts with the page
+const pause = 5000 // a burst of alerts plays one tone
 let audio: AudioContext | undefined
 let last = 0
 
@@ -42,7 +45,7 @@ watch(now, (at, before) => {
   const ends = openClocks.value.map((d) => Date.parse(d.clock.state === 'paused' ? '' : (d.clock.due ?? '')))
   if (!muted.value && ends.some((end) => before < end && end <= at)) ring([660, 520, 390])
 })
-// A locked session cannot open its stream again: somebody has to come, or the night stays silent.
+// A locked session cannot reopen its alert stream. The user has to be called to unlock it, or later alerts would make no sound.
 watch(
   () => session.locked && live.broken,
   (deaf) => deaf && ring(),

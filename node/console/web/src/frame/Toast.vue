@@ -7,7 +7,7 @@ import { useAction } from '../load'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { lastToast, toast } from '../toast'
 
-/** What was done last, with the way back. It stays ten seconds, and for as long as the pointer is on it. */
+/** Shows the last action, with an undo button. It stays for ten seconds, and for as long as the pointer is on it. */
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const held = ref(false)
@@ -22,7 +22,7 @@ watchEffect((cleanUp) => {
   cleanUp(() => clearTimeout(timer))
 })
 watchEffect(() => lastToast.value && (error.value = ''))
-onBeforeUnmount(dismiss) // the next person must not undo what this one did
+onBeforeUnmount(dismiss) // the next user must not undo this user's action
 
 async function undo() {
   const shown = lastToast.value

@@ -42,7 +42,7 @@ const words = [
   { name: 'admin', icon: Settings2, group: 'account' },
 ]
 
-/** The words of the rail that have a page this person may open. Each leads to the page of its own name, or else to the first such. */
+/** The navigation sections that have a page the user may open. Each links to the page of the same name, or else to its first permitted page. */
 export const rail = computed(() =>
   words.flatMap((word) => {
     const pages = router.options.routes.filter((r) => r.meta?.rail === word.name && (!r.meta.right || hasRight(r.meta.right)))
@@ -51,7 +51,7 @@ export const rail = computed(() =>
   }),
 )
 
-/** The titles of pages that are neither a word of the rail nor a tab. */
+/** The titles of pages that are neither a navigation section nor a tab. */
 const titles: Record<string, string> = {
   '/situation/wall': 'situation.view.wall',
   '/policies/rules': 'rules.title',
@@ -64,7 +64,7 @@ const titles: Record<string, string> = {
   '/help': 'help.title',
 }
 
-/** The pages that this person may open and that some text names: by title first, then by synonym. Without a text, the rail. */
+/** Returns the permitted pages that match a text, by title first and then by synonym. For an empty text it returns the navigation sections. */
 export function pagesNamed(text: string) {
   const { t } = i18n.global
   const q = text.toLowerCase()

@@ -1,4 +1,4 @@
-/** What people may type to find a page, beside its title. Older words and those of other products belong here too. */
+/** Search terms that find a page besides its title, including older terms and those of other products. */
 export const synonyms: Record<string, string> = {
   '/situation': '首页 主页 总览 待办 仪表盘 home overview dashboard',
   '/situation/wall': '大屏 wall screen',

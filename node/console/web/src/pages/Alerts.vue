@@ -31,7 +31,7 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatCount } from '../words/format'
 
-/** Groups of like alerts, one of them explained, and what people do about them. */
+/** The list of alert groups, with the details of one group and the triage actions. */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
@@ -39,7 +39,7 @@ const { filter, query, narrowed, clear } = useFilter()
 const view = useView()
 const table = useTemplateRef<InstanceType<typeof Table>>('table')
 
-const cursor = ref('') // the group that keys are meant for
+const cursor = ref('') // the group that shortcuts act on
 const selected = reactive(new Set<string>())
 const [held, pointed, scrolled, unfolded] = [ref(false), ref(false), ref(false), ref(false)]
 const still = computed(() => held.value || pointed.value || scrolled.value || !!cursor.value || selected.size > 0)
@@ -48,7 +48,7 @@ const { rows, buckets, total, folding, listing, shownFor, busy, error, waiting, 
 const columns = useColumns(rows)
 const at = computed(() => indexOf(cursor.value))
 
-// The address names a group, or one of its alerts.
+// The ID in the URL: that of a group, or of one of its alerts.
 const opened = computed(() => String(route.params.id ?? ''))
 const loaded = useLoad(
   async (o) => (opened.value ? unwrap(client.GET('/api/v1/triage/groups/{id}', { ...o, params: { path: { id: opened.value } } })) : undefined),
@@ -120,7 +120,7 @@ function toTop() {
   table.value?.top()
 }
 watch(shownFor, () => {
-  scrolled.value = pointed.value = false // the table that said so may be gone
+  scrolled.value = pointed.value = false // the table that set these flags may be unmounted
   toTop()
 })
 

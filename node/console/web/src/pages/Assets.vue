@@ -27,7 +27,7 @@ import { listOf } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
 import Transfer from './dispatch/Transfer.vue'
 
-/** The assets of this site and of those below, registered or found, and beside them the page of any address. */
+/** The registered and discovered assets of this site and those below, with a detail panel for any address. */
 const { t } = useI18n()
 const { scope, site } = useScope()
 const usual = ['all', 'exposed', 'targeted', 'unclaimed'] as const
@@ -61,7 +61,7 @@ const options = (values: readonly (typeof only.value)[]) =>
     .filter((value) => value !== 'targeted' || hasRight('alerts'))
     .map((value) => ({ value, label: `${t(`assets.only.${value}`)} ${formatCount(data.value?.counts[value])}` }))
 const whose = (r: Row) => [nameOf(r.site), r.asset ? r.unit : r.unit && t('found.network', { unit: r.unit }), r.asset?.owner].filter(Boolean).join(' · ')
-/** The node keeps it to the hour. */
+/** The node stores the last-seen time to the hour. */
 const seen = (last: string) => (serverTime() - Date.parse(last) < 3_600_000 ? t('found.lately') : formatMinute(last))
 function serves({ machine }: Row) {
   const all = machine?.services ?? []

@@ -20,14 +20,14 @@ import { fromBeijing, rolesOf } from './people/people'
 
 type Line = Schemas['AuditLine']
 
-/** Who did what, and the proof that nobody has changed it since. */
+/** The audit log, and the proof that it has not been altered. */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const topics = ['notable', 'all', 'login', 'rights', 'policy', 'data', 'export', 'refused'] as const
 const today = toBeijingTime(serverTime()).slice(0, 10)
 const topic = useOneOf('topic', topics)
-const day = useParam('day', today) // cleared: all days
+const day = useParam('day', today) // empty means all days
 const site = useParam('site')
 const find = useParam('q')
 const before = useParam('before')
@@ -40,7 +40,7 @@ const range = computed(() => ({
   ...(day.value && { since: fromBeijing(`${day.value}T00:00`), until: fromBeijing(`${day.value}T24:00`) }),
 }))
 const query = computed(() => ({ ...range.value, limit, topic: topic.value === 'all' ? undefined : topic.value, before: Number(before.value) || undefined }))
-// The English is always there, so a change of language needs no new call.
+// The response always includes the English text, so a change of language needs no new request.
 const chinese = { 'Accept-Language': 'zh' }
 const { data: lines, error } = useLoad(
   (o) => unwrap(client.GET('/api/v1/audit', { ...o, headers: { ...o.headers, ...chinese }, params: { query: query.value } })),
@@ -57,7 +57,7 @@ const options = computed(() =>
   topics.map((value) => ({ value, label: `${t(`audit.topic.${value}`)} ${formatCount(value === 'all' ? sum.value?.lines : sum.value?.topics[value])}` })),
 )
 
-/** A line in the reader's words. Of a site below only numbers are known: names stay where they were written down. */
+/** Formats an entry in the user's language. For a site below, only numbers are known, because names stay at the site that recorded them. */
 function read(l: Line) {
   const [kind = '', n = ''] = l.actor.split(' ')
   const chain = sum.value?.chains.find((c) => c.site === l.site)

@@ -46,7 +46,7 @@ const id = useSelectedRow('id', () => shown.value.map((d) => d.id))
 const chosen = computed(() => all.value.find((d) => d.id === id.value))
 const offBy = (d: Detection) => (d.off_by ? t('builtin.off_by', { site: nameOf(d.off_by.split('/')[0]!) }) : t('builtin.state.off'))
 
-// A part or a category is switched by its name, so that it also holds for what later versions add to it.
+// A part or a category is switched by name, so that the setting also covers detections that later versions add to it.
 const selection = computed(() => (text.value.trim() ? shown.value.map((d) => d.id) : [category.value ? `${part.value}/${category.value}` : part.value]))
 const asking = shallowRef<{ on: boolean; select: string[]; n: number }>()
 const subtree = ref(false)

@@ -20,7 +20,7 @@ import SystemPanel from './business/SystemPanel.vue'
 import TracePanel from './business/TracePanel.vue'
 import Usage from './business/Usage.vue'
 
-/** The business systems in scope; of the chosen one who reads what, and beside it its alerts or a trace. */
+/** The business systems in scope. For the selected system it shows who reads which resource, with its alerts or a trace beside it. */
 const { t } = useI18n()
 const { covers } = useScope()
 const span = useOneOf('days', ['7', '1', '30'])

@@ -8,7 +8,7 @@ import Writing from './cases/Writing.vue'
 import { useParam } from '../address'
 import Heading from '../parts/Heading.vue'
 
-/** A paper of a case: the draft of `?form=`, or the report that `?sent=` names. */
+/** A document of a case: the draft named by `?form=`, or the sent report named by `?sent=`. */
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)

@@ -16,7 +16,7 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { placeOf } from '../tree'
 import { formatMinute } from '../words/time'
 
-/** Incidents, warnings or periods of the scope, each with what it owes next. */
+/** The incidents, warnings or key periods in scope, each with its next obligation. */
 const { kind } = defineProps<{ kind: Kind }>()
 const { t } = useI18n()
 const router = useRouter()
@@ -117,7 +117,7 @@ tr:focus-within {
   input {
     width: 100%;
   }
-  /* A case is a block: its title, then what it owes beside its stage. */
+  /* Each case is a block: its title, then its next obligation beside its stage. */
   table,
   tbody {
     display: block;

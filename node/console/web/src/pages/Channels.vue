@@ -16,7 +16,7 @@ import Edit from './dispatch/Edit.vue'
 import NotifyRules from './dispatch/NotifyRules.vue'
 import { failureOf, useContacts } from './dispatch/dispatch'
 
-/** The gateways through which people are reached, and the rules that use them. */
+/** The notification channels, and the rules that use them. */
 type Channel = Schemas['NotifyChannel']
 const { t } = useI18n()
 const router = useRouter()

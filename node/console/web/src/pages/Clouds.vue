@@ -22,7 +22,7 @@ import CloudSide from './assets/CloudSide.vue'
 import { hourOf, optionsOf } from './dispatch/dispatch'
 import { translateServerText } from '../words/node'
 
-/** The last 24 hours in clouds: four views, by platform, tenant or VPC. A unit's people get their own tenants only. */
+/** Cloud activity of the last 24 hours in four views, by platform, tenant or VPC. A unit's users see only their own tenants. */
 type Stats = Schemas['CloudFigures']
 const { t } = useI18n()
 const pivots = ['tenants', 'vpcs', 'platforms'] as const

@@ -17,7 +17,7 @@ import { i18n } from '../words'
 import { toBeijingTime } from '../words/format'
 import { localizedWording } from '../words/wording'
 
-/** The clauses of three standards, each with the live value that proves it, or with what is missing. */
+/** The clauses of three standards, each with the live value that proves compliance or with the missing requirement. */
 const { t } = useI18n()
 const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
 const filters = ['all', 'missing', 'unknown'] as const

@@ -15,7 +15,7 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { nameOf, placeOf, offlineSitesBelow } from '../tree'
 import { formatNames } from '../words/format'
 
-/** How offices and units have reported: late, missing, false and withheld reports, each leading to its incidents. */
+/** The reporting record of authorities and units: late, missing, false and withheld reports, each linked to its incidents. */
 const { t } = useI18n()
 const { scope, site } = useScope()
 const spans = ['30', '90', '365'] as const

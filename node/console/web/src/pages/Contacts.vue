@@ -19,7 +19,7 @@ import { dayOf, listOf, optionsOf, localized, useContacts } from './dispatch/dis
 import Pager from './dispatch/Pager.vue'
 import Transfer from './dispatch/Transfer.vue'
 
-/** Units and persons, and beside them who holds which role of the plan. */
+/** The directory of units and persons, with the holders of each role of the plan beside it. */
 type Unit = Schemas['DirectoryUnit']
 type Person = Schemas['DirectoryPerson']
 const { t } = useI18n()

@@ -13,7 +13,7 @@ import Posture from './data/Posture.vue'
 import Sources from './data/Sources.vue'
 import { optionsOf } from './dispatch/dispatch'
 
-/** Government data: how it stands, what there is, where it lies, and by what it is classed. */
+/** Government data: its security posture, catalogue, sources and classes. */
 const { t } = useI18n()
 const { scope } = useScope()
 const views = ['posture', 'assets', 'sources', 'classes'] as const

@@ -22,7 +22,7 @@ import RosterForm from './dispatch/RosterForm.vue'
 import RosterImport from './dispatch/RosterImport.vue'
 import Week from './dispatch/Week.vue'
 
-/** Who is on now and this week, what one shift tells the next, and who is being called. */
+/** The duty roster for now and this week, the handover log, and the calls in progress. */
 const { t } = useI18n()
 const week = useParam('week')
 const query = () => ({ week: week.value ? `${week.value}T12:00:00+08:00` : undefined })

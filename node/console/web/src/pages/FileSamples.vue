@@ -23,7 +23,7 @@ import { formatMinute } from '../words/time'
 import { localized } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
 
-/** Files that were judged, each with its reasons part by part. */
+/** Analysed file samples, each with the reasons for its verdict, part by part. */
 const { t } = useI18n()
 const verdicts = ['all', 'malicious', 'suspicious', 'unknown', 'clean'] as const
 const only = useOneOf('verdict', verdicts)

@@ -15,7 +15,7 @@ import { tree } from '../tree'
 
 const Manual = defineAsyncComponent(() => import('./help/Manual.vue'))
 
-/** What the signs mean, what to do when, the keys, how to write a query, and the manual. It comes with the program: a site that is cut off has it too. */
+/** Help: the meaning of symbols, procedures, shortcuts, query syntax and the manual. It is embedded in the program, so a disconnected site has it too. */
 const { t } = useI18n()
 const topics = ['signs', 'when', 'keys', 'search', 'manual'] as const
 const topic = useOneOf('topic', topics)

@@ -20,7 +20,7 @@ import Invite from './hosts/Invite.vue'
 import Trend from './hosts/Trend.vue'
 import Updates from './hosts/Updates.vue'
 
-/** Hosts with an agent: how the fleet is, what each lacks, and what is sent to them. */
+/** Hosts with an agent: their overall state, the shortcomings of each, and the updates sent to them. */
 const { t } = useI18n()
 const views = { hosts: HostList, updates: Updates, baseline: Baseline }
 const names = ['hosts', 'updates', 'baseline'] as const

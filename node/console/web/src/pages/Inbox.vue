@@ -10,7 +10,7 @@ import { translateValue } from '../words/node'
 import { formatMinute } from '../words/time'
 import { localized } from './dispatch/dispatch'
 
-/** What this person has been told. Nothing counts as read because a screen was left on. */
+/** The user's notifications. A message is never marked as read merely because it was on screen. */
 type Item = Schemas['NotifyItem']
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/inbox', o)), { every: 3000 })

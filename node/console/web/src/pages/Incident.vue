@@ -25,14 +25,14 @@ import { placeOf, tree } from '../tree'
 import { translateValue } from '../words/node'
 import { formatDateTime } from '../words/time'
 
-/** One incident: what is owed at the left, what has happened in the middle, who does what at the right. */
+/** One incident: obligations on the left, the timeline in the middle, and assignments on the right. */
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)
 const own = computed(() => caseDetails.view?.site === tree.root?.site)
 const regrade = computed(() => caseDetails.offered('regraded'))
 
-/** The one filled button: to verify, then what runs out first, then one's own step of a chain, then the way to the archive. */
+/** The primary button, in order of priority: verification, the earliest deadline, the user's own approval step, then the steps towards archiving. */
 const next = computed(() => {
   const verify = caseDetails.offered('verified', 'graded')
   const clock = caseDetails.view?.clocks?.find((c) => own.value && !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c))
@@ -141,7 +141,7 @@ useKeys([{ keys: ['n'], labelKey: 'cases.verb.noted', when: () => !!caseDetails.
   grid-template-columns: minmax(280px, 24fr) 48fr minmax(320px, 28fr);
 }
 @media (max-width: 700px) {
-  /* The timeline has no end, so it comes last. */
+  /* The timeline can be of any length, so it comes last. */
   .case-columns > :nth-child(2) {
     order: 1;
   }

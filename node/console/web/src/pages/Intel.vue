@@ -26,7 +26,7 @@ import { daysLeft, expiry, summaryOf, kindOf, sourceName } from './intel/intel'
 import Issued from './intel/Issued.vue'
 import Panel from './intel/Panel.vue'
 
-/** The library: first what the tree has met, and beside it all about one indicator. */
+/** Threat intelligence: the indicators, with those seen in the tree of sites first, and the details of one indicator. */
 const { t } = useI18n()
 const { scope } = useScope()
 const views = ['all', 'today', 'blocked', 'expiring', 'disputed', 'issued'] as const
@@ -50,7 +50,7 @@ const rows = computed(() => data.value?.rows ?? [])
 const at = computed(() => rows.value.findIndex((r) => r.key === key.value))
 const countOf = (view: (typeof views)[number]) => (view === 'all' ? '' : formatCount(view === 'issued' ? issued.value?.total : data.value?.[view]))
 const options = computed(() => views.map((value) => ({ value, label: `${t(`intel.view.${value}`)} ${countOf(value)}` })))
-/** Where the library has nothing to show, the indicators of policies take its place. */
+/** When the intelligence store has nothing to show, the indicators from policies are shown instead. */
 const showsIssued = computed(
   () => filter.view === 'issued' || (filter.view === 'all' && !narrowed.value && !!data.value && !rows.value.length && !!issued.value?.matched),
 )

@@ -21,7 +21,7 @@ import { toEntry, trimmed } from './intel/intel'
 import Shared from './intel/Shared.vue'
 import Edit, { type Field } from './dispatch/Edit.vue'
 
-/** What the sites below have reported; beside it one candidate, or the rules and what this site reports. */
+/** Candidate indicators reported by the sites below. The side panel shows one candidate, or the rules and this site's own reports. */
 interface Draft {
   sites: number
   trusted: string[]

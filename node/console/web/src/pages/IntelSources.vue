@@ -23,7 +23,7 @@ import Outcome from './intel/Outcome.vue'
 import Edit, { type Field } from './dispatch/Edit.vue'
 import { translateServerText } from '../words/node'
 
-/** Where intelligence comes from and how each source fares; beside that, the nine libraries or one source. */
+/** The intelligence sources and their status. The side panel shows the nine intelligence categories or one source. */
 type Draft = Schemas['IntelSource']
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()

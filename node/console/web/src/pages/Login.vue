@@ -42,7 +42,7 @@ const who = computed(() => second.value?.name || typed.name)
 const seconds = computed(() => 30 - (Math.floor(now.value / 1000) % 30))
 const rule = computed(() => ways.value && t(left.value ? 'login.tries' : 'login.lock_rule', { ...ways.value, left: left.value }))
 
-/** Puts the keyboard where the next thing is to be done. */
+/** Moves the focus to the control that is needed next. */
 const focus = () => nextTick(() => form.value?.querySelector<HTMLElement>(':invalid, .digits input, .main')?.focus())
 
 function startOver(keepPassword = false) {
@@ -90,7 +90,7 @@ function choose(byRecovery: boolean) {
   void focus()
 }
 
-// The ticket stays in this tab: an answer of the provider that somebody else has fetched logs nobody in here.
+// The login ticket is stored only in this tab, so a provider response that another person obtained cannot log in here.
 async function toProvider() {
   const { ticket, url = '' } = await unwrap(client.POST('/api/v1/login/provider'))
   sessionStorage.setItem(atProvider, ticket)

@@ -20,7 +20,7 @@ import { nameOf } from '../tree'
 import { toBeijingTime, formatCount } from '../words/format'
 import { formatDateTime, formatDuration } from '../words/time'
 
-/** For leaders: a period against the one before, and the regions ranked. It can be printed. */
+/** A printable view for leaders: a period compared with the one before, and a ranking of the regions. */
 const { t } = useI18n()
 const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
 const { scope, site, alone } = useScope()
@@ -47,7 +47,7 @@ const trends = computed(() =>
   ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map((name) => {
     const { now, before } = data.value!
     const [value, format, measure] = name === 'wait' ? [waitOf, formatDuration, 'taken'] : [(c: Counts) => c[name] ?? 0, formatCount, name]
-    const expired = !!before.kept && name !== 'incidents' && name !== 'late' // what has expired would look like a rise
+    const expired = !!before.kept && name !== 'incidents' && name !== 'late' // expired data would look like a rise
     const [is, was] = [value(now.total), expired ? undefined : value(before.total)]
     const change = is === undefined || was === undefined ? undefined : changeOf(is, was)
     return {

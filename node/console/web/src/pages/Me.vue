@@ -21,10 +21,10 @@ import Requests from './people/Requests.vue'
 import Secret from './people/Secret.vue'
 import Tokens from './people/Tokens.vue'
 
-/** One's own account: how one proves oneself, where one is logged in, what acts in one's name. */
+/** The user's own account: authentication factors, sessions and API tokens. */
 const { t } = useI18n()
 const { run, error } = useAction()
-const changes = ref(0) // of the password, which end sessions and tokens
+const changes = ref(0) // password changes, which end sessions and tokens
 const { data: sessions, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/sessions', o)), { every: 10_000, watch: () => changes.value })
 const doing = ref<'password' | 'factor'>()
 const dropping = ref('')

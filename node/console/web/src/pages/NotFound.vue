@@ -2,12 +2,12 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import rights from '../frame/rights.json' // not every role may ask the node for this; a browser test compares the two
+import rights from '../frame/rights.json' // not every role may fetch this from the node; a browser test compares the two
 import { home } from '../router'
 import { session } from '../session'
 import { translateValue } from '../words/node'
 
-/** Stands at an address that has no page, or whose page needs a `right` that this person lacks. */
+/** Shown for a URL that has no page, or whose page needs a `right` that the user lacks. */
 const { right } = defineProps<{ right?: string }>()
 const { t } = useI18n()
 const route = useRoute()

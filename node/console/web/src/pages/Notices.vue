@@ -18,7 +18,7 @@ import { listOf, localized, type Notice } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
 import Rounds from './dispatch/Rounds.vue'
 
-/** What became of every message to people. */
+/** The delivery status of every notification. */
 const { t } = useI18n()
 const selections = ['all', 'calling', 'troubled', 'test'] as const
 const only = useOneOf('only', selections)

@@ -25,7 +25,7 @@ import { nameOf, tree } from '../tree'
 import { formatDateTime } from '../words/time'
 import { localizedWording } from '../words/wording'
 
-/** The emergency plan in force, an earlier version of it, or a draft: each as tables, tried on an example, and beside the one before. */
+/** The emergency plan in force, an earlier version or a draft. Each can be shown as tables, tried on an example, and compared with its predecessor. */
 const { t } = useI18n()
 const views = ['table', 'text'] as const
 const view = useOneOf('view', views)
@@ -36,7 +36,7 @@ const example = ref<Schemas['PlanExample']>({
   verified: new Date(serverTime()).toJSON(),
 })
 
-// A draft outlives a reload. The node reads it when typing pauses.
+// A draft survives a reload. The node parses it when typing pauses.
 const keptAs = `fengsui.plan.${session.me?.name}`
 const draft = ref<{ text: string; name: string; replaces?: number } | null>(JSON.parse(sessionStorage.getItem(keptAs) ?? 'null'))
 const read = ref(draft.value?.text)

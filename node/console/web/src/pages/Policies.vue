@@ -17,7 +17,7 @@ import Drift from './policies/Drift.vue'
 import Issue from './policies/Issue.vue'
 import { addressOf, labelOf, noticeOf, states, termsOf, type Policy } from './policies/policy'
 
-/** Every document that this site holds, its own and those from above. */
+/** All policies that this site holds: its own and those from above. */
 const { t } = useI18n()
 const { data: policies, error } = useLoad((o) => unwrap(client.GET('/api/v1/policies', { ...o })), { every: 3000 })
 const drift = useParam('drift')

@@ -22,7 +22,7 @@ import Rollback from './policies/Rollback.vue'
 import Steer from './policies/Steer.vue'
 import Waves from './policies/Waves.vue'
 
-/** One document on its way down: who has it in force, who has not and why, and what it changed. */
+/** The distribution of one policy: the sites where it is in force, those where it is not and why, and its changes. */
 const { kind, name } = defineProps<{ kind: string; name: string }>()
 const { t } = useI18n()
 const { covers } = useScope()
@@ -55,7 +55,7 @@ function took(i: number) {
   return time ? t('policies.received_in', { time }) : '—'
 }
 const notice = computed(() => policy.value && noticeOf(policy.value))
-// A version that was given up is not offered as the way back.
+// An abandoned version is not offered as a rollback target.
 const wayBack = computed(() => !!changes.value?.from && changes.value.from !== policy.value?.rollout?.version)
 
 const asking = ref<'issue' | 'back'>()

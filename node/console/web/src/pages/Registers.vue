@@ -21,7 +21,7 @@ import { formatDateTime } from '../words/time'
 import { localizedWording } from '../words/wording'
 import { displayName } from '../words/node'
 
-/** The lists that the plan has a site keep. The page knows none of them: names, columns and cycles are the plan's. */
+/** The registers that the plan requires a site to keep. Their names, columns and cycles all come from the plan. */
 const props = defineProps<{ id?: string }>()
 const { t } = useI18n()
 const { scope } = useScope()

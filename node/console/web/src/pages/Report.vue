@@ -68,7 +68,7 @@ async function follow(next: Report) {
   if (asking.value === 'discard') return router.push('/reports')
   if (next.id !== id) return router.push(`/reports/${next.id}`)
   report.value = next
-  void refresh() // an older answer may be under way
+  void refresh() // an older response may still be in flight
 }
 async function begin(action: Request['action']) {
   if (['recount', 'send', 'read'].includes(action)) return run(async () => follow(await act(report.value!, { action })))

@@ -24,7 +24,7 @@ import { displayName } from '../words/node'
 
 type Device = Schemas['LinkageDevice']
 
-/** What other makers' devices were told to do; beside it the devices and the plan's rules, or one order. */
+/** Response orders sent to third-party devices. The side panel shows the devices and the plan's rules, or one order. */
 const { t } = useI18n()
 const q = useParam('q')
 const limit = 200

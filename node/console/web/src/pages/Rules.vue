@@ -17,7 +17,7 @@ import { nameOf } from '../tree'
 import { formatCount, formatNames, titleOf } from '../words/format'
 import RuleEditor from './policies/RuleEditor.vue'
 
-/** The rules of all rule sets, and one of them on the desk. */
+/** The rules of all rule sets, with an editor for one of them. */
 const { sid } = defineProps<{ sid?: string }>()
 const { t } = useI18n()
 const route = useRoute()

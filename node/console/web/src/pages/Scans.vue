@@ -20,7 +20,7 @@ import { items } from './assets/assets'
 import Edit, { type Field } from './dispatch/Edit.vue'
 import { dayOf, listOf, optionsOf } from './dispatch/dispatch'
 
-/** This site's scans, and the authorisations without which nothing is probed. */
+/** This site's scans, and the authorisations that every scan requires. */
 type Scan = Schemas['InventoryScan']
 type Permit = Schemas['Permit']
 const { t } = useI18n()

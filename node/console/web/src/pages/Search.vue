@@ -27,7 +27,7 @@ import { valueLabel } from '../words/event-values'
 import { translateServerText } from '../words/node'
 import { formatAge, toBeijingTime, formatCount, formatNames } from '../words/format'
 
-/** One question to this site and all below it, and who did not answer. */
+/** Runs one query on this site and all below it, and shows which sites did not answer. */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
@@ -37,7 +37,7 @@ const exporting = ref(false)
 const sharing = useAction()
 watchEffect(() => (typed.value = q.text))
 
-/** A new question is a step in the browser's history: Back leads to the one before. */
+/** Each new query adds a browser history entry, so Back returns to the previous query. */
 const go = (change: LocationQueryRaw) => router.push({ query: { ...route.query, row: undefined, ...change } })
 const submit = () => (typed.value === q.text ? q.reload() : go({ q: typed.value || undefined }))
 
@@ -55,7 +55,7 @@ function zoom(first: number, last: number) {
 const valuesOf = (field: string) =>
   (q.facets[field] ?? []).map((v) => ({ ...v, label: field === 'event.severity' ? t(`severity.${5 - Number(v.value)}`) : valueLabel(field, v.value) }))
 
-/** The link holds the times that were searched: "the last hour" would be another one tomorrow. */
+/** The link holds absolute times, because "the last hour" would be a different hour tomorrow. */
 async function share() {
   const { href } = router.resolve({ query: { ...route.query, span: undefined, from: q.asked?.since, to: q.asked?.until } })
   await navigator.clipboard.writeText(location.origin + href)

@@ -25,7 +25,7 @@ import FeedPanel from './sensors/FeedPanel.vue'
 import SelfTest from './sensors/SelfTest.vue'
 import Stores from './sensors/Stores.vue'
 
-/** Where this node's packets and logs come from: zones × ways of collecting, and below them the feeds of the chosen cell. */
+/** The sources of this node's packets and logs: a matrix of zones and collection methods, with the feeds of the selected cell below it. */
 type Feed = Schemas['Feed']
 const { t } = useI18n()
 const views = ['zones', 'list', 'coverage', 'stores', ...(hasRight('system') ? (['settings', 'test'] as const) : [])] as const
@@ -40,7 +40,7 @@ const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/feeds', { ...o
 const feeds = computed(() => data.value?.feeds ?? [])
 // These views need no source at this node.
 const standsAlone = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
-// Who finds nothing collected gets the settings, and stays with them after adding the first source.
+// When nothing is collected yet, the settings are shown. They stay open after the first source is added.
 const empty = computed(() => !!data.value && !feeds.value.length)
 watch(empty, (now, before) => before && !now && hasRight('system') && !standsAlone.value && (view.value = 'settings'))
 const dead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
@@ -55,7 +55,7 @@ const zones = computed(() => {
 })
 const cellOf = (f: Pick<Feed, 'kind' | 'zone'>) => `${f.kind}:${f.zone ?? ''}`
 
-/** A probe sees whatever is mirrored to it, so its one cell spans all zones. */
+/** A probe sees all traffic that is mirrored to it, so its single cell spans all zones. */
 const rows = computed(() =>
   [...new Set(['capture', 'syslog', 'netflow', 'agent', ...feeds.value.map((f) => f.kind)])].map((kind) => ({
     kind,

@@ -16,7 +16,7 @@ import { useSettings } from './sensors/settings'
 import Accounts from './setup/Accounts.vue'
 import Notification from './setup/Notification.vue'
 
-/** The first steps at a node, each done in place and in any order. */
+/** The setup checklist of a node. Each step is done on this page, in any order. */
 const { t } = useI18n()
 const { error, reload: reloadSteps } = useLoad(loadSetup, { every: 5000 })
 const { data: settings, error: loadError, reload: reloadSettings } = useSettings()

@@ -28,7 +28,7 @@ import { hasRight } from '../session'
 import { disconnectedSince, allSites, nameOf, siteOf, stateOf, tierOf, tree, isUnreachable } from '../tree'
 import { formatTime } from '../words/format'
 
-/** The tree of sites, and one of them: its line upward, what lies below it, its books. */
+/** The tree of sites, and the details of one site: its link to the parent, the sites below it, and its reconciliation. */
 const { t } = useI18n()
 const route = useRoute()
 const scope = useScope()

@@ -13,7 +13,7 @@ import Empty from '../parts/Empty.vue'
 import { session } from '../session'
 import { tree } from '../tree'
 
-/** The home of a site: the duty desk's view, management's, or the leaders'. */
+/** The home page of a site, with views for duty officers, management and leaders. */
 const { t } = useI18n()
 const router = useRouter()
 const s = useSituation()

@@ -24,7 +24,7 @@ import Receivers from './sites/Receivers.vue'
 import Availability from './system/Availability.vue'
 import StorageNodes from './system/StorageNodes.vue'
 
-/** The machines of this site, and what the doctor finds at the node that answers. */
+/** The machines of this site, and the health checks of the node that serves the console. */
 const { t } = useI18n()
 const { data, error, reload } = useLoad(
   async (o) => {

@@ -15,7 +15,7 @@ import { formatTime, formatCount } from '../words/format'
 import Edit, { type Field } from './dispatch/Edit.vue'
 import { optionsOf, useContacts } from './dispatch/dispatch'
 
-/** This site's tenants of clouds, and how each was last read. */
+/** This site's cloud tenants, and the result of the last read of each. */
 type Tenant = Schemas['CloudTenant']
 const { t } = useI18n()
 const { unitName, unitOptions } = useContacts()

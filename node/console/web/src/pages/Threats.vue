@@ -16,7 +16,7 @@ import { formatMinute } from '../words/time'
 import { useFilter } from './alerts/filter'
 import BySystem from './situation/BySystem.vue'
 
-/** The five kinds of monitoring and the four kinds of threats. Each figure is the list of alerts under one filter, and leads there. */
+/** The five kinds of monitoring and the four kinds of threats. Each count links to the list of alerts with the matching filter. */
 const { t } = useI18n()
 const { filter, range } = useFilter()
 const spans = ['1h', '24h', '7d'] as const

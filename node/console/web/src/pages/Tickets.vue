@@ -23,19 +23,19 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatMinute, formatDuration } from '../words/time'
 
-/** Tickets, with one of them open. It is the home of a unit, which the node shows nothing but its own. */
+/** The list of tickets, with one of them open. It is the home page of a unit's users, to whom the node sends only that unit's tickets. */
 const { number = '' } = defineProps<{ number?: string }>()
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const list = useListing(() => 'ticket')
 const caseDetails = provideCaseDetails(() => number)
-watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh) // list and ticket must not disagree
+watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh) // keep the list consistent with the open ticket
 const opening = ref(false)
 const { data: owned } = useLoad(async (o) => (hasRight('own') ? unwrap(client.GET('/api/v1/assets/mine', o)) : undefined))
 const { data: clouds } = useLoad(async (o) => (hasRight('own') ? unwrap(client.GET('/api/v1/clouds/mine', o)) : undefined))
 
-/** Whether the next move is this person's: a unit mends, the centre does the rest. */
+/** Reports whether the next step is the user's: a unit does the fix, and the centre does everything else. */
 const mine = (c: Row) => !c.closed && (isUndelivered(c) || (c.stage.en === 'fix') !== isStaff())
 const ends = (c: Row) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
 const rows = computed(() => list.rows.toSorted((a, b) => Number(mine(b)) - Number(mine(a)) || ends(a) - ends(b)))

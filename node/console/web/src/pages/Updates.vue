@@ -24,7 +24,7 @@ import Skipped from './policies/Skipped.vue'
 import { resultOf } from './policies/updates'
 import Working from './policies/Working.vue'
 
-/** Where rules and data come from, and what came of the last update of each source. */
+/** The update sources for rules and data, and the result of the last update from each. */
 type Source = Schemas['UpdateSource']
 type Settings = Schemas['UpdateSettings'] & { name: string }
 const { t } = useI18n()

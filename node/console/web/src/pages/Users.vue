@@ -24,7 +24,7 @@ import UserForm from './people/UserForm.vue'
 import UserPanel from './people/UserPanel.vue'
 import Visitors from './people/Visitors.vue'
 
-/** Who has an account, what each role may do, and what waits for a second person. */
+/** The accounts, the rights of each role, and the requests that wait for an approver. */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
@@ -47,7 +47,7 @@ const builtIn = computed(() => grantable.value.filter((role) => !list.value?.rol
 const holders = (role: string) => users.value.filter((u) => u.roles.includes(role) && !u.stopped && !past(u.until)).length
 const thin = computed(() => exclusiveRoles.filter((o) => holders(o) < 2))
 
-/** How an account stands; the lower its rank, the sooner somebody should look. */
+/** Returns the status of an account. A lower rank needs attention sooner. */
 function standing(u: User): { text: string; rank: number; tone?: string } {
   if (u.stopped) return { text: t('users.stopped', { why: u.stopped }), rank: 4 }
   if (past(u.until)) return { text: t('users.ended', { at: formatTime(u.until!) }), rank: 4 }

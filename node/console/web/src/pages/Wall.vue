@@ -20,7 +20,10 @@ import { useDark } from '../theme'
 import { useSharedPolling } from '../watch'
 import { formatTime, formatCount } from '../words/format'
 
-/** The desk's home for a wall: how much, where, who must act. Laid out at 1280 × 720 and scaled, so that 12 px here are 36 at 4K. */
+/**
+ * The duty view for a wall display: alert volume, locations and required actions. It is laid out at 1280 × 720 and scaled, so 12 px here are 36 px at
+ * 4K.
+ */
 const { t } = useI18n()
 useDark()
 useSharedPolling()
@@ -32,10 +35,10 @@ const resize = () => (scale.value = fit())
 addEventListener('resize', resize)
 onBeforeUnmount(() => removeEventListener('resize', resize))
 
-// Against burn-in it walks round a square, a step every ten minutes.
+// To prevent burn-in, the content moves around a square, one step every ten minutes.
 const shift = computed(() => ['0 0', '2px 0', '2px 2px', '0 2px'][Math.floor(now.value / 600_000) % 4])
 
-// Nobody touches a wall, so it keeps its session awake itself: but only that of an account which can change nothing.
+// A wall display gets no input, so it keeps its own session active, but only for a read-only account.
 if (session.me?.roles.join() === 'leader') useLoad(({ signal }) => client.GET('/api/v1/status', { signal }), { every: 30_000 })
 </script>
 

@@ -31,7 +31,7 @@ import { tree } from '../tree'
 import { formatNames } from '../words/format'
 import { formatMinute, formatDuration } from '../words/time'
 
-/** A warning, or a key period: what it says, who has confirmed it, and what it has set going below. */
+/** A warning or a key period: its content, its confirmations, and the actions that it triggered at the sites below. */
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)
@@ -48,7 +48,7 @@ const next = computed(
   () => caseDetails.offered('confirmed') ?? nextStep(caseDetails.view!)?.offer ?? caseDetails.offered(silent.value.length ? 'reminded' : 'warning issued'),
 )
 
-/** Where the plan wants a proposal first, proposing the colour in force proposes its end. */
+/** When the plan requires a proposal first, proposing the colour already in force proposes the end of the warning. */
 function clear(v: View) {
   const proposal = { ...propose.value!, ask: [], entry: { what: 'warning proposed', said: { colour: v.colour!.en } } }
   const offer = caseDetails.offered('warning cleared')

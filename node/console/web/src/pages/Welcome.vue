@@ -15,7 +15,7 @@ import BindFactor from './people/BindFactor.vue'
 import NewPassword from './people/NewPassword.vue'
 import Secret from './people/Secret.vue'
 
-/** A password of one's own and a second factor come before everything else. A link that is good once leads here, or a first login. */
+/** Makes the user set a password and a second factor before anything else. It is reached from a single-use link or at the first login. */
 const { t } = useI18n()
 const router = useRouter()
 const entered = ref(false)
@@ -34,12 +34,12 @@ const tree = computed(() => ((glimpse.value?.sites.length ?? 0) > 1 ? glimpse.va
 const { data: setup, busy } = useLoad(async (o) => (entered.value && !todo.value.length ? loadSetup(o) : undefined), {
   watch: () => [entered.value, now.value],
 })
-/** A site without sites below it whose checklist is open; until that is known, it is taken to be. */
+/** Whether this is a site without children whose setup checklist is incomplete. It is assumed to be until that is known. */
 const fresh = computed(() => hasRight('system') && !tree.value && (busy.value || !setup.value?.complete))
 
 onMounted(async () => {
   const link = location.hash.slice(1)
-  await router.replace('/welcome') // a link is good once: it need not stay in the address
+  await router.replace('/welcome') // remove the single-use link from the URL
   if (link) await unwrap(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (over.value = true))
   entered.value = !!(await refreshSession())?.todo.length
   if (!entered.value && !over.value) await router.replace(home())

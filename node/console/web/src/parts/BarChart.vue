@@ -17,7 +17,7 @@ export interface Bar {
   to?: RouteLocationRaw
 }
 
-/** Stacked bars over time, the first series at the bottom, or the same as a table. A bar leads to what it counts; dragging chooses a range. */
+/** Stacked bars over time, with the first series at the bottom, or the same data as a table. A bar links to its items, and dragging selects a range. */
 const {
   bars,
   series,

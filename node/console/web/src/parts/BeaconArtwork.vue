@@ -4,7 +4,10 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../api/client'
 import { formatTime, formatCount } from '../words/format'
 
-/** Hills with towers. With a tree they are its sites, and fires mark the way of the newest alert; without one it is only a picture. */
+/**
+ * Artwork of hills with beacon towers. With `tree`, the towers are its sites, and fires mark the path of the newest alert. Without it, it is only
+ * decoration.
+ */
 const { tree } = defineProps<{ title: string; help: string; tree?: Schemas['Glimpse'] }>()
 const { t } = useI18n()
 
@@ -35,7 +38,7 @@ function emblem(): Tower[] {
   return [province, city, { x: 520, tier: 2, name: t('login.tier.county'), lit: true, above: city }]
 }
 
-/** There is room for two sites below each: those where something happens. */
+/** There is space for two sites below each site, so those with activity are shown. */
 function towersOf({ sites, origin, detected }: Schemas['Glimpse']): Tower[] {
   const way = new Set<string>()
   for (let at = origin; at && !way.has(at); at = sites.find((s) => s.site === at)?.parent) way.add(at)
@@ -110,7 +113,7 @@ function line(from: Tower, to: Tower) {
 </template>
 
 <style scoped>
-/* A painting, with colours of its own that no theme changes. */
+/* The artwork has its own colours, which no theme changes. */
 .beacons {
   position: relative;
   height: 100%;

@@ -1,5 +1,5 @@
 <script setup lang="ts" generic="T extends string">
-/** One of a few, side by side. */
+/** A segmented control: one choice among a few options. */
 defineProps<{ options: readonly { value: T; label: string }[]; label: string }>()
 const chosen = defineModel<T>({ required: true })
 </script>

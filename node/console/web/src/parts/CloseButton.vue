@@ -2,7 +2,7 @@
 import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 
-/** The cross in the corner of a panel. */
+/** The close button in the corner of a panel. */
 defineEmits<{ click: [] }>()
 const { t } = useI18n()
 </script>

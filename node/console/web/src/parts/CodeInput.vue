@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, nextTick, ref } from 'vue'
 
-/** Six boxes for a one-time code: one input, so that pasting, filling in and deleting work as everywhere. */
+/** Six boxes for a one-time code. They are backed by a single input, so that paste, autofill and delete work as usual. */
 const props = defineProps<{ label: string; invalid?: boolean; disabled?: boolean }>()
 const code = defineModel<string>({ required: true })
 const emit = defineEmits<{ whole: [string] }>()

@@ -3,7 +3,7 @@ import { Check, Eye, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../api/client'
 
-/** Met, missing, or for a person to see. */
+/** The state of a requirement: met, missing, or to be checked by a person. */
 defineProps<{ state: Schemas['Finding']['state'] }>()
 const { t } = useI18n()
 const signs = { met: Check, missing: X, unknown: Eye }

@@ -3,7 +3,7 @@ import { onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ErrorMessage from './ErrorMessage.vue'
 
-/** A question before something that cannot be taken back, or that needs words: what will happen stands there, the button says the verb. */
+/** A dialog before an action that is irreversible or needs input. `then` lists the consequences, and `verb` is the label of the button. */
 withDefaults(defineProps<{ title: string; then?: string[]; verb: string; error?: string; ready?: boolean; danger?: boolean; confirm?: string }>(), {
   ready: true,
 })
@@ -13,7 +13,7 @@ const dialog = ref<HTMLDialogElement>()
 const typed = ref('')
 onMounted(() => dialog.value?.showModal())
 
-// A dialog that is taken away, not closed, would leave the keyboard at the top of the page.
+// Remember the focus, because removing a dialog without closing it would move the focus to the top of the page.
 const opener = document.activeElement as HTMLElement | null
 onUnmounted(() => opener?.focus())
 </script>
@@ -80,7 +80,7 @@ ul {
   color: #fff;
 }
 @media (max-width: 700px) {
-  /* A sheet from the bottom, whatever width a page asks for. Its buttons stay in reach. */
+  /* A bottom sheet, regardless of the width that a page requests. Its buttons stay reachable. */
   dialog {
     min-width: 100%;
     max-width: 100%;

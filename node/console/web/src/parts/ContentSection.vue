@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A region of a sheet under its title. A table in it runs from edge to edge; a `dl` is lines of name and value. */
+/** A titled section of the main area. A table in it runs from edge to edge, and a `dl` is shown as rows of name and value. */
 defineProps<{ title?: string; note?: string }>()
 </script>
 

@@ -8,8 +8,8 @@ import { deadlineStatus, type DeadlineTimes } from '../deadline'
 import { formatDeadline, formatMinute } from '../words/time'
 
 /**
- * Time left in large digits above a bar that fills; `small` is the figure alone, for a row. `verdict` replaces what stands at the right.
- * Digits without a bar say which way they run, unless they are `bare` because their row says so.
+ * The time left, in large digits above a progress bar. `small` shows only the digits, for a row. `verdict` replaces the text on the right. Digits
+ * without a bar are labelled as counting up or down, unless they are `bare` because their row has that label.
  */
 const props = defineProps<DeadlineTimes & { small?: boolean; bare?: boolean; verdict?: string }>()
 const { t } = useI18n()

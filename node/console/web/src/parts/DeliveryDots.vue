@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** How far a record has climbed: one dot a tier, filled where it is committed. */
+/** The delivery of a record up the tree: one dot for each tier, filled where the record is committed. */
 defineProps<{ tiers: number; reached: number; took?: string }>()
 </script>
 

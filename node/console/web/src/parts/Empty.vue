@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What would stand here, and how to get it. */
+/** An empty state: names the missing content and how to get it. */
 defineProps<{ title: string; help?: string }>()
 </script>
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { CircleAlert } from '@lucide/vue'
 
-/** An error, where it arose. */
+/** An inline error message. It renders nothing for an empty text. */
 defineProps<{ text: string }>()
 </script>
 

@@ -3,7 +3,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { formatCount } from '../words/format'
 
-/** The values of one field with their counts: five, then the rest on request. A value without rows goes, unless it is chosen. */
+/** The values of one field with their counts: five, and the rest on request. A value without rows is hidden unless it is selected. */
 const props = defineProps<{ title: string; values: { value: string; label?: string; count: number }[]; labelOf?: (value: string) => string }>()
 const chosen = defineModel<string[]>({ required: true })
 const { t } = useI18n()

@@ -10,7 +10,10 @@ export interface FormField {
   optional?: boolean
 }
 
-/** An official form: labels at the left in the document's order, sources at the right, and with `gaps` what is empty in red. The slot stands below each field. */
+/**
+ * An official form: labels on the left in the document's order, and sources on the right. With `gaps`, empty fields are red. The slot is rendered below
+ * each field.
+ */
 defineProps<{ fields: T[]; gaps?: boolean; readonly?: boolean }>()
 const values = defineModel<Record<string, string>>({ required: true })
 const emit = defineEmits<{ typed: [name: string, value: string]; left: [name: string] }>()

@@ -3,7 +3,10 @@ import { ChevronRight } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import OptionalLink from './OptionalLink.vue'
 
-/** The head of an object's page: where it lies, its title between `sign` and `tags`, a sentence, buttons at the `end`, and what runs `below` it all. */
+/**
+ * The header of an object's page: breadcrumbs, the title between the slots `sign` and `tags`, a summary, buttons in `end`, and further content in
+ * `below`.
+ */
 defineProps<{ title: string; crumbs: { text: string; to?: string }[] }>()
 const { t } = useI18n()
 </script>

@@ -6,7 +6,7 @@ import { chartOf, sum, toAlerts, type AlertStats as Stats } from '../alert-stats
 import BarChart from './BarChart.vue'
 import { formatCount } from '../words/format'
 
-/** The alerts of 24 hours. A bar, or a range of them, leads to its alerts: those of `scope` where that is not the page's. */
+/** The alerts of 24 hours. A bar or a range of bars links to its alerts, within `scope` if that differs from the page's scope. */
 const { stats, scope } = defineProps<{ stats: Stats; scope?: string }>()
 const { t } = useI18n()
 const router = useRouter()

@@ -8,12 +8,12 @@ import { useAction } from '../load'
 import type { Mapping, Preview } from '../preview'
 import { detailOf, describeError } from '../words/format'
 
-/** An import: its options, the column mapping, and what would become of the file. `store` gets only a request that was previewed. */
+/** An import dialog: the options, the column mapping and a preview of the result. `store` receives only a request that was previewed. */
 const { preview, store, storable } = defineProps<{
   title: string
   verb: string
   preview: Preview<Request, Answer>
-  /** Whether the answer leaves anything to store. */
+  /** Whether the preview has anything to store. */
   storable: boolean
   danger?: boolean
   store: (request: Request) => Promise<unknown>

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 
-/** The pennant of an incident's level, or of a warning's colour: 1 is the gravest, 0 is not graded. */
+/** The flag for an incident's level or a warning's colour: 1 is the most severe, and 0 is not graded. */
 const { level = 0, warning } = defineProps<{ level?: number; warning?: boolean }>()
 const { t, locale } = useI18n()
 const numeral = computed(() => ['', 'I', 'II', 'III', 'IV', 'V'][level] ?? String(level))

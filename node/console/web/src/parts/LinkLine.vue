@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import type { LinkState } from '../tree'
 
-/** Something that has just travelled between a place and the site above it. */
+/** The animation of a record that has just travelled between a place and the site above it. */
 export interface Pulse {
   id: number
   place: string
   down?: boolean
 }
 
-/** The line from a place up to its site, in an SVG: red and dashed when cut. Each pulse runs along it once. */
+/** The SVG line from a place up to its site, red and dashed when the link is down. Each pulse runs along it once. */
 defineProps<{ d: string; state: LinkState; width: number; pulses?: Pulse[] }>()
 </script>
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { onBeforeUnmount, ref } from 'vue'
 
-/** A button with something that floats below it. Choosing a link or button in it, Escape, and going elsewhere all close it. */
+/** A button with a dropdown. It closes when a link or button in it is chosen, on Escape, and when the focus or a click goes elsewhere. */
 defineOptions({ inheritAttrs: false })
 defineProps<{ label?: string; left?: boolean }>()
 const open = ref(false)
@@ -95,7 +95,7 @@ for (const event of ['pointerdown', 'focusin']) {
     min-width: 40px;
     min-height: 40px;
   }
-  /* A sheet above the bottom bar: beside its button it would leave the screen. */
+  /* A sheet above the bottom bar. Next to its button it would overflow the screen. */
   .items {
     position: fixed;
     inset: auto 8px 64px;

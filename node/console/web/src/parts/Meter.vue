@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A part of a whole, from 0 to 1. Its number stands beside it. */
+/** A bar for a fraction from 0 to 1. Its number is shown beside it. */
 const { tone = 'low' } = defineProps<{ part: number; tone?: 'low' | 'medium' | 'high' | 'critical' | 'accent' }>()
 </script>
 

@@ -5,7 +5,7 @@ import { useScope } from '../address'
 import { nameOf, offlineSitesBelow, isUnreachable } from '../tree'
 import { formatNames } from '../words/format'
 
-/** Names the sites in scope whose numbers are old. Shows nothing while all are heard. */
+/** Names the sites in scope whose numbers are stale. It renders nothing while all are reachable. */
 const { t } = useI18n()
 const { site, alone } = useScope()
 const offlineSites = computed(() => (site.value && isUnreachable(site.value) ? [site.value] : alone.value ? [] : offlineSitesBelow(site.value)))

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import type { RouteLocationRaw } from 'vue-router'
 
-/** A link for who may follow it, and plain text for the others. */
+/** A link if `to` is given, and plain text for users who may not follow it. */
 defineProps<{ to?: RouteLocationRaw }>()
 </script>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The sentence with which a page opens, and in a line below it what the sentence rests on or leaves out. */
+/** The summary sentence at the top of a page, with a line below it for its basis or its omissions. */
 defineProps<{ text: string }>()
 </script>
 

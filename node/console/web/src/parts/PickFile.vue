@@ -2,7 +2,7 @@
 import { Upload } from '@lucide/vue'
 import { ref } from 'vue'
 
-/** A button that asks for a file; the same file may be chosen again. Of several, each is told by itself. */
+/** A button that asks for a file. The same file may be chosen again. With `multiple`, one event is emitted for each file. */
 defineProps<{ multiple?: boolean }>()
 const emit = defineEmits<{ picked: [File] }>()
 const input = ref<HTMLInputElement>()

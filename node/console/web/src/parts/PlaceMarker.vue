@@ -2,7 +2,7 @@
 import SiteIcon from './SiteIcon.vue'
 import type { LinkState } from '../tree'
 
-/** A place in a drawing. Critical alerts that nobody has taken put a still ring round it. */
+/** A place in a diagram. A static ring marks unclaimed critical alerts. */
 defineProps<{ state: LinkState; critical?: number; size: number }>()
 </script>
 

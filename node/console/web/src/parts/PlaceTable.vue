@@ -6,7 +6,7 @@ import OptionalLink from './OptionalLink.vue'
 import type { Place } from '../alert-stats'
 import { formatCount } from '../words/format'
 
-/** What a map or a ladder shows, as a table. */
+/** The places of a map or a tier diagram, as a table. */
 defineProps<{ places: Place[] }>()
 const { t } = useI18n()
 const columns = computed(() => [t('places.name'), t('places.line'), { label: t('places.load'), number: true }, { label: t('places.critical'), number: true }])

@@ -3,7 +3,7 @@ import { onBeforeUnmount, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Meter from './Meter.vue'
 
-/** What is being done, how far it is, and the way out. What is done within 300 ms shows nothing. */
+/** A running operation, with its progress and a cancel button. Nothing is shown for an operation that ends within 300 ms. */
 defineProps<{ title: string; part?: number; note?: string; onCancel?: () => void }>()
 const { t } = useI18n()
 const long = ref(false)

@@ -4,7 +4,7 @@ import OptionalLink from './OptionalLink.vue'
 import Meter from './Meter.vue'
 import { formatCount } from '../words/format'
 
-/** A few numbers beside bars of their size; each line leads to what it counts. */
+/** A few numbers beside bars of their size. Each line links to the items that it counts. */
 const { lines } = defineProps<{ lines: { label: string; n: number; tone?: 'low' | 'medium' | 'high' | 'critical'; to?: RouteLocationRaw }[] }>()
 const part = (n: number) => n / Math.max(...lines.map((l) => l.n))
 </script>

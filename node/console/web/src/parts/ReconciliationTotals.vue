@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { countNames, type RecordCounts } from '../reconciliation'
 import { formatCount } from '../words/format'
 
-/** The books: all four terms, also when they are 0. */
+/** The four counts of a reconciliation, shown even when they are 0. */
 defineProps<{ sums: RecordCounts }>()
 const { t } = useI18n()
 </script>

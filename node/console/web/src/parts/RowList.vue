@@ -1,7 +1,7 @@
 <script setup lang="ts" generic="Row extends object">
 import { useI18n } from 'vue-i18n'
 
-/** Remarks on rows of an imported file, each behind its place if it has one. `total` counts those too that the node did not list. */
+/** Remarks on the rows of an imported file, each after its position if it has one. `total` includes those that the node did not list. */
 defineProps<{ rows: Row[]; label: string; total?: number }>()
 defineSlots<{ default(props: { row: Row }): unknown }>()
 const { t } = useI18n()

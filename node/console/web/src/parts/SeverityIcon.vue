@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 
-/** The severity of an alert: one to four fires. 1 is the worst, as Suricata counts. */
+/** The severity of an alert as one to four flames. Severity 1 is the worst, as in Suricata. */
 const props = defineProps<{ severity: number; word?: boolean }>()
 const { t } = useI18n()
 const fires = computed(() => Math.max(1, 5 - Math.min(4, props.severity || 4)))

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One region of a side column: a title, a note at its right, a hairline below. */
+/** One section of a side column: a title, a note on its right, and a thin line below. */
 defineProps<{ title?: string; note?: string }>()
 </script>
 

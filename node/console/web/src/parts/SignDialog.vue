@@ -7,7 +7,7 @@ import { useAction } from '../load'
 import { passkeysWork, showPasskey } from '../pages/people/passkey'
 import { session } from '../session'
 
-/** Asks before something is signed with the person's own key. Where `act` finds that sealed, it asks for the second factor and acts again. */
+/** Asks for confirmation before signing with the user's own key. If `act` finds the key locked, it asks for the second factor and calls `act` again. */
 const { act, ready = true } = defineProps<{ title: string; verb: string; then?: string[]; ready?: boolean; act: () => Promise<unknown> }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A site: a ring with a dot a node, three for a quorum. */
+/** The icon of a site: a ring with one dot for each node, or three dots for a quorum. */
 defineProps<{ nodes: number; state?: 'well' | 'behind' | 'offline'; size?: number }>()
 </script>
 

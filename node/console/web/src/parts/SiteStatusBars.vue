@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 
-/** Who is present: one bar a site below, in code order. */
+/** The status of the sites below: one bar for each site, in code order. */
 defineProps<{ sites: { code: string; name: string; state: 'well' | 'behind' | 'offline' | 'none' }[]; tall?: boolean }>()
 const { t } = useI18n()
 </script>

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ErrorMessage from './ErrorMessage.vue'
 
-/** An error with its place: the line, and the word underlined. Line and column count characters from 1. */
+/** An error with its position: the source line, with the word underlined. Line and column count characters from 1. */
 const { source, column, line = 1 } = defineProps<{ source: string; line?: number; column: number; text: string }>()
 const { t } = useI18n()
 const parts = computed(() => {

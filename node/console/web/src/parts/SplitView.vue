@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A sheet and the column beside it; each scrolls by itself, also by keyboard. */
+/** A main area and a side column. Each scrolls independently, also by keyboard. */
 const { width = 392 } = defineProps<{ side: string; width?: number }>()
 </script>
 

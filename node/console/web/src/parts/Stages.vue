@@ -9,7 +9,7 @@ export interface Stage {
   at?: string
 }
 
-/** How far something has come, from left to right. */
+/** The progress through stages, from left to right. */
 defineProps<{ stages: Stage[] }>()
 const { t } = useI18n()
 </script>
@@ -52,7 +52,7 @@ li.done:not(:last-child)::after {
   border-color: var(--ink2);
 }
 @media (max-width: 700px) {
-  /* Each word stands below its mark. */
+  /* Each label is below its mark. */
   .stages {
     display: grid;
     grid-template-columns: repeat(auto-fit, minmax(68px, 1fr));

@@ -10,7 +10,7 @@ export interface Signature {
   at?: string
 }
 
-/** Steps that people take one after the other, from top to bottom: signatures, or calls. The slot stands at the right of each. */
+/** Sequential steps from top to bottom, such as signatures or calls. The slot is rendered at the right of each. */
 defineProps<{ steps: T[] }>()
 </script>
 

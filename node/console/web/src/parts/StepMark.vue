@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 
 export type StepState = 'done' | 'now' | 'later' | 'missed'
 
-/** Filled with a tick: done. A ring: now. Hollow: to come. */
+/** The mark of a step: filled with a tick when done, a ring when current, and hollow when still to come. */
 defineProps<{ state: StepState }>()
 const { t } = useI18n()
 </script>

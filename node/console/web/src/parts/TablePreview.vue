@@ -6,7 +6,7 @@ import RowList from './RowList.vue'
 import type { Schemas } from '../api/client'
 import type { Mapping } from '../preview'
 
-/** How the node read a table: its columns, the field that each is taken for, and what was skipped. The model holds the user's corrections. */
+/** How the node read a table: its columns, the field that each maps to, and the skipped parts. The model holds the user's corrections. */
 const { table } = defineProps<{ table: Schemas['TableSummary'] }>()
 const mapping = defineModel<Mapping>({ required: true })
 const { t, locale } = useI18n()

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useParam } from '../address'
 import { useKeys } from '../keys'
 
-/** Turns the charts of a page into tables and back: `?table=1`. */
+/** Switches the charts of a page to tables and back: `?table=1`. */
 defineProps<{ icon?: boolean }>()
 const { t } = useI18n()
 const table = useParam('table')

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { hasRight } from '../session'
 
-/** The title of a word of the rail, and beside it those of its pages whose route names a `tab`. A lone tab is shown only with `always`. */
+/** The title of a navigation section, and tabs for those of its pages whose route has a `tab`. A single tab is shown only with `always`. */
 defineProps<{ always?: boolean }>()
 const { t } = useI18n()
 const route = useRoute()

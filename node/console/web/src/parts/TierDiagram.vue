@@ -10,7 +10,7 @@ import type { Place } from '../alert-stats'
 import { reconciliationOf, disconnectedSince, nameOf, siteOf, stateOf, isUnreachable, type TreeSite } from '../tree'
 import { formatTime, formatCount } from '../words/format'
 
-/** Three tiers around one site: its parent on top, its children or zones below. Lines are as wide as their load. */
+/** Three tiers around one site: its parent on top, and its children or zones below. The width of a line shows its load. */
 const { site, places } = defineProps<{ site: TreeSite; places: Place[]; pulses?: Pulse[] }>()
 const { t } = useI18n()
 const reconciliation = computed(() => totalCounts(reconciliationOf(site)))

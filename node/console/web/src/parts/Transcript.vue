@@ -6,7 +6,7 @@ export interface Turn {
   grave?: boolean
 }
 
-/** What was said to a machine, and below each turn its answer. */
+/** The input sent to a machine, with the response below each turn. */
 defineProps<{ turns: Turn[] }>()
 </script>
 

@@ -7,7 +7,7 @@ type Line = Schemas['AuditLine']
 
 const t = (key: string, values: Record<string, unknown> = {}) => i18n.global.t(key, values)
 
-/** How somebody logged in. */
+/** Translates the factors with which a user logged in. */
 export const describeFactors = (text: string) =>
   text
     .replace('recovery code', 'recovery')
@@ -18,7 +18,7 @@ export const describeFactors = (text: string) =>
 
 const kinds = { issue: 301, disclosure: 530, search: 531, event: 532 }
 
-/** The stored words, divided into a verb and the rest. */
+/** Splits the stored English text into an action and its detail. */
 function inEnglish({ kind, what = '', object, name, refused }: Line): Schemas['AuditText'] {
   const [, head = '', rest = ''] = /^(searched for|traced|logged in|session unlocked|[^:,;]*)[:,;]? ?(.*)$/s.exec(what) ?? []
   const line = { object, name, refused: refused?.replace(/^\w+$/, (code) => code.replaceAll('_', ' ')) }
@@ -27,10 +27,10 @@ function inEnglish({ kind, what = '', object, name, refused }: Line): Schemas['A
   return { ...line, action: head, detail: rest }
 }
 
-/** A line of the audit in the reader's language. The node sends its Chinese with it. */
+/** Formats an audit entry in the user's language. The node sends the Chinese text with the entry. */
 export function describeAuditEntry(l: Line) {
   const text = (i18n.global.locale.value === 'zh' && l.zh) || inEnglish(l)
-  const object = l.object === l.actor ? '' : (l.whom?.replace(/^\S+ /, '') ?? text.object) // nothing for their own account
+  const object = l.object === l.actor ? '' : (l.whom?.replace(/^\S+ /, '') ?? text.object) // omitted for the actor's own account
   const quotesUser = l.kind === kinds.disclosure || l.kind === kinds.search
   const detail = quotesUser ? text.detail : text.detail?.replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/g, (at) => toBeijingTime(at).slice(0, 16).replace('T', ' ') || at)
   return {

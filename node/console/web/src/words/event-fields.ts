@@ -1,8 +1,8 @@
 import { i18n } from '.'
 
 /*
- * Chinese labels of the fields of docs/fields.md. A group names its prefixes, each with the words that its labels begin with, and then
- * lines of "rest of the name" and "rest of the label". A reader of English gets the name itself.
+ * Chinese labels for the fields of docs/fields.md. A group maps each field prefix to the start of its labels, followed by lines of "rest of the name"
+ * and "rest of the label". In English, the field name itself is shown.
  */
 const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
   [
@@ -273,7 +273,7 @@ const groups: [prefixes: Record<string, string>, ...lines: string[]][] = [
   [{ 'fengsui.websocket.': 'WebSocket' }, 'opcode 操作码, fin 是否末帧, mask 掩码, length 载荷长度'],
 ]
 
-/** A space stands between Latin letters and whatever meets them. */
+/** Joins two parts, with a space if either has a Latin letter at the joint. */
 const join = (head: string, rest: string) => (head && (/\w$/.test(head) || /^\w/.test(rest)) ? `${head} ${rest}` : head + rest)
 
 const labels = new Map<string, string>()

@@ -2,7 +2,7 @@ import { i18n } from '.'
 import { fieldLabel } from './event-fields'
 import { categoryLabel } from './node'
 
-/* The fixed words that fields of events hold, for a reader of Chinese. Queries keep the stored word, and so does a product's own name. */
+/* Chinese labels for the fixed values of event fields. Queries use the stored value, and product names are not translated. */
 const table = (text: string) => new Map(text.split(/,\s*/).map((item) => [item.slice(0, item.indexOf(' ')), item.slice(item.indexOf(' ') + 1)]))
 
 const protocols = `http HTTP, http2 HTTP/2, dns DNS, tls TLS, tlcp TLCP, ssh SSH, ftp FTP, ftp-data FTP 传输, smtp SMTP, imap IMAP, pop3 POP3, smb SMB,

@@ -1,6 +1,6 @@
 import { i18n } from '.'
 
-// A plan names the fields of its forms in Chinese alone, as its papers are Chinese. For a reader of English, here are those of the default plan.
+// A plan names the fields of its forms only in Chinese, because its documents are Chinese. These are the English names for the default plan.
 const english: Record<string, string> = {
   事件所涉机构名称: 'Organisation',
   地点: 'Place',
@@ -54,5 +54,5 @@ const english: Record<string, string> = {
 
 export const fieldName = (name: string) => (i18n.global.locale.value === 'en' && english[name]) || name
 
-/** Where a field is filled from: of 资产.单位, the assets. */
+/** Describes the source of a field's value: for 资产.单位, the assets. */
 export const sourceName = (source = '') => source && i18n.global.t('cases.paper.from', { source: fieldName(source.split('.')[0]!) })

@@ -13,13 +13,13 @@ const weakPasswordPatterns = {
   past: /one of the last (\d+)/,
 }
 
-/** The node's own sentence about a problem, with its hint, in the reader's language. */
+/** Returns the node's own description of a problem, with its hint, in the user's language. */
 export function detailOf(e: Problem): string {
   if (i18n.global.locale.value === 'zh' && e.zh) return e.zh.hint ? `${e.zh.detail}（${e.zh.hint}）` : e.zh.detail
   return e.hint && e.code !== 'denied' && !/\p{Script=Han}/u.test(e.hint) ? `${e.message} (${e.hint})` : e.message
 }
 
-/** What everybody meets at a login or a new password is said wholly in their language. */
+/** Fully translates the errors that any user may meet at login or when setting a password. */
 function describeAuthProblem(e: Problem): string | undefined {
   const { code, hint, message } = e
   if (code === 'denied') return hint === 'others' ? detailOf(e) : t(`login.denied.${hint}`)
@@ -32,7 +32,7 @@ function describeAuthProblem(e: Problem): string | undefined {
   }
 }
 
-/** What went wrong, in the reader's words; the node's own sentence says more, so it stands behind. */
+/** Describes an error in the user's language: a short summary, followed by the node's more detailed text. */
 export function describeError(e: unknown): string {
   if (!(e instanceof Problem)) return String(e)
   const authMessage = describeAuthProblem(e)
@@ -45,10 +45,10 @@ export function describeError(e: unknown): string {
 /** How far Beijing time is ahead of UTC. */
 export const beijingOffsetMs = 8 * 3_600_000
 
-/** 2026-12-17T14:32:06.000 in Beijing, wherever the desk stands: three tiers must mean the same by 14:32. */
+/** Formats a time as 2026-12-17T14:32:06.000 in Beijing time, in any browser time zone, so that 14:32 means the same at all three tiers. */
 export const toBeijingTime = (at: string | number | Date) => new Date(new Date(at).getTime() + beijingOffsetMs).toJSON()?.slice(0, -1) ?? ''
 
-/** The time of day; of another day with its date. */
+/** Formats the time of day, with the date if it is not today. */
 export function formatTime(at: string | number | Date, millis = false): string {
   const text = toBeijingTime(at)
   const today = toBeijingTime(serverTime())
@@ -56,7 +56,7 @@ export function formatTime(at: string | number | Date, millis = false): string {
   return text.startsWith(today.slice(0, 4)) ? text.slice(5, millis ? 19 : 16).replace('T', ' ') : text.slice(0, 10)
 }
 
-/** How long ago something was, in one unit. */
+/** Formats how long ago a time was, in one unit. */
 export function formatAge(at: string | number | Date, now = serverTime()): string {
   const s = Math.max(0, Math.round((now - new Date(at).getTime()) / 1000))
   if (s < 60) return t('word.ago_s', { n: s })
@@ -65,27 +65,27 @@ export function formatAge(at: string | number | Date, now = serverTime()): strin
   return t('word.ago_d', { n: Math.floor(s / 86400) })
 }
 
-/** 18,432 */
+/** Formats a count: 18,432. */
 export const formatCount = (n: number | undefined) => (n ?? 0).toLocaleString('en-US')
 
-/** Latencies: 19 ms, 1.4 s. */
+/** Formats a latency: 19 ms, 1.4 s. */
 export function formatLatency(from: string, to: string): string {
   const ms = new Date(to).getTime() - new Date(from).getTime()
   if (!Number.isFinite(ms) || ms < 0) return ''
   return ms < 1000 ? `${Math.round(ms)} ms` : ms < 60_000 ? `${(ms / 1000).toFixed(1)} s` : formatAge(from, new Date(to).getTime())
 }
 
-/** On axes: 1.5万, 15K. */
+/** Formats a number for an axis: 1.5万, 15K. */
 export const formatCompact = (n: number) => (n < 10_000 ? formatCount(n) : n.toLocaleString(i18n.global.locale.value, { notation: 'compact' }))
 
-/** 162 B, 3.1 KB, 41 MB. */
+/** Formats a size: 162 B, 3.1 KB, 41 MB. */
 export function formatBytes(n: number): string {
   const step = Math.min(4, Math.floor(Math.log2(Math.max(1, n)) / 10))
   const value = n / 1024 ** step
   return `${value.toFixed(step && value < 10 ? 1 : 0)} ${['B', 'KB', 'MB', 'GB', 'TB'][step]}`
 }
 
-/** A few names, and how many there are when that is not all. */
+/** Lists up to `limit` names, with a count if there are more. */
 export function formatNames(names: string[], limit = 3): string {
   const shown = names.slice(0, limit).join(t('word.comma'))
   return names.length > limit
@@ -93,7 +93,7 @@ export function formatNames(names: string[], limit = 3): string {
     : shown
 }
 
-/** What a rule is called: by its Chinese title where the rule set has one (`metadata: title_zh …`). */
+/** Returns the title of an alert's rule. In Chinese it is the Chinese title, if the rule set has one (`metadata: title_zh …`). */
 export function titleOf(alert: { msg: string; metadata?: Record<string, string[]> }): string {
   return (i18n.global.locale.value === 'zh' && alert.metadata?.['title_zh']?.[0]) || alert.msg
 }

@@ -1,6 +1,6 @@
 import { createI18n } from 'vue-i18n'
 
-/** Words stand in pairs, Chinese then English, so that neither language can lack one. Each page has a file of them in ./pages. */
+/** Texts come in pairs, Chinese then English, so that neither language can lack one. Each page has a file of them in ./pages. */
 export interface Words {
   [key: string]: [zh: string, en: string] | Words
 }
@@ -25,7 +25,7 @@ export function setLanguage(to: Language) {
   document.documentElement.lang = to === 'zh' ? 'zh-CN' : 'en'
 }
 
-// All tabs speak the language that was chosen last.
+// All tabs use the language that was chosen last.
 window.addEventListener('storage', (e) => {
   if (e.key === storageKey && (e.newValue === 'zh' || e.newValue === 'en')) setLanguage(e.newValue)
 })

@@ -2,7 +2,7 @@ import { i18n } from '.'
 
 export { translateServerText } from './server-text'
 
-/** The classes of rules are whole sentences, too long for a facet in English too. */
+/** Short labels for rule classes, which are whole sentences and too long for a facet even in English. */
 const categoryLabels: Record<string, [zh: string, en: string]> = {
   'Not Suspicious Traffic': ['无可疑', 'Not suspicious'],
   'Unknown Traffic': ['未知流量', 'Unknown traffic'],
@@ -78,18 +78,18 @@ const categoryLabels: Record<string, [zh: string, en: string]> = {
 
 const chinese = () => i18n.global.locale.value === 'zh'
 
-/** Why a rule raises its alerts: its class. */
+/** Returns the label of a rule's class. */
 export const categoryLabel = (category: string | undefined): string => categoryLabels[category ?? '']?.[chinese() ? 0 : 1] ?? category ?? ''
 
-/** A single word of the node, such as a state; the group is a key of the words. */
+/** Translates a single value from the node, such as a state. `group` is the prefix of its translation key. */
 export const translateValue = (group: string, name: string): string => (i18n.global.te(`${group}.${name}`) ? i18n.global.t(`${group}.${name}`) : name)
 
-/** Whom an alert is about where that is no address: "user:li, host:pc1" in the reader's words. */
+/** Translates the subject of an alert that is not an address, such as "user:li, host:pc1". */
 export const entityOf = (entity = ''): string =>
   entity.replace(/(^|, )(\w+):/g, (part, comma: string, kind: string) =>
     i18n.global.te(`entity.${kind}`) ? `${comma && ' · '}${i18n.global.t(`entity.${kind}`)} ` : part,
   )
 
-/** Who did something. The command line has no account. */
+/** Returns the display name of an actor. The command line has no account and is shown as the operator. */
 export const displayName = (p?: { name?: string; full?: string }): string =>
   p?.name === '(operator)' ? i18n.global.t('cases.operator') : p?.full || p?.name || ''

@@ -20,7 +20,7 @@ test('no page uses an old word', () => {
   expect(pages.flatMap(textsOf).filter(isOld)).toEqual([])
 })
 
-// The English of these tables is also what the node says, so only their Chinese lines are read.
+// The English in these tables is also the node's own text, so only their Chinese lines are checked.
 test('no translation of the node uses an old word', () => {
   const texts = tables.flatMap((source) => [...source.matchAll(/'([^'\n]*\p{Script=Han}[^'\n]*)'(?:, '([^'\n]*)'\])?/gu)].flatMap((m) => [m[1]!, m[2] ?? '']))
   expect(texts.length).toBeGreaterThan(100)

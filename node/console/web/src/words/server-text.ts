@@ -2,7 +2,10 @@ import { shallowRef } from 'vue'
 import { i18n } from '.'
 import { client, backgroundHeaders } from '../api/client'
 
-/* The node writes its messages in English, and has their Chinese in its catalogue. They are asked for when a page first shows them. */
+/*
+ * The node writes its messages in English and has their Chinese translations in its catalogue. A translation is fetched when a page first shows the
+ * message.
+ */
 
 const batchMax = 200
 const batchLengthMax = 20_000 // characters; each takes at most 6 of the route's 128 KiB
@@ -10,7 +13,7 @@ const lengthMax = 4096 // the node does not translate a longer text
 const cacheMax = 20_000
 const retryAfter = 15_000
 
-/** A text that has been asked for stands for itself until the answer is there. */
+/** Translations by English text. A requested text maps to itself until its translation arrives. */
 const cache = new Map<string, string>()
 const cacheVersion = shallowRef(0)
 const queue: string[] = []
@@ -39,7 +42,7 @@ async function flushQueue() {
   inFlight = false
 }
 
-/** A message of the node in the reader's language. Call it in a template or a computed value, and never with a user's text. */
+/** Returns a message of the node in the user's language. Call it in a template or a computed value, and never with a user's text. */
 export function translateServerText(text = ''): string {
   if (i18n.global.locale.value !== 'zh' || text.length > lengthMax || !/[a-z]{2}/i.test(text)) return text
   void cacheVersion.value
@@ -48,7 +51,7 @@ export function translateServerText(text = ''): string {
   if (cache.size >= cacheMax) cache.clear()
   cache.set(text, text)
   queue.push(text)
-  if (!inFlight) setTimeout(flushQueue) // after the page has named all that it shows
+  if (!inFlight) setTimeout(flushQueue) // after the page has queued all its texts
   inFlight = true
   return text
 }

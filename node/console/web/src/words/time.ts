@@ -10,13 +10,13 @@ function split(ms: number) {
   return { d: Math.floor(s / 86400), h: Math.floor(s / 3600) % 24, m: Math.floor(s / 60) % 60, s: s % 60 }
 }
 
-/** 14:32; of another day with its date. */
+/** Formats a time as 14:32, with the date if it is not today. */
 export const formatMinute = (at: string | number) => formatTime(at).replace(/^(\d\d:\d\d):\d\d$/, '$1')
 
-/** 2026-12-17 14:32 */
+/** Formats a time as 2026-12-17 14:32. */
 export const formatDateTime = (at: string | number) => toBeijingTime(at).slice(0, 16).replace('T', ' ')
 
-/** A length of time in its two largest units: 3 小时 27 分. */
+/** Formats a duration in its two largest units: 3 小时 27 分. */
 export function formatDuration(ms: number): string {
   const units = Object.entries(split(ms))
   const first = units.findIndex(([unit, n]) => n || unit === 's')
@@ -27,13 +27,13 @@ export function formatDuration(ms: number): string {
     .join(' ')
 }
 
-/** A running clock: 5:54, 1:12:54, and a span from a day on. */
+/** Formats a running clock: 5:54, 1:12:54, or days and hours from one day on. */
 export function formatCountdown(ms: number): string {
   const { d, h, m, s } = split(ms)
   return d ? t('deadline.days', { d, h }) : h ? `${h}:${padTwo(m)}:${padTwo(s)}` : `${m}:${padTwo(s)}`
 }
 
-/** The large figure of a deadline. What is past needs no seconds. */
+/** Formats the main text of a deadline. A completed deadline omits the seconds. */
 export function formatDeadline({ state, ms }: DeadlineStatus): string {
   if (state === 'paused') return t('deadline.paused')
   const time = state === 'met' || state === 'late' ? formatDuration(ms < 60_000 ? ms : ms - (ms % 60_000)) : formatCountdown(ms)

@@ -8,7 +8,7 @@ import { hasRight } from '../../session'
 import { tierOf, tree } from '../../tree'
 import { formatTime } from '../../words/format'
 
-/** Who did what about a group, at any tier. */
+/** The actions taken on a group, at any tier, and who took them. */
 defineProps<{ acts: Schemas['TriageAct'][]; origin: string }>()
 defineEmits<{ undo: [act: string] }>()
 const { t, te } = useI18n()

@@ -16,11 +16,11 @@ import { entityOf } from '../../words/node'
 
 type Attack = Schemas['TriageAttack']
 
-/** The attacks of which some group passes the filter. Choosing an attack tells it in order, and narrows the list below to it. */
+/** The attacks in which at least one group matches the filter. Selecting an attack shows its steps in order and narrows the list below to it. */
 defineEmits<{ open: [id: string]; take: [Group[]]; incident: [Group[]] }>()
 const { t } = useI18n()
 const { filter, query } = useFilter()
-// Correlating costs more than listing, so it waits until somebody has finished typing.
+// Correlation costs more than listing, so it waits until the user stops typing.
 const words = ref(filter.q)
 watch(
   () => filter.q,
@@ -44,7 +44,7 @@ const stage = (name?: string) => (name ? t(`attacks.stage.${name}`) : '–')
 /** An incident is named after the first of its groups. */
 const gravestFirst = (a: Attack) => [...a.steps].sort((x, y) => x.level - y.level)
 
-/** Steps in a row that say the same are one move: a scan of forty machines takes one line. */
+/** Merges consecutive equal steps, so that a scan of forty machines takes one line. */
 function moves(a: Attack) {
   const runs: Group[][] = []
   for (const g of a.steps) {

@@ -15,7 +15,7 @@ defineEmits<{ more: []; scrolled: [boolean] }>()
 const { t } = useI18n()
 const view = useView()
 
-/** What stands at a bucket's address, and at which site. */
+/** Describes the asset at a bucket's address, and its site. */
 function about({ id, site, value, newest: g }: Bucket) {
   const asset = value && (id.startsWith('attacker:') ? g.attacker_asset : id.startsWith('victim:') && g.victim_asset)
   return [asset, site && tree.root?.children?.length && nameOf(site)].filter(Boolean).join(' · ')

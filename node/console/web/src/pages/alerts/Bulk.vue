@@ -7,7 +7,7 @@ import { toBlock, type Group, type Verb } from './group'
 import type { Kind } from '../../cases'
 import { hasRight } from '../../session'
 
-/** What can be done with all selected rows at once. */
+/** The bulk actions for the selected rows. */
 const { groups } = defineProps<{ groups: Group[] }>()
 defineEmits<{ begin: [Verb]; case: [Kind]; cancel: [] }>()
 const { t } = useI18n()

@@ -6,7 +6,7 @@ import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** What a rule from elsewhere means by its class, what to do about it, and its references. */
+/** Guidance for a third-party rule, based on its class: the meaning, the recommended response and the references. */
 const { alert } = defineProps<{ alert: Schemas['PlacedAlert'] }>()
 const { t } = useI18n()
 const { data, error } = useLoad(

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { Host } from './deciding'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 
-/** Asks before several addresses, or any of the site's own, are dropped, and names them and what stands there. */
+/** Asks for confirmation before several addresses, or any of the site's own, are blocked. It lists the addresses and their assets. */
 const { verb, hosts } = defineProps<{ verb: string; hosts: Host[]; doubt: string; error: string }>()
 defineEmits<{ yes: []; no: [] }>()
 const { t } = useI18n()

@@ -9,7 +9,7 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount, formatNames } from '../../words/format'
 
-/** Asks for what a decision needs: a reason, a note, whom to hand to; and before an act on all that match, says how many they are. */
+/** Asks for the inputs of a decision: a reason, a note or an assignee. Before an action on all matching groups, it shows their number. */
 const { verb, ids, groups, matches } = defineProps<DecisionPrompt & { error: string; progress: string }>()
 const emit = defineEmits<{ answer: [Omit<Decision, 'groups'>]; cancel: [] }>()
 const { t } = useI18n()
@@ -27,7 +27,7 @@ const receivers = computed(() => {
 })
 const places = computed(() => formatNames(origins.value.map(nameOf)))
 
-/** A suppression goes by the packets' source and target, and either may be the victim: so it names them. */
+/** A suppression applies to the packets' source and target, and either may be the victim, so both are named. */
 function ends(kept: string) {
   const [g, second] = groups
   const list = second || !kept ? [] : [kept !== 'target' && g?.source, kept !== 'source' && g?.target].filter(Boolean)

@@ -6,7 +6,10 @@ import type { Schemas } from '../../api/client'
 import { nameOf } from '../../tree'
 import { formatTime, formatCount, formatLatency } from '../../words/format'
 
-/** An alert's way up. A record carries the times of its origin and of this site; a site in between has committed it at a time it does not tell. */
+/**
+ * The delivery of an alert up the tree. A record carries only the times of its origin and of this site, so the commit time at a site in between is
+ * unknown.
+ */
 const { alert: a, parent } = defineProps<{ alert: Schemas['PlacedAlert']; parent?: string }>()
 const { t } = useI18n()
 

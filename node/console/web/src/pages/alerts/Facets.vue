@@ -10,7 +10,7 @@ import { hasRight } from '../../session'
 import { nameOf } from '../../tree'
 import { categoryLabel, translateValue } from '../../words/node'
 
-/** What narrows the list: words, and the values of some fields with their counts. */
+/** The filters of the list: a text search, and the values of some fields with their counts. */
 const { counts = {} } = defineProps<{ counts?: Schemas['TriageListing']['facets'] }>()
 const emit = defineEmits<{ leave: [] }>()
 const { t } = useI18n()

@@ -19,7 +19,7 @@ import { formatBytes } from '../../words/format'
 import OfWebsite from '../websites/OfAlert.vue'
 import { entityOf } from '../../words/node'
 
-/** Why an alert was raised, who spoke to whom, and what is related to it. */
+/** Why an alert was raised, its endpoints, and related items. */
 const {
   alert: a,
   group,

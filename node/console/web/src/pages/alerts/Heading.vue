@@ -20,7 +20,7 @@ import { toast } from '../../toast'
 import { nameOf, siteOf, isUnreachable } from '../../tree'
 import { toBeijingTime, formatTime, formatCount, formatNames } from '../../words/format'
 
-/** Above the list: how many, what that number leaves out, and when they came. */
+/** The header of the list: the total, the data that the total omits, and the distribution over time. */
 const { listing } = defineProps<{ listing?: Schemas['TriageListing']; narrow: boolean }>()
 const held = defineModel<boolean>('held', { required: true })
 const columns = defineModel<string[]>('columns', { required: true })
@@ -154,7 +154,7 @@ label {
   .pause {
     display: none;
   }
-  /* A menu hangs from the header's edge: from its button it would leave the screen. */
+  /* A menu is anchored to the header's edge. Anchored to its button, it would overflow the screen. */
   header > :deep(.menu) {
     position: static;
   }

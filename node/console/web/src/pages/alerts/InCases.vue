@@ -4,7 +4,7 @@ import { client, unwrap } from '../../api/client'
 import { casePath, heading, joinParts, sectionOf, type Kind } from '../../cases'
 import { useLoad } from '../../load'
 
-/** The cases that a group of alerts has gone into, so that nobody opens a second one unawares; and the way into a new one. */
+/** The cases that already include an alert group, shown to prevent duplicates, and the buttons to open a new case. */
 const { group } = defineProps<{ group: string }>()
 defineEmits<{ open: [Kind] }>()
 const { t } = useI18n()
@@ -26,6 +26,6 @@ const { data } = useLoad((o) => unwrap(client.GET('/api/v1/cases', { ...o, param
 
 <style scoped>
 .in-cases {
-  display: contents; /* its buttons share the rows of the panel's */
+  display: contents; /* its buttons share rows with the panel's buttons */
 }
 </style>

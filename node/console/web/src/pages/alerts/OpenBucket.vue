@@ -6,7 +6,7 @@ import { useFilter } from './filter'
 import { title, type Group } from './group'
 import { useView } from './view'
 
-/** Says which bucket the list is narrowed to, and leads back to all. */
+/** Shows which bucket the list is narrowed to, with a link back to all buckets. */
 const { first } = defineProps<{ first?: Group }>()
 const { t } = useI18n()
 const { filter } = useFilter()

@@ -9,7 +9,7 @@ import { nameOf, tree } from '../../tree'
 import { formatTime } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
 
-/** A block or suppression, and whether the site it is for obeys it: ordered is not yet in force. Policies of sites below cannot be seen from here. */
+/** A block or suppression, and whether it is already in force at its target site. The policies of sites below cannot be seen from here. */
 const { act, origin } = defineProps<{ act: Schemas['TriageAct']; origin: string }>()
 const { t } = useI18n()
 const path = { kind: act.verb === 'block' ? 'blocklist' : 'suppress', name: `triage-${origin}` }

@@ -26,12 +26,12 @@ import Request from '../evidence/Request.vue'
 import Viewer from '../evidence/Viewer.vue'
 import { entityOf } from '../../words/node'
 
-/** One group explained: who attacked whom and how it ended, what can be done, the evidence, why it was raised, what was done, its delivery. */
+/** The details of one group: attacker, victim and outcome, available actions, evidence, detection reason, history and delivery. */
 const { group: g, detail, deciding } = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; error: string; deciding: Deciding }>()
 defineEmits<{ step: [by: number]; case: [Kind]; close: [] }>()
 const { t } = useI18n()
 
-// The alert that is being read stays, with its evidence, when a newer one joins the group.
+// The displayed alert and its evidence stay when a newer alert joins the group.
 const read = shallowRef<{ group: string; alert: Schemas['PlacedAlert'] }>()
 watchEffect(() => {
   if (read.value?.group !== g.id) read.value = detail?.alert && { group: g.id, alert: detail.alert }
@@ -56,7 +56,7 @@ const main = computed<Verb>(() => (g.state === 'false' || g.state === 'done' ? '
 const begin = (verb: Verb, address?: string) => deciding.begin(verb, [g], address)
 const address = computed(() => toBlock(g))
 const blocked = computed(() => g.blocked_address === address.value)
-// Roles may be unknown or wrong, so a person may block the other end too.
+// Roles may be unknown or wrong, so the user may block the other endpoint too.
 const others = computed(() => [g.source, g.target].filter((end): end is string => !!end && end !== address.value && end !== toIsolate(g)))
 
 async function copy() {

@@ -6,7 +6,7 @@ import { spans, useFilter } from './filter'
 import Menu from '../../parts/Menu.vue'
 import { toBeijingTime, formatTime } from '../../words/format'
 
-/** The time the list covers: so far back from now, or between two moments. */
+/** The time range of the list: relative to now, or between two times. */
 const { t } = useI18n()
 const { filter } = useFilter()
 const timeField = (name: 'from' | 'to') =>

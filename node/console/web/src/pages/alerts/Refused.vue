@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import type { Deciding } from './deciding'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** Which other groups a decision reaches. Why the last decision was not carried out, and where a colleague was faster, the way to do it all the same. */
+/** Shows the other groups that a decision affects, and why the last decision failed. If a colleague acted first, it offers to proceed anyway. */
 defineProps<{ deciding: Deciding }>()
 const { t } = useI18n()
 </script>

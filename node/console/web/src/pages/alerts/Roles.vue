@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { Group } from './group'
 import { entityOf } from '../../words/node'
 
-/** Who attacks whom, and how it ended. */
+/** The attacker, the victim and the outcome. */
 const { group: g } = defineProps<{ group: Group }>()
 const { t } = useI18n()
 const own = (inside?: boolean, asset?: string) => (inside ? asset || t('alerts.roles.inside') : '')

@@ -10,7 +10,7 @@ import { nameOf, placeOf } from '../../tree'
 import { formatTime, formatCount, formatLatency } from '../../words/format'
 import { entityOf } from '../../words/node'
 
-/** One group, or the first of those that one request has raised: a line of the wide table, or a card of two lines. */
+/** One group, or the first of the groups that one request raised. It is a row of the wide table, or a two-line card. */
 const { group: g, others } = defineProps<{
   group: Group
   others: Group[]
@@ -27,7 +27,7 @@ const took = computed(() => (g.climb_ns ? formatLatency(new Date(0).toJSON(), ne
 const gravest = computed(() => ({ outcome: (['likely_succeeded', 'attempt', 'failed'] as const).find((o) => [g, ...others].some((one) => one.outcome === o)) }))
 const succeeded = computed(() => gravest.value.outcome === 'likely_succeeded')
 
-/** The two ends with what stands there. Without roles they are only source and target, and say so. */
+/** The two endpoints with their assets. Without roles they are labelled only as source and target. */
 const ends = computed(() =>
   hasRoles(g)
     ? { attacker: [g.attacker, g.attacker_asset], victim: [victim(g) || entityOf(g.entity), g.victim_asset || (g.attacker_asset ? '' : g.asset)] }

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { splitTitle, title, type Group } from './group'
 
-/** A group's title on at most two lines, or on one. The vendor's prefix is a tag behind it, so that titles begin with what tells them apart. */
+/** A group's title, on one or at most two lines. The vendor's prefix follows as a tag, so that titles begin with their distinguishing words. */
 const { group: g } = defineProps<{ group: Group; oneLine?: boolean }>()
 const parts = computed(() => splitTitle(title(g)))
 </script>

@@ -2,7 +2,7 @@
 import { ArrowDown, ArrowUp } from '@lucide/vue'
 import { useView } from './view'
 
-/** The heading of a column. A click sorts by it, and another turns the order round. */
+/** A column heading. A click sorts by the column, and another click reverses the order. */
 defineProps<{ sort: string; label: string }>()
 const view = useView()
 </script>

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { spreadOf, type Attack } from './spread'
 import { formatTime } from '../../words/format'
 
-/** An attack's way from host to host, numbered in the order in which they were reached. */
+/** The path of an attack from host to host, numbered in the order in which the hosts were reached. */
 const { attack } = defineProps<{ attack: Attack }>()
 const { t } = useI18n()
 const [width, gap, height, box] = [150, 60, 56, 44]

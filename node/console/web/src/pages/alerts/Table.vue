@@ -8,14 +8,14 @@ import Row from './Row.vue'
 import type { Folding } from './rows'
 import SortHeading from './SortHeading.vue'
 
-/** The rows, of which only those in sight are drawn. */
+/** The virtualized table of groups: only visible rows are rendered. */
 const props = defineProps<{ rows: Group[]; total: number; at: number; selected: Set<string>; narrow: boolean; columns: string[]; folding: Folding }>()
 const emit = defineEmits<{ open: [index: number]; select: [index: number, upTo: boolean]; all: []; more: []; scrolled: [boolean] }>()
 const { t } = useI18n()
 const box = useTemplateRef('box')
 
 const headHeight = 30
-const ahead = 100 // rows before the end at which more are asked for
+const ahead = 100 // more rows are loaded this many rows before the end
 const headings = computed(() => ['time', 'level', 'what', ...props.columns])
 const grid = computed(() => (props.narrow ? 'minmax(0, 1fr)' : ['16px', ...headings.value.map((c) => tracks[c])].join(' ')))
 
@@ -24,7 +24,7 @@ const virtual = useVirtualizer(
     count: props.rows.length,
     getScrollElement: () => box.value,
     estimateSize: () => (props.narrow ? 56 : 48),
-    scrollPaddingEnd: props.narrow ? 0 : headHeight + 80, // the bar of a selection floats there
+    scrollPaddingEnd: props.narrow ? 0 : headHeight + 80, // leaves space for the floating selection bar
     overscan: 4,
   })),
 )

@@ -8,7 +8,7 @@ import Content from '../evidence/Content.vue'
 const { rule, signature, hits = [] } = defineProps<{ rule: string; signature: boolean; hits?: Schemas['ExhibitHit'][] }>()
 const { t } = useI18n()
 
-/** A signature is one long line: each thing it looks for gets a line of its own, with its modifiers. */
+/** A signature is one long line. Show each match condition on its own line, with its modifiers. */
 const lines = computed(() => {
   const opens = rule.indexOf('(') + 1
   const list = [rule.slice(0, opens)]

@@ -4,7 +4,7 @@ import { useList } from '../../address'
 
 export const optional = ['attacker', 'victim', 'outcome', 'asset', 'site', 'state', 'count', 'rule', 'road']
 
-/** The title takes what the others leave. */
+/** The grid track of each column. The title takes the remaining width. */
 export const tracks: Record<string, string> = {
   time: '78px',
   level: '56px',
@@ -20,7 +20,7 @@ export const tracks: Record<string, string> = {
   road: '84px',
 }
 
-/** Whether a column is shown unless somebody chooses: not when it is empty or says the same in every row. The asset stands under its address. */
+/** Reports whether a column is shown by default: not when it is empty or equal in every row. The asset is shown under its address. */
 function useful(column: string, rows: Group[]): boolean {
   const some: Record<string, (g: Group) => unknown> = {
     attacker: (g) => g.attacker || g.source,
@@ -28,12 +28,12 @@ function useful(column: string, rows: Group[]): boolean {
     outcome: (g) => g.outcome,
     site: (g) => g.origin !== rows[0]!.origin,
     count: (g) => g.count > 1,
-    state: () => true, // it answers every act
+    state: () => true, // it shows the result of every action
   }
   return column in some && rows.some(some[column]!)
 }
 
-/** The columns of the wide table. What somebody has switched on or off is in the address. */
+/** The columns of the wide table. The user's choices are stored in the URL. */
 export function useColumns(rows: Ref<Group[]>) {
   const [hidden, shown] = [useList('hide'), useList('show')]
   const now = computed(() => optional.filter((c) => !hidden.value.includes(c) && (shown.value.includes(c) || useful(c, rows.value))))

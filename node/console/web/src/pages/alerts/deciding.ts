@@ -14,7 +14,7 @@ export const bulkMax = 500
 
 export const verbKeys = { take: 'a', false: 'f', block: 'b', note: 'n', hand: 'h', close: 'c' }
 
-/** What may be done to all that match a filter: nothing that drops traffic or silences a rule. */
+/** The actions allowed on all groups that match a filter. None of them blocks traffic or suppresses a rule. */
 export const verbsForAll = ['take', 'close', 'false', 'note', 'hand'] as const
 
 type Details = Omit<Decision, 'groups'>
@@ -30,7 +30,7 @@ export interface DecisionPrompt {
   ids: string[]
   groups: Group[]
   matches?: { limit: number; partial?: string }
-  /** What an answer had done before it failed. */
+  /** The actions that were completed before the submission failed. */
   done?: Receipt[]
 }
 export type Deciding = ReturnType<typeof useDeciding>
@@ -38,7 +38,10 @@ export type Deciding = ReturnType<typeof useDeciding>
 const cuts = (verb: Verb) => verb === 'block' || verb === 'isolate'
 const parts = <T>(list: T[]) => Array.from({ length: Math.ceil(list.length / bulkMax) }, (_, i) => list.slice(i * bulkMax, (i + 1) * bulkMax))
 
-/** The hosts that a verb would drop, the site's own first. The node knows of more own ones and refuses them with the code confirm; asking first spares a second approval. */
+/**
+ * Returns the hosts that an action would block, the site's own first. The node knows more of the site's own hosts and refuses them with the code
+ * `confirm`. Asking first avoids a second approval.
+ */
 function hostsOf(verb: Verb, groups: Group[]): Host[] {
   return distinct(
     groups.flatMap((g) => {
@@ -51,7 +54,7 @@ function hostsOf(verb: Verb, groups: Group[]): Host[] {
 
 const distinct = (hosts: Host[]) => [...new Map(hosts.sort((a, b) => +a.own - +b.own).map((h) => [h.address, h])).values()].sort((a, b) => +b.own - +a.own)
 
-/** Doing something about groups: at once where no words are needed, else after a question; always with a way back. */
+/** Runs triage actions on groups: immediately if no input is needed, otherwise after a dialog. Every action can be undone. */
 export function useDeciding(list: { changed: () => unknown; whole: (groups: Group[]) => Group[]; open: () => Group | undefined }) {
   const { t } = useI18n()
   const { run, error } = useAction()
@@ -61,9 +64,9 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
   const progress = ref('')
   let last = Promise.resolve(true)
 
-  /** Keys come faster than a commit; none of them is lost. */
+  /** Key presses can come faster than commits, so actions are queued and none is lost. */
   const inTurn = (action: () => Promise<unknown>) => (last = last.then(() => run(action)))
-  /** An answer holds for what was shown when it was given: a second click must not confirm what the first has brought up. */
+  /** A confirmation applies to the dialog that was shown when it was given. A double click must not confirm the dialog that its first click opened. */
   function answering<T>(shown: ShallowRef<T | undefined>, action: (asked: T) => Promise<unknown>) {
     const asked = shown.value
     return (last = last.then(() => !!asked && asked === shown.value && run(() => action(asked))))
@@ -79,7 +82,7 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
     if (refused[0]) throw new Problem('refused', refused[0].text)
   }
 
-  /** Why a block of these groups may drop nothing, as far as their sites have reported. */
+  /** Explains why blocking these groups may have no effect, according to their sites' reports. */
   function doubtAbout(ids: string[]) {
     const sites = [...new Set(ids.map(originOf))]
     const stateOf = (code: string) => (isUnreachable(siteOf(code)) ? 'offline' : (siteOf(code)?.health.enforcement ?? 'unknown'))
@@ -96,7 +99,7 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
     toast([did, doubt].filter(Boolean).join(t('alertlist.and')), () => undo(done), { warning: !!doubt })
   }
 
-  /** `asked` is the dialog that this answers; another may open meanwhile. One undo also takes back what was done before it. */
+  /** `asked` is the dialog being submitted; another may open meanwhile. One undo also reverts the actions that were completed earlier. */
   async function decide(details: Details, ids: string[], asked?: { done?: Receipt[] }) {
     const before = asked?.done ?? []
     const dialog = () => asked && [prompt, confirming].find((shown) => shown.value === asked)
@@ -113,11 +116,11 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
         sent += groups.length
       }
     } catch (e) {
-      if (sent && prompt.value && prompt.value === asked) prompt.value = { ...prompt.value, ids: ids.slice(sent), done } // only the rest is tried again
+      if (sent && prompt.value && prompt.value === asked) prompt.value = { ...prompt.value, ids: ids.slice(sent), done } // only the remaining groups are retried
       throw e
     } finally {
       progress.value = ''
-      if (done.length > before.length) showToast(details, done) // also when a later part fails: what is done can be undone
+      if (done.length > before.length) showToast(details, done) // even if a later batch fails, so that completed actions can be undone
     }
     const answered = dialog()
     if (answered) answered.value = undefined
@@ -152,9 +155,9 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
       const reason = t(`alerts.refused.${first.code}`, { who: who(first.holder), text: translateServerText(first.text), address: first.address })
       return others.length ? t('alerts.refused.several', { n: others.length + 1, reason }) : reason
     }),
-    /** The verb that was refused only because somebody else has the groups. */
+    /** The action that was refused only because another user has claimed the groups. */
     contested: computed(() => (left.value?.ids.length ? left.value.details.verb : undefined)),
-    /** How many other groups a decision about the open one reaches. */
+    /** The number of other groups affected by a decision on the open group. */
     alongside: computed(() => Math.max(0, list.whole([list.open()].filter((g) => !!g)).length - 1)),
     begin(verb: Verb, rows: Group[], address?: string) {
       dismiss()
@@ -165,7 +168,7 @@ export function useDeciding(list: { changed: () => unknown; whole: (groups: Grou
       else if (hosts.length > 1 || hosts[0]?.own) ask({ verb }, ids, hosts)
       else void inTurn(() => decide({ verb, address }, ids))
     },
-    /** Counts what matches a filter, and asks. The act then goes to exactly those groups. */
+    /** Counts the groups that match a filter and asks for confirmation. The action then applies to exactly those groups. */
     beginAll: (verb: (typeof verbsForAll)[number], query: ReturnType<ReturnType<typeof useFilter>['query']>) =>
       inTurn(async () => {
         dismiss()

@@ -5,7 +5,7 @@ import { serverTime } from '../../clock'
 
 export const spans = { '1h': 1, '24h': 24, '7d': 7 * 24, '30d': 30 * 24, '180d': 180 * 24 }
 
-/** What the list shows. It lives in the address, so every part of the page that asks gets the same. */
+/** The filter of the list. It is stored in the URL, so all components of the page share it. */
 export function useFilter() {
   const filter = reactive({
     scope: useParam('scope'),

@@ -29,22 +29,22 @@ export const hasRoles = (g: Group) => !!(g.attacker || g.victim)
 /** The victim, with its port where it is the target of the packets. */
 export const victim = (g: Group) => (g.victim === g.target ? endpoint(g.victim, g.port) : g.victim)
 
-/** What was aimed at, by its name where it has one. */
+/** Returns the target of the attack, by name if it has one. */
 export const subject = (g: Group) => g.asset || (hasRoles(g) ? victim(g) : endpoint(g.target, g.port)) || entityOf(g.entity)
 
-/** Attacker → victim; two ends without roles get no arrow that would give them some. */
+/** Formats attacker → victim. Two endpoints without roles get no arrow, which would imply roles. */
 export const parties = (g: Group) =>
   hasRoles(g) ? `${g.attacker || '?'} → ${victim(g) || entityOf(g.entity) || '?'}` : [g.source, endpoint(g.target, g.port)].filter(Boolean).join(' ↔ ')
 
-/** What a block drops: the attacker, or the source where no roles are known. */
+/** Returns the address to block: the attacker, or the source if roles are unknown. */
 export const toBlock = (g: Group) => (hasRoles(g) ? g.attacker : g.source)
 
-/** What an isolation cuts off: the victim, or a host of the site that attacks a stranger. */
+/** Returns the host to isolate: the victim, or a host of the site that attacks an outside address. */
 export const toIsolate = (g: Group) => (g.victim_inside ? g.victim : g.victim && g.attacker_inside ? g.attacker : undefined)
 
 export const outcome = (g: Pick<Group, 'outcome'>) => (g.outcome ? i18n.global.t(`alerts.outcome.${g.outcome}`) : '')
 
-/** A colleague by name; somebody of another site with that site. */
+/** Returns a user's name, with the site if the user belongs to another site. */
 export function who(p?: Person): string {
   const name = displayName(p)
   if (!p || !name) return nameOf(p?.site ?? '')
@@ -55,7 +55,7 @@ export const isMe = (p?: Person) => !!p && p.site === tree.root?.site && (!p.nam
 
 export const standing = (g: Group) => i18n.global.t(`alerts.standing.${g.state}`, { who: who(g.holder) })
 
-/** By the tree where it shows the other, for a county that was moved keeps its code; else by the codes. */
+/** Reports whether `site` contains `other`. It uses the tree if `other` is in it, because a moved county keeps its code. Otherwise it compares the codes. */
 export function contains(site: string, other: string): boolean {
   const parent = siteOf(other)?.parent
   return site === other || (parent ? contains(site, parent) : other.startsWith(site.replace(/(00)+$/, '')))

@@ -13,16 +13,16 @@ type Page = Pick<Schemas['TriageListing'], 'groups' | 'folded' | 'buckets'>
 
 const firstPage = 200
 const largestPage = 5000
-const every = 3000 // milliseconds: what colleagues decide is seen that soon; new alerts do not wait for it
+const every = 3000 // milliseconds until colleagues' decisions show; new alerts do not wait for this poll
 
 const groupsOf = (page: Page) => page.groups.flatMap((g) => [g, ...(page.folded?.[g.id] ?? [])])
 
-/** The pages that have been loaded. The groups of one request stand behind the first of them, their lead, and are rows only while that is unfolded. */
+/** The loaded pages. The groups of one request are folded under the first of them, the lead, and are rows only while the lead is unfolded. */
 export function useLoaded() {
   const topLevelIds = shallowRef<string[]>([])
   const buckets = shallowRef<Bucket[]>([])
   const unfolded = shallowReactive(new Set<string>())
-  // Plain maps, for they may hold 100 000 entries: whoever reads them also reads `changes`.
+  // These maps are not reactive, because they may hold 100 000 entries. Every reader must also read `changes`.
   const [groups, behind, leadIds] = [new Map<string, Group>(), new Map<string, string[]>(), new Map<string, string>()]
   const changes = ref(0)
 
@@ -74,13 +74,13 @@ export function useLoaded() {
       inner: (id: string) => leadIds.has(id),
       toggle: (id: string) => void (unfolded.delete(id) || (behind.has(id) && unfolded.add(id))),
       reveal: (id: string) => void (leadIds.has(id) && unfolded.add(leadOf(id))),
-      /** The groups that an act on some rows reaches: a lead stands for all behind it. */
+      /** Returns the groups that an action on some rows affects: a lead includes all groups folded under it. */
       whole: (list: Group[]) => [...new Map(list.flatMap((g) => [g, ...others(g.id)]).map((g) => [g.id, g])).values()],
     }),
   }
 }
 
-/** The rows or buckets of the list. While `still` is true none of them moves: groups in sight are kept current, and new ones are counted. */
+/** The rows or buckets of the list. While `still` is true, no row moves: visible groups are updated in place, and new ones are only counted. */
 export function useRows(still: Ref<boolean>, inSight: () => string[]) {
   const { filter, range, query } = useFilter()
   const view = useView()
@@ -101,7 +101,7 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
           askedFor,
         }
       } finally {
-        restUntil = Date.now() + 4 * (Date.now() - began) // in a flood a page keeps the node busy for a fifth of the time at most
+        restUntil = Date.now() + 4 * (Date.now() - began) // in an alert flood, a page keeps the node busy for at most a fifth of the time
       }
     },
     { every, watch: wanted },
@@ -132,7 +132,7 @@ export function useRows(still: Ref<boolean>, inSight: () => string[]) {
     await older.run(async () => {
       const limit = Math.min(Math.max(2 * rows.value.length, firstPage), largestPage)
       const page = await unwrap(client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...view.query(), after, limit } } }))
-      if (after !== next.value || askedFor !== shownFor.value) return // the list has begun anew meanwhile
+      if (after !== next.value || askedFor !== shownFor.value) return // the list was reloaded meanwhile
       loaded.append(page)
       next.value = page.next
     })

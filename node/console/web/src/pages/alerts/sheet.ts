@@ -3,7 +3,7 @@ import { nameOf } from '../../tree'
 import { i18n } from '../../words'
 import { toBeijingTime } from '../../words/format'
 
-// New columns go at the end: spreadsheets refer to them by their place.
+// New columns go at the end, because spreadsheets refer to columns by position.
 const cells: Record<string, (g: Group) => unknown> = {
   time: (g) => toBeijingTime(g.last),
   level: (g) => i18n.global.t(`severity.${g.level}`),

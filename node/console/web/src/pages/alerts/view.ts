@@ -8,7 +8,7 @@ const bucketSorts = ['level', 'time', 'count', 'outcome', 'name', 'groups', 'ope
 const mostFirst = ['time', 'level', 'count', 'outcome', 'groups', 'open']
 const inChinese = { title: 'title_zh', name: 'name_zh' } as const
 
-/** How the list is arranged: its order, its grouping, and whether one request is one row. It lives in the address. */
+/** The arrangement of the list: its order, its grouping, and whether one request is one row. It is stored in the URL. */
 export function useView() {
   const by = useOneOf('by', groupings)
   const [sortParam, orderParam, foldParam, bucket] = [useParam('sort'), useParam('order'), useParam('fold', '1'), useParam('bucket')]
@@ -23,7 +23,7 @@ export function useView() {
     const column = sort.value
     return { sort: i18n.global.locale.value === 'zh' && (column === 'title' || column === 'name') ? inChinese[column] : column, order: order.value }
   }
-  /** Opens a bucket, or with '' goes back to all. Buckets and groups have different columns, so the order begins anew. */
+  /** Opens a bucket, or returns to all buckets for ''. Buckets and groups have different columns, so the sort order is reset. */
   function open(id: string) {
     bucket.value = id
     sortParam.value = orderParam.value = ''

@@ -23,7 +23,10 @@ import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
-/** The page of an address. Inside: the asset, its services, alerts, weaknesses, logins and connections. Outside: threat, verdict, logins and since when. */
+/**
+ * The details of an address. An internal one shows its asset, services, alerts, vulnerabilities, logins and connections. An external one shows its
+ * threat, verdict, logins and when it was first seen.
+ */
 const { ip, scope } = defineProps<{ ip: string; scope: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()

@@ -10,7 +10,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { hasRight } from '../../session'
 import { formatBytes, formatTime } from '../../words/format'
 
-/** Beside the figures of clouds: the latest alerts, between whom they were, and which probes report. */
+/** The side column of the cloud statistics: the latest alerts, their endpoints, and the reporting probes. */
 const { posture } = defineProps<{ posture: Schemas['CloudPosture'] }>()
 const { t } = useI18n()
 const ends = () => (['sources', 'targets'] as const).filter((end) => posture[end].length)

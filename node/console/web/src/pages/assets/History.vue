@@ -5,7 +5,7 @@ import type { Schemas } from '../../api/client'
 import ContentSection from '../../parts/ContentSection.vue'
 import { formatTime } from '../../words/format'
 
-/** How a machine has changed, and by what it is recognised. */
+/** The changes of a machine, and the attributes that identify it. */
 const { machine } = defineProps<{ machine: Schemas['FoundMachine'] }>()
 const { t } = useI18n()
 const particulars = ({ what, port = '', from, to }: Schemas['FoundTurn']) =>

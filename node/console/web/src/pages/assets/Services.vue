@@ -5,7 +5,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** What a machine serves, and whom. */
+/** The services of a machine, and their clients. */
 defineProps<{ row: Row; scannable: boolean }>()
 const { t } = useI18n()
 </script>

@@ -13,7 +13,7 @@ import { nameOf } from '../../tree'
 import { beijingOffsetMs, formatTime, formatCount, formatNames } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
-/** What stored events say of an address. It is asked once, for every search stands in the audit. */
+/** A summary of the stored events of an address. It is loaded only once, because every search is audited. */
 const { page } = defineProps<{ page: Schemas['InventoryProfile'] }>()
 const { t } = useI18n()
 const shown = 4
@@ -33,7 +33,7 @@ async function search(o: CallOptions) {
     const top = { top: 'destination.ip', limit: maxPeers }
     const today = (await find(peers, top)).top ?? []
     const before = (await find(peers, { ...top, since: daysAgo(7), until: daysAgo(1) })).top ?? []
-    const habits = before.length > 0 && before.length < maxPeers // without a whole past nothing is new
+    const habits = before.length > 0 && before.length < maxPeers // without a complete history, no peer counts as new
     return today.map((p) => ({ ...p, fresh: habits && !before.some((b) => b.value === p.value) })).sort((a, b) => Number(b.fresh) - Number(a.fresh))
   }
   const days = async () =>

@@ -19,8 +19,8 @@ export const softwareOf = (s: Service) => (s.product ? `${s.product} ${s.version
 export const titleOf = (r: Row) => r.asset?.name ?? r.machine?.names?.[0] ?? i18n.global.t('found.nameless')
 export const isAddress = (text: string) => /^(\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f]*:[\da-f:]*)$/i.test(text)
 
-/** The page of an address as a site knows it. */
+/** Returns a link to the details of an address at a site. */
 export const toAddress = (ip: string, site?: string) => ({ path: '/assets', query: { ip, at: site } })
 
-/** What was typed into a field with commas, without blanks. */
+/** Splits the items of a comma-separated field at whitespace, and drops empty ones. */
 export const items = (list: string[] = []) => list.flatMap((text) => text.split(/\s+/)).filter(Boolean)

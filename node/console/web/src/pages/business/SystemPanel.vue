@@ -11,7 +11,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount, titleOf } from '../../words/format'
 
-/** One system: its newest alerts, and where a trace begins. */
+/** One system: its newest alerts, and the form that starts a trace. */
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
 defineEmits<{ trace: [TraceQuery] }>()
 const { t, locale } = useI18n()
@@ -20,7 +20,7 @@ const own = computed(() => system.site === tree.root?.site)
 async function alerts(o: CallOptions) {
   const q = `rule.metadata.business_system:${JSON.stringify(system.name)}`
   const page = await unwrap(client.GET('/api/v1/alerts', { ...o, params: { query: { q, origin: system.site, since: since(days), newest: true, limit: 50 } } }))
-  return page.alerts.filter((a) => a.metadata?.business_system?.includes(system.name)) // the search also finds it as a word of longer names
+  return page.alerts.filter((a) => a.metadata?.business_system?.includes(system.name)) // the search also matches the name as a word within longer names
 }
 const { data, error } = useLoad(alerts, { every: 60_000, watch: () => [days, system.alerts] })
 const heading = (a: Alert) => titleOf(a).replace(`${system.title}：`, '').replace(`${system.title}: `, '')

@@ -13,7 +13,7 @@ import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { toBeijingTime, formatTime, formatCount } from '../../words/format'
 
-/** A trace: the sessions with their people and machines, what could not be told, and the way to its evidence package. */
+/** A trace: the sessions with their users and machines, the facts that could not be determined, and access to its evidence package. */
 const { traceQuery, days } = defineProps<{ traceQuery: TraceQuery; days: number }>()
 defineEmits<{ close: [] }>()
 const { t } = useI18n()

@@ -14,7 +14,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatCount } from '../../words/format'
 
-/** Who read what in one system, and at which hours. */
+/** Which accounts read which resources of one system, and at which hours. */
 const { system, days } = defineProps<{ system: Schemas['BusinessSystem']; days: number }>()
 defineEmits<{ trace: [TraceQuery] }>()
 const { t } = useI18n()

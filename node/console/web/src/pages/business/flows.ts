@@ -2,7 +2,7 @@ import type { Schemas } from '../../api/client'
 
 type Use = Schemas['BusinessUse']
 
-/** A reader or a resource: `use` is one of its uses, and missing where it stands for `count` others. */
+/** A reader or a resource. `use` is one of its uses, and is absent when this entry represents `count` others. */
 export interface End {
   use?: Use
   count: number
@@ -16,7 +16,7 @@ export interface Flow {
   alerts: number
 }
 
-/** One side of the drawing: those with alerts first, then by rows; the last place takes all that find no room. */
+/** Builds one side of the diagram: entries with alerts first, then by row count. The last entry combines all that do not fit. */
 function side(uses: Use[], keyOf: (u: Use) => string, room: number) {
   const all = new Map<string, End>()
   for (const use of uses) {
@@ -29,7 +29,7 @@ function side(uses: Use[], keyOf: (u: Use) => string, room: number) {
   return { ends, placeOf: (u: Use) => places.get(keyOf(u))! }
 }
 
-/** Who reads what, cut to a size that can be read. Every row is in exactly one flow; those with alerts are drawn last. */
+/** Builds the flows from readers to resources, limited to a readable number. Every row is in exactly one flow. Flows with alerts are drawn last. */
 export function flowsOf(all: Use[], room: number) {
   const uses = all.filter((u) => u.reads || u.alerts)
   const readers = side(uses, (u) => u.account || `\n${u.role}`, room)

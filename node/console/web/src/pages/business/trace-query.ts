@@ -6,7 +6,7 @@ import { toBeijingTime } from '../../words/format'
 
 export type TraceQuery = Schemas['LeakQuestion']
 
-/** What is being traced. A clue is somebody's personal data, so it alone stays out of the address and the browser's history. */
+/** The subject of a trace. The clue is personal data, so it is the only part kept out of the URL and the browser's history. */
 export function useTraceQuery() {
   const parts = Object.entries({ alert: useParam('alert'), account: useParam('account'), address: useParam('address'), clue: ref('') })
   const traceQuery = computed<TraceQuery | undefined>(() =>
@@ -16,10 +16,10 @@ export function useTraceQuery() {
   return { traceQuery, setTraceQuery }
 }
 
-/** Where a log names no account, an address stands for it. */
+/** Returns the query for an actor, which is an address when the log names no account. */
 export const queryForActor = (actor: string): TraceQuery => (/^(\d+\.){3}\d+$|:.*:/.test(actor) ? { address: actor } : { account: actor })
 
-/** The midnight in Beijing with which the last days begin, today among them. */
+/** Returns the Beijing midnight that starts the last `days` days, including today. */
 export const since = (days: number) => `${toBeijingTime(serverTime() - (days - 1) * 86_400_000).slice(0, 10)}T00:00:00+08:00`
 
 /** The account in the entity of a business system's alert. */

@@ -3,7 +3,7 @@ import { useCaseDetails } from './case-details'
 import Entering from './Entering.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** What stands around a case: why it cannot be shown, and the one question that is open. */
+/** The wrapper of a case page. It shows the load error and the open entry dialog. */
 const caseDetails = useCaseDetails()
 </script>
 

@@ -5,7 +5,7 @@ import Steps from './Steps.vue'
 import { heading } from '../../cases'
 import ContentSection from '../../parts/ContentSection.vue'
 
-/** The approvals of a case. One that needs nobody now is folded. */
+/** The approval chains of a case. A chain that needs no action now is collapsed. */
 defineProps<{ view: View }>()
 const { t } = useI18n()
 </script>

@@ -8,7 +8,7 @@ import Deadline from '../../parts/Deadline.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import { formatMinute } from '../../words/time'
 
-/** Who owes what to whom by when: what is open first, then what was done, with its verdict. */
+/** The obligations of a case, with parties and deadlines: open ones first, then completed ones with their result. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
@@ -25,7 +25,7 @@ const remarks = (c: Clock) =>
     isBlocked(c.offer) && refusalText(c.offer),
   )
 
-// The home page leads straight to what is owed: once, and not again on the way back.
+// A link from the home page opens the obligation directly. This happens once, and not again on navigating back.
 const router = useRouter()
 const { clock: meant, ...query } = useRoute().query
 onMounted(async () => {

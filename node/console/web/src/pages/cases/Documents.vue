@@ -9,7 +9,7 @@ import { nameOf } from '../../tree'
 import { formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** Papers that are being written, and those that were sent. */
+/** The documents of a case: drafts, and those that were sent. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const drafts = computed(() => (view.closed ? [] : (view.forms ?? [])).filter((f) => !view.reports?.some((r) => r.form.en === f.name.en)))

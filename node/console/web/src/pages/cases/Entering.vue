@@ -15,7 +15,10 @@ import { translateValue } from '../../words/node'
 import { toBeijingTime } from '../../words/format'
 import { fromBeijing } from '../people/people'
 
-/** Asks for what an offer leaves open, and writes it into the case. What is asked with a question mark may stay empty. */
+/**
+ * Asks for the values that an offer (an action that the node allows) leaves open, and records the entry in the case. A field requested with a question
+ * mark is optional.
+ */
 const { prompt: q, view } = defineProps<{ prompt: EntryPrompt; view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
@@ -23,7 +26,7 @@ const { data: words, error } = useVocabulary(view.number)
 const asks = (name: string) => q.ask?.includes(name) ?? false
 const corrects = q.entry.what === 'corrected'
 const signs = q.sign && !q.foreign
-const roleOpen = !q.entry.by && (asks('colour') || asks('by')) // whose word it is follows from the answers
+const roleOpen = !q.entry.by && (asks('colour') || asks('by')) // the acting role depends on the answers
 const toCall = asks('answered') ? q.entry.to : q.foreign && q.entry.by && [q.entry.by]
 const title = computed(() => q.title ?? verbOf(q))
 

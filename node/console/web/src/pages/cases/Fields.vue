@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import { fieldName } from '../../words/fields'
 
-/** What a warning or notice says. */
+/** The content of a warning or notice. */
 defineProps<{ fields: { name: string; value: string }[] }>()
 const { t } = useI18n()
 </script>

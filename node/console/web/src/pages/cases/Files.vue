@@ -12,7 +12,7 @@ import { nameOf } from '../../tree'
 import { formatBytes } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** Evidence and proof. The digest travels with the case; the content stays at the site that took it. */
+/** Evidence and proof files. The digest is replicated with the case, but the content stays at the site that received it. */
 const { view } = defineProps<{ view: View; title: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()

@@ -10,7 +10,7 @@ import LevelFlag from '../../parts/LevelFlag.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { readablePlanText } from '../../plan-labels'
 
-/** The plan's questions, and the level that its table gives to the answers, with the reason. The table advises; the person decides. */
+/** The plan's grading questions, and the level that its table gives for the answers, with the reason. The level is only advice: the user decides. */
 const { words, number } = defineProps<{ words: Schemas['CaseVocabulary']; number: string }>()
 const answers = defineModel<Record<string, string | undefined>>({ required: true })
 const { t } = useI18n()

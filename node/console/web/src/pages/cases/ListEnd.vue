@@ -4,7 +4,7 @@ import type { Listing } from './listing'
 import { isStaff, type Kind } from '../../cases'
 import Empty from '../../parts/Empty.vue'
 
-/** Below a list of cases: why it is empty, and the way to its other pages. */
+/** The footer of a list of cases: why the list is empty, and links to its other pages. */
 defineProps<{ list: Listing; kind: Kind }>()
 const { t } = useI18n()
 </script>

@@ -8,7 +8,7 @@ import { useAction, useLoad } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** Who is in charge, and the working group with the numbers to dial. */
+/** The person in charge, and the working group with phone numbers. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()

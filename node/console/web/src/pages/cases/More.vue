@@ -5,7 +5,7 @@ import { isBlocked, refusalText, useCaseDetails, verbOf, type View } from './cas
 import { isStaff } from '../../cases'
 import Menu from '../../parts/Menu.vue'
 
-/** Everything else that the plan lets happen; what it does not let happen yet says why. */
+/** The remaining actions that the plan offers. An action that is not allowed yet shows the reason. */
 defineProps<{ view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()

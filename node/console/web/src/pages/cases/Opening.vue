@@ -16,7 +16,7 @@ import { childrenOf, allSites, pathTo, placeOf, tree } from '../../tree'
 import { title as titleOf, type Group } from '../alerts/group'
 import { fromBeijing } from '../people/people'
 
-/** Opens a case, by hand or from alerts. It asks for little: the clocks of an incident must not wait for a form. */
+/** Opens a case, manually or from alerts. It asks for few fields, because an incident's clocks must not wait for a form. */
 const { kind, groups = [], drill } = defineProps<{ kind: Kind; groups?: Group[]; drill?: boolean }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -31,7 +31,7 @@ const [first] = groups
 // Third-party platforms keep no cases, and fetch only the warnings.
 const sites = allSites().filter((s) => !s.foreign)
 const below = childrenOf(tree.root).filter((s) => !s.foreign || kind === 'warning')
-/** The lowest site that all the alerts lie within. */
+/** The lowest site that contains all the alerts. */
 const common = pathTo(first?.origin).findLast((s) => !s.foreign && groups.every((g) => pathTo(g.origin).includes(s)))
 const o = reactive<Schemas['CaseOpening']>({
   kind,
@@ -53,7 +53,7 @@ const { data: directory } = useLoad(
   async (call) => (descends || !isStaff() ? undefined : unwrap(client.GET('/api/v1/directory', { ...call, params: { query: { site: o.site } } }))),
   { watch: () => o.site },
 )
-/** At a site without units, groups of accounts stand for them. */
+/** At a site without units, groups of accounts act as units. */
 const noUnits = computed(() => directory.value?.units.length === 0)
 const { data: open } = useLoad(async (call) => first && unwrap(client.GET('/api/v1/cases', { ...call, params: { query: { kind, state: 'open' } } })))
 const joinable = computed(() => open.value?.rows.filter((c) => pathTo(o.site).some((s) => s.site === c.site)) ?? [])
@@ -72,7 +72,7 @@ const submit = () =>
   run(async () => {
     const view = await unwrap(send()).catch(rethrowLocalized)
     unsent.sent()
-    // Who makes a case of alerts has taken them. Where that fails they go on waiting for a person, which is the safe side.
+    // Opening a case from alerts claims them. If the claim fails they stay unclaimed, which is the safe outcome.
     const untaken = groups.filter((g) => g.state === 'open').map((g) => g.id)
     if (untaken.length && hasRight('triage'))
       await unwrap(client.POST('/api/v1/triage/acts', { body: { verb: 'take', groups: untaken } })).catch(() => undefined)

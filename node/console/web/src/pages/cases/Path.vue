@@ -10,8 +10,8 @@ import { formatMinute } from '../../words/time'
 type Hop = Schemas['CaseHop']
 
 /**
- * The way of an attack. A hop that begins where the last one ended goes on in the same line, up to the two that fit.
- * An asset's answer to an unknown address ends its line: the attack did not go from there through the attacker.
+ * The path of an attack. A hop that starts where the previous one ended continues on the same line, up to two hops a line. An asset's reply to an
+ * unknown address ends its line, because the attack did not continue from there through the attacker.
  */
 const { hops, view } = defineProps<{ hops: Hop[]; view: View }>()
 const { t } = useI18n()

@@ -9,7 +9,7 @@ import { formatMinute } from '../../words/time'
 
 type Person = Schemas['CaseConfirmation']
 
-/** Each person who was notified at this site; those who have not confirmed stand first. */
+/** The people who were notified at this site. Those who have not confirmed come first. */
 const { people } = defineProps<{ people: Person[] }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 
-/** Whom to call: the first who hold some roles of the plan, by the directory that the site keeps itself. */
+/** The people to call: the first holders of some roles of the plan, from the site's own directory. */
 const { roles } = defineProps<{ roles: string[] }>()
 const { t } = useI18n()
 const { data } = useLoad((o) => unwrap(client.GET('/api/v1/directory', o)))

@@ -3,7 +3,7 @@ import { FileDown } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import Menu from '../../parts/Menu.vue'
 
-/** A draft, by the name of its form, or a report that was sent, by its ID, as an official document. */
+/** Prints an official document: a draft, named by its form, or a sent report, named by its ID. */
 defineProps<{ number: string; paper: string }>()
 const { t } = useI18n()
 </script>

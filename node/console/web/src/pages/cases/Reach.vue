@@ -8,7 +8,7 @@ import { hasRight } from '../../session'
 import { nameOf, tree } from '../../tree'
 import { translateValue } from '../../words/node'
 
-/** Whom a ticket has reached or, before it is `sent`, whom it would. Only its own site knows the names. */
+/** The recipients that a ticket reached or, before it is `sent`, would reach. Only the ticket's own site knows their names. */
 const { view, sent } = defineProps<{ view: View; sent?: boolean }>()
 const { t } = useI18n()
 const reach = computed(() => (sent ? view.reach : view.reach_if_sent))

@@ -9,7 +9,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { tree } from '../../tree'
 import { formatMinute } from '../../words/time'
 
-/** Who has confirmed a warning; those who have not stand first, with the way to write down what they say on the telephone. */
+/** The confirmations of a warning. Receivers that have not confirmed come first, with an action to record a confirmation by phone. */
 const { receivers } = defineProps<{ receivers: Receiver[] }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()

@@ -4,7 +4,7 @@ import type { Schemas } from '../../api/client'
 import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
 
-/** Whether this site's copy of a closed case is that of the site that closed it. */
+/** Shows whether this site's copy of a closed case matches that of the site that closed it. */
 defineProps<{ seal: Schemas['CaseSeal'] }>()
 const { t } = useI18n()
 </script>

@@ -13,7 +13,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
 import { formatDateTime } from '../../words/time'
 
-/** A paper as it was sent, who approved it, and who has it. */
+/** A document as it was sent, with its approvers and recipients. */
 const { report } = defineProps<{ view: View; report: Schemas['CaseReport'] }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()

@@ -5,7 +5,7 @@ import type { Schemas } from '../../api/client'
 import type { Word } from '../../cases'
 import { toBeijingTime } from '../../words/format'
 
-/** A form as it will read on paper, which is Chinese whatever the console speaks. */
+/** The print preview of a form. It is always Chinese, regardless of the console's language. */
 defineProps<{ view: View; form: Word; to: Word[]; at: string; values: Record<string, string>; approvals?: Schemas['CaseStep'][]; changed?: string[] }>()
 const { t } = useI18n()
 const day = (at: string) => toBeijingTime(at).replace(/^(\d+)-0?(\d+)-0?(\d+).*/, '$1 年 $2 月 $3 日')

@@ -7,7 +7,10 @@ import type { Schemas } from '../../api/client'
 import { heading, joinParts } from '../../cases'
 import StepList from '../../parts/StepList.vue'
 
-/** Who has agreed, and who is next. What another office said by telephone is recorded here, and owed its signature. */
+/**
+ * The steps of an approval chain: who has approved, and who is next. Another authority's approval by phone is recorded here, with its signature still
+ * due.
+ */
 const { steps, subject } = defineProps<{ steps: Schemas['CaseStep'][]; subject: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()

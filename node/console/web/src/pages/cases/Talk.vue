@@ -8,7 +8,7 @@ import { useAction } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatMinute } from '../../words/time'
 
-/** What unit and centre say to each other about a ticket. It is part of the record. */
+/** The messages between the unit and the centre about a ticket. They are part of the record. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()

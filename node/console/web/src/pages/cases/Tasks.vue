@@ -13,10 +13,10 @@ import { formatMinute } from '../../words/time'
 
 type Task = Schemas['CaseTask']
 
-/** By the ID at its end the node finds a task's vulnerability again. It tells a reader nothing. */
+/** Removes the trailing ID, which the node uses to find a task's vulnerability but which means nothing to a reader. */
 const textOf = (task: Task) => heading(task.do).replace(/ \[[a-z]{16}\]$/, '')
 
-/** What is to be done. A task that has to wait has a lock, and says for what. The slot stands below each. */
+/** The tasks of a case. A blocked task shows a lock and the reason. The slot is rendered below each task. */
 const { view } = defineProps<{ view: View; title?: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
@@ -29,7 +29,7 @@ const standing = (task: Task) =>
     ? joinParts(displayName(task.who), formatMinute(task.done))
     : joinParts(task.owner, task.due && t('deadline.due', { at: formatMinute(task.due) }), refusalText(task.offer))
 
-/** What can be taken back is done at once; a step of the plan is asked about. */
+/** A reversible change is made immediately. A step of the plan needs confirmation. */
 function tick({ offer, id, do: what }: Task) {
   if (offer?.entry.what === 'task done' && !offer.foreign) void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
   else if (offer) caseDetails.begin(offer, heading(what))

@@ -20,7 +20,7 @@ import Stages from '../../parts/Stages.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import { formatMinute } from '../../words/time'
 
-/** One ticket, for who has to mend it: what was found, what to do, the proof, the retest. */
+/** One ticket, for the unit that has to fix it: the findings, the tasks, the proof and the retest. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
@@ -37,7 +37,7 @@ const next = computed(() =>
 )
 const whole = ref(false)
 
-/** The notice without what stands on the page already. */
+/** The notice, without the fields that the page already shows. */
 const details = computed(() => {
   const shown = [view.text, view.tasks?.map((task) => task.do.zh).join('；')]
   return notice.value?.fields.filter((f) => !shown.includes(f.value))

@@ -10,7 +10,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf, tree } from '../../tree'
 import { formatDateTime, formatMinute } from '../../words/time'
 
-/** What has happened, the newest first. Its calls alone are the telephone log. */
+/** The events of a case, newest first. Filtered to calls, it is the telephone log. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
@@ -44,7 +44,7 @@ function sentence({ what, said = {}, to, text }: Line): string {
   return capitalize(more && more !== action ? t('cases.colon', [action, more]) : action)
 }
 
-/** What was written down later than it happened says so: it may decide whether a report was on time. */
+/** An entry that was recorded after the event is marked, because this may decide whether a report was on time. */
 const source = (l: Line) =>
   joinParts(
     nameOf(l.site),
@@ -54,7 +54,7 @@ const source = (l: Line) =>
     l.who && Date.parse(l.entered) - Date.parse(l.at) > 120_000 && t('cases.line.entered', { at: formatMinute(l.entered) }),
     l.corrected && t('cases.line.corrected'),
   )
-/** The times that clocks are judged by. A paper is corrected by a new version. */
+/** The events whose times determine whether clocks were met. A document is corrected by a new version instead. */
 const timed = ['occurred', 'discovered', 'verified', 'graded', 'regraded', 'reported', 'disposal finished']
 const correctable = (l: Line) => isStaff() && !view.closed && l.site === tree.root?.site && timed.includes(l.what.en) && !l.said?.['form']
 const correct = (l: Line) => caseDetails.beginOwn('corrected', ['reason'], { at: l.at, said: { event: l.id } }, sentence(l))

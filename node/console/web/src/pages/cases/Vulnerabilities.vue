@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { useCaseDetails, type View } from './case-details'
 import ContentSection from '../../parts/ContentSection.vue'
 
-/** The vulnerabilities that an incident has used. It closes when each has passed its own retest. */
+/** The vulnerabilities exploited in an incident. The incident closes when each has passed its own retest. */
 defineProps<{ view: View }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()

@@ -5,7 +5,7 @@ import { serverTime } from '../../clock'
 import Choice from '../../parts/Choice.vue'
 import { toBeijingTime } from '../../words/format'
 
-/** When something happened, in Beijing time as typed; empty for now. A call is written down after it was made. */
+/** An input for the time of an event, in Beijing time; empty means now. It is needed because a call is recorded after it was made. */
 defineProps<{ label: string }>()
 const at = defineModel<string>({ required: true })
 const { t } = useI18n()

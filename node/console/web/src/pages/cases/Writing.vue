@@ -19,7 +19,10 @@ import { fieldName, sourceName } from '../../words/fields'
 import { formatTime, describeError } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** An official form beside its paper. It saves itself; the one button leads to the first gap, then through the approvals, then sends. */
+/**
+ * An official form beside its print preview. It saves automatically. Its one button goes to the first empty field, then through the approvals, and then
+ * sends it.
+ */
 const { view, form } = defineProps<{ view: View; form: Form }>()
 const { t } = useI18n()
 const router = useRouter()
@@ -41,7 +44,7 @@ async function save(): Promise<boolean> {
   error.value = await draft.save().then(() => '', describeError)
   return !error.value
 }
-const timer = setInterval(save, 15_000) // and on leaving a field: each save stays in the ledger
+const timer = setInterval(save, 15_000) // also saved on leaving a field; every save stays in the ledger
 const warn = (e: Event) => dirty.value && e.preventDefault()
 window.addEventListener('beforeunload', warn)
 onScopeDispose(() => {
@@ -58,7 +61,7 @@ const clocks = computed(() => (view.clocks ?? []).filter((c) => !c.done && c.off
 const to = computed(() => clocks.value.flatMap((c) => c.to ?? []))
 const purpose = useParam('for')
 
-/** The next approval, or else the sending. A report that no clock asks for has no receiver yet. */
+/** The next approval, or else the send action. A report that no clock requires has no receiver yet. */
 const next = computed<EntryPrompt>(() => {
   const step = form.approvals?.find((s) => !s.at) ?? (view.kind === 'warning' ? nextStep(view) : undefined)
   if (step?.offer) return { ...step.offer, title: heading(step.what), about: joinParts(heading(form.name), heading(step.role)) }
@@ -69,7 +72,7 @@ const next = computed<EntryPrompt>(() => {
   return { ...(offer ?? free), title: t('cases.send'), about: owed && partiesOf(owed) }
 })
 
-// When the last who was owed it has been sent it, the work goes on at the case.
+// Once the report has been sent to the last required receiver, return to the case.
 watch(
   () => view.reports?.length,
   () => form.send?.some((o) => o.entry.what === 'reported') || router.push(casePath(view)),
@@ -78,7 +81,7 @@ watch(
 async function proceed() {
   if (gaps.value[0]) return document.getElementsByName(gaps.value[0])[0]?.focus()
   if (!(await save())) return
-  await nextTick() // the saved text brings offers of its own
+  await nextTick() // saving changes the available offers
   error.value = refusalText(next.value)
   if (!error.value) caseDetails.prompt = next.value
 }

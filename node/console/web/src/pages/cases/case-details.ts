@@ -16,13 +16,16 @@ export type Entry = Schemas['CaseEntry']
 export type Form = Schemas['CaseForm']
 export type Line = Schemas['CaseLine']
 
-/** An offer as it is put to the person: `about` says whom or what it concerns. */
+/** An offer (an action that the node allows on a case) as it is shown to the user. `about` names its subject. */
 export type EntryPrompt = Offer & { about?: string; title?: string }
 
 export type CaseDetails = ReturnType<typeof load>
 const key: InjectionKey<CaseDetails> = Symbol('dossier')
 
-/** Keeps one case current for a page and all its parts. The node says what can be done; the page only asks for what is left open. */
+/**
+ * Keeps one case current for a page and its components. The node decides which actions are offered; the page only asks for the values that are left
+ * open.
+ */
 export function provideCaseDetails(number: () => string): CaseDetails {
   const caseDetails = load(number)
   provide(key, caseDetails)
@@ -43,7 +46,7 @@ function load(number: () => string) {
   const error = computed(() => ((loaded.rawError.value as Problem)?.code === 'not_found' ? t('cases.unknown', { number: number() }) : loaded.error.value))
   const prompt = shallowRef<EntryPrompt>()
 
-  /** Shows what a change answers. Asking again gives up a look that began before it. */
+  /** Shows the case that a change returns. The refresh cancels any load that began before the change. */
   async function change(call: Promise<View>): Promise<View> {
     const fresh = await call.catch(rethrowLocalized)
     loaded.data.value = fresh
@@ -55,22 +58,22 @@ function load(number: () => string) {
   async function enter(entry: Entry, undo?: Entry) {
     const to = params()
     const fresh = await post(entry)
-    if (entry.what === 'notice sent' && isUndelivered(fresh)) return // a tick would pass for a notification: the page says what happened
+    if (entry.what === 'notice sent' && isUndelivered(fresh)) return // a success toast would suggest that the notice was delivered; the page shows the result
     toast(t('cases.entered', to.path), undo && (() => post(undo, to)))
   }
 
-  /** What goes with a paper is done where that paper is written. */
+  /** Starts an offer. An offer that sends a document opens the editor of that document. */
   function begin(offer: Offer, about?: string, title?: string) {
     if (sendsDocument(offer)) void router.push(formAddress(view.value!, offer.form!, { for: offer.entry.what }))
     else prompt.value = { ...offer, about, title }
   }
 
-  /** Begins one of the program's own events, which every plan has. */
+  /** Starts one of the built-in events, which every plan has. */
   function beginOwn(what: string, ask: string[], entry: Partial<Entry> = {}, about?: string) {
     begin({ name: { zh: what, en: what }, entry: { what, ...entry }, ask }, about)
   }
 
-  /** The first of some events that is on offer, and not held back by anything but its form. */
+  /** Returns the first of `events` that is offered and is blocked by nothing but its form. */
   function offered(...events: string[]): Offer | undefined {
     const all = view.value ? offersOf(view.value).filter((o) => !isBlocked(o)) : []
     return events.flatMap((what) => all.filter((o) => o.entry.what === what))[0]
@@ -86,7 +89,7 @@ function offersOf(v: View): Offer[] {
   return [...(v.offers ?? []), ...holders.flatMap((h) => h.offer ?? [])]
 }
 
-/** The plan's refusals bring their Chinese words in the hint. */
+/** Rethrows a refusal by the plan in the user's language. Its Chinese text is in the hint. */
 export function rethrowLocalized(e: unknown): never {
   throw e instanceof Problem && e.code === 'refused' && e.hint && i18n.global.locale.value === 'zh' ? new Problem(e.code, e.hint) : e
 }
@@ -95,7 +98,7 @@ export const formAddress = (v: View, form: string, more = {}) => ({ path: `${cas
 export { displayName } from '../../words/node'
 export const fieldNames = (names: string[] = []) => names.map(fieldName).join(i18n.global.t('word.comma'))
 
-/** A button says a verb; the plan names what has happened. An event of a plan's own keeps its name. */
+/** Returns the button label for an offer: a verb, whereas the plan names the completed event. An event that only this plan defines keeps its name. */
 export function verbOf(o: Offer): string {
   const { t, te } = i18n.global
   if (o.entry.what === 'reported' && o.form) return t('cases.write')
@@ -103,13 +106,13 @@ export function verbOf(o: Offer): string {
   return te(name) ? t(name) : heading(o.name)
 }
 
-/** Whether an offer waits for more than what is done on the page of its form. */
+/** Reports whether an offer is blocked by something that cannot be resolved on the page of its form. */
 export const isBlocked = (o?: Offer) => !!o?.refusal && !(sendsDocument(o) && (o.refusal.missing || o.entry.what === 'reported'))
 
-/** The step that the case's approvals wait for. Telling and filing hold nothing up. */
+/** Returns the next step of the case's approvals. Notification and filing steps do not block them. */
 export const nextStep = (v: View) => v.chains?.flatMap((c) => c.steps).find((s) => !s.at && s.offer && !s.offer.entry.to && !isBlocked(s.offer))
 
-/** Why something may not happen yet. */
+/** Explains why an offer is not allowed yet. */
 export function refusalText(o?: Pick<Offer, 'refusal'>): string {
   const r = o?.refusal
   if (!r) return ''
@@ -118,19 +121,19 @@ export function refusalText(o?: Pick<Offer, 'refusal'>): string {
   return capitalize(needs ? i18n.global.t('cases.colon', [term(r.say), needs]) : term(r.say))
 }
 
-/** What a case's plan, or the one in force, lets people choose from. */
+/** Loads the choices that a case's plan defines, or those of the plan in force. */
 export function useVocabulary(number?: string) {
   return useLoad((o) => unwrap(client.GET('/api/v1/cases/vocabulary', { ...o, params: { query: { case: number } } })))
 }
 
-/** A ticket's notice is ticked only when it has reached somebody. */
+/** Returns the stages of a case. A ticket's notice stage counts as done only when it has reached a recipient. */
 export const stagesOf = (v: View) =>
   (v.stages ?? []).map((s): Stage => {
     const passed = s.at && !(s.name.en === 'notice' && v.reach?.state === 'pending')
     return { what: heading(s.name), at: s.at, state: s.missed ? 'missed' : s.now ? 'now' : passed ? 'done' : 'later' }
   })
 
-/** The way from a paper back to its case. */
+/** Returns the breadcrumbs from a document back to its case. */
 export const crumbsOf = (v: View) => [
   { text: i18n.global.t(`rail.${sectionOf(v.kind)}`), to: `/${sectionOf(v.kind)}` },
   { text: joinParts(v.number, v.title), to: casePath(v) },

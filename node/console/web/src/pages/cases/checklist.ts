@@ -1,10 +1,10 @@
-/** A list of which one tick gives an answer to a grading question. */
+/** A checklist in which any one tick determines the answer to a grading question. */
 export interface Checklist {
   name: 'sector' | 'consequence'
   items: string[]
   fact: string
   answer: string
-  /** Graver answers, which a tick leaves alone. */
+  /** More severe answers, which a tick does not change. */
   keeps: string[]
 }
 
@@ -19,9 +19,9 @@ export const checklists: Checklist[] = [
   },
 ]
 
-/** Those whose answer the plan has. */
+/** Returns the checklists whose answer exists in the plan. */
 export const checklistsFor = (facts: { name: { en: string }; values?: { en: string }[] }[]) =>
   checklists.filter((c) => facts.some((f) => f.name.en === c.fact && f.values?.some((v) => v.en === c.answer)))
 
-/** The answer that follows from the ticks; `before` is the one from before the first. */
+/** Returns the answer that follows from the ticks. `before` is the answer from before the first tick. */
 export const answerOf = (c: Checklist, ticked: string[], before?: string) => (ticked.length && !c.keeps.includes(before ?? '') ? c.answer : before)

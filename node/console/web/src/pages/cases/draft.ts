@@ -9,8 +9,8 @@ interface Field {
 type Send = (edit: { fields: Record<string, string>; seen: Record<string, number> }) => Promise<Field[]>
 
 /**
- * A form as one person sees it: what the node has, and over it what was typed and is not there yet.
- * Each edit names the version it began from, so that the node can keep both texts when somebody else has written meanwhile.
+ * One user's view of a form: the stored values, overlaid with unsaved edits. Each edit names the version that it started from, so that the node can keep
+ * both texts when another user has written meanwhile.
  */
 export function draftOf(fields: () => Field[], send: Send) {
   const unsaved = reactive(new Map<string, { value: string; seen: number }>())
@@ -30,7 +30,7 @@ export function draftOf(fields: () => Field[], send: Send) {
     for (const f of stored.filter((f) => sent.has(f.name))) {
       const typed = unsaved.get(f.name)!
       if (typed.value === sent.get(f.name)!.value) unsaved.delete(f.name)
-      else if (!f.merged) typed.seen = f.version ?? 0 // a merged text has not been seen yet
+      else if (!f.merged) typed.seen = f.version ?? 0 // the user has not seen a merged text yet
     }
   }
 
@@ -38,7 +38,7 @@ export function draftOf(fields: () => Field[], send: Send) {
     values: computed(() => Object.fromEntries(fields().map((f) => [f.name, unsaved.get(f.name)?.value ?? f.value]))),
     dirty: computed(() => unsaved.size > 0),
     type,
-    /** Sends what is unsaved, after what is under way. */
+    /** Sends unsaved edits, after any save in progress. */
     save: () => (saving = saving.then(flush, flush)),
   }
 }

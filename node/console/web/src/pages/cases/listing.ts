@@ -9,7 +9,7 @@ import './cases.css'
 
 export type Listing = ReturnType<typeof useListing>
 
-/** A page of the cases of one kind, by the filters in the address. */
+/** Loads a page of the cases of one kind, with the filters in the URL. */
 export function useListing(kind: () => Kind) {
   const { t } = useI18n()
   const { scope } = useScope()

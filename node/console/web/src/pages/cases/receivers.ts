@@ -3,15 +3,15 @@ import type { Schemas } from '../../api/client'
 import { childrenOf, allSites, nameOf, isUnreachable, type TreeSite } from '../../tree'
 
 export type Receiver = Schemas['CaseReceiver'] & {
-  /** As a reminder names it. */
+  /** The code by which a reminder names the receiver. */
   code: string
   name: string
   offline: boolean
-  /** The sites and units that have it through this one. */
+  /** The sites and units that received the warning through this receiver. */
   below: Schemas['CaseReceiver'][]
 }
 
-/** Who answers to a site for a warning: the sites right below it, then its own units. */
+/** Returns the direct receivers of a warning at a site: its child sites, then its own units. */
 export function receiversAt(site: TreeSite | null, view?: View): Receiver[] {
   const all = view?.receivers ?? []
   const sites = childrenOf(site).flatMap((child) => {
@@ -24,6 +24,6 @@ export function receiversAt(site: TreeSite | null, view?: View): Receiver[] {
   return [...sites, ...units]
 }
 
-/** The roll call of who has done something. */
+/** Returns the status of each receiver, according to whether `has` is true for it. */
 export const rollCall = (receivers: Receiver[], has: (r: Receiver) => unknown) =>
   receivers.map((r) => ({ code: r.code, name: r.name, state: has(r) ? 'well' : r.offline ? 'offline' : 'none' }) as const)

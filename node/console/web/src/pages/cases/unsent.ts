@@ -4,7 +4,7 @@ import { session } from '../../session'
 const keptMax = 50
 const kept = new Map<string, (string | undefined)[]>()
 
-/** Keeps what was typed into a dialog that is closed before it is sent, for the same person and until the tab is reloaded. */
+/** Keeps the input of a dialog that is closed without being submitted, for the same user and until the tab is reloaded. */
 export function keepUnsent(dialog: unknown, fields: Ref<string | undefined>[]) {
   const key = JSON.stringify([session.me?.name, dialog])
   const given = fields.map((f) => f.value)

@@ -8,7 +8,7 @@ import DataTable from '../../parts/DataTable.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import SplitView from '../../parts/SplitView.vue'
 
-/** The classes in force, and by what each is known. */
+/** The data classes in force, and how each is recognised. */
 defineProps<{ classes: Class[] }>()
 const { t } = useI18n()
 const columns = computed(() => [{ label: t('data.class'), width: '16%' }, { label: t('data.grade'), width: '16%' }, t('data.known_by')])

@@ -4,7 +4,7 @@ import { classOptions, gradeOptions, type Class } from './data'
 import Edit, { type Field } from '../dispatch/Edit.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 
-/** Corrects a field; one without a name stands for the whole asset. */
+/** Corrects the classification of a field. A field without a name means the whole asset. */
 const { asset, field, classes } = defineProps<{ asset: Schemas['DataAsset']; field: Schemas['DataField']; classes: Class[] }>()
 const { t } = useI18n()
 const earlier = field.correction
@@ -19,7 +19,7 @@ const fields = (): Field[] => [
 const withdraw = () => unwrap(client.DELETE('/api/v1/data/corrections/{id}', { params: { path: { id: earlier!.id! } } }))
 async function save({ everywhere, grade, ...rest }: typeof draft) {
   await unwrap(client.POST('/api/v1/data/corrections', { body: { ...rest, grade: Number(grade ?? 0), field: field.name, asset: everywhere ? '' : asset.id } }))
-  if (everywhere && earlier?.asset) await withdraw() // or it would hide the wider one
+  if (everywhere && earlier?.asset) await withdraw() // otherwise it would hide the wider correction
 }
 </script>
 

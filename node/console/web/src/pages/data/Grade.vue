@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 
-/** The grade of data. It has weight and no colour: valuable data is no trouble. */
+/** The grade of data. It is shown by font weight and not by colour, because a high grade is not a problem. */
 const { grade = 0 } = defineProps<{ grade?: number }>()
 const { t } = useI18n()
 </script>

@@ -19,7 +19,7 @@ import { nameOf, tree } from '../../tree'
 import { translateValue } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
 
-/** Threats, assets and weaknesses of the data in a scope, and the alerts with type, level and asset. */
+/** The threats, assets and vulnerabilities of the data in scope, and the alerts with their type, level and asset. */
 const { posture, classes, span } = defineProps<{ posture: Posture; classes: Class[]; span: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
@@ -32,7 +32,7 @@ const bySite = computed(() => {
 const below = computed(() => posture.sources.some((s) => s.site !== tree.root?.site))
 const catalogued = (a: Posture['alerts'][number]) => a.site === tree.root?.site && posture.sources.some((s) => s.name === a.asset.split('/')[0])
 
-// Catalogues stay at their sites: a number that counts others' assets leads to their sources.
+// Catalogues stay at their sites, so a count that includes other sites' assets links to their sources.
 const toAssets = (query?: Record<string, string>) => (below.value ? toView('sources') : toView('assets', query))
 const largest = (counts: Record<string, number> = {}) =>
   Object.entries(counts)

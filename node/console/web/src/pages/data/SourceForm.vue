@@ -7,7 +7,7 @@ import { client, unwrap, type Schemas } from '../../api/client'
 
 type Source = Schemas['DataSource']
 
-/** Adds a source or changes one. It asks only for what the kind needs. */
+/** Adds or edits a source. It shows only the fields that the source's kind needs. */
 const { source } = defineProps<{ source: Partial<Source> }>()
 const { t } = useI18n()
 const examples = {

@@ -18,7 +18,7 @@ import { translateServerText, translateValue } from '../../words/node'
 import { formatCount } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
-/** Where data lies, here and below, and how the last search of each place went. */
+/** The data sources of this site and those below, and the result of the last scan of each. */
 const { summaries } = defineProps<{ summaries: Schemas['DataSummary'][] }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()

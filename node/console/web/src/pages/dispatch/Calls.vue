@@ -14,7 +14,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatCountdown, formatMinute } from '../../words/time'
 
-/** The call that has waited longest, the rules by which it climbs, and the last test call. */
+/** The call that has waited longest, the escalation rules, and the last test call. */
 const { t } = useI18n()
 const list = (only: 'calling' | 'test') => useLoad((o) => unwrap(client.GET('/api/v1/notify/notices', { ...o, params: { query: { only } } })), { every: 4000 })
 const { data: calling, error, reload } = list('calling')

@@ -23,7 +23,7 @@ const forms: Record<Channel['kind'], [example: string, ...Field[]]> = {
 function smsFields(c: Channel): Field[] {
   const protocol: Field = { name: 'protocol', options: optionsOf('channels.protocol', ['mas']), wide: true }
   if (c.protocol === 'mas') return [protocol, ...['company', 'sign', 'user'].map((name) => ({ name, required: true })), secret, roots]
-  // A stored channel without it can still be switched on and off.
+  // `expect` is required only for a new channel, so that a stored channel without it can still be switched on and off.
   return [protocol, { name: 'user' }, secret, body, { name: 'expect', required: !c.version, wide: true, example: '"code":0' }, roots]
 }
 function fields(c: Channel): Field[] {

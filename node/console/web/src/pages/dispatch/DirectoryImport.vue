@@ -10,7 +10,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
 import { translateServerText, translateValue } from '../../words/node'
 
-/** A table of units, persons or assets: what it would add, replace and leave out. */
+/** Previews the import of a table of units, persons or assets: the rows that it would add, replace and skip. */
 const { kind, file } = defineProps<{ kind: Entries; file: File }>()
 const emit = defineEmits<{ done: [Schemas['DirectoryImported']]; close: [] }>()
 const { t } = useI18n()

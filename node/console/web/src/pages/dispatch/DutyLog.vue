@@ -13,7 +13,7 @@ import { nameOf, offlineSitesBelow, tree } from '../../tree'
 import { unclaimedGroups } from '../../watch'
 import { formatMinute } from '../../words/time'
 
-/** The log of a week; of the `present` one also what the last shift has handed over, and what the next will be. */
+/** The duty log of a week. For the `present` week it also shows the handover from the last shift and to the next. */
 type Note = Schemas['DutyNote']
 const { overview } = defineProps<{ overview: Schemas['OfficeBoard']; present: boolean }>()
 const emit = defineEmits<{ done: [] }>()
@@ -34,7 +34,7 @@ const halves = computed(() => [
   },
 ])
 
-/** Of the three most pressing cases, the clock that ends first. */
+/** The earliest clock of each of the three most urgent cases. */
 const pressing = computed(() => openClocks.value.filter((d, i, all) => all.findIndex((other) => other.case.number === d.case.number) === i).slice(0, 3))
 
 const writing = ref<{ kind: Note['kind'] } | { kind: 'done'; note: Note }>()

@@ -9,7 +9,7 @@ import { toast } from '../../toast'
 
 export interface Field {
   name: string
-  /** Without one it is a line of text, or with options one of them. A `list` is texts with commas between them. */
+  /** Without a type the field is a text input, or a select if it has options. A `list` is comma-separated text. */
   type?: 'checkbox' | 'date' | 'email' | 'list' | 'long' | 'number' | 'password' | 'several' | 'tel' | 'time'
   options?: Option[]
   required?: boolean
@@ -17,7 +17,7 @@ export interface Field {
   example?: string
 }
 
-/** A form over a copy of something. Its labels are in the group `words`. When the node refuses, what was typed stays. */
+/** A form that edits a copy of an object. Its labels are in the translation group `words`. If the node refuses, the input is kept. */
 const props = defineProps<{
   title: string
   words: string
@@ -41,7 +41,7 @@ const result = (): T => ({ ...draft, ...Object.fromEntries(lists.map((name) => [
 
 async function finish(action: () => Promise<unknown>, message: string) {
   const worked = await run(action)
-  emit('done') // also after a refusal, which may be for a change that the page has not seen
+  emit('done') // also after a refusal, which may be due to a change that the page has not loaded
   if (!worked) return
   toast(message)
   emit('close')

@@ -9,7 +9,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 
-/** Kinds of messages × ways, and the times. `present` are the ways for which the site has a channel. */
+/** The matrix of message kinds and delivery methods, and the timings. `present` lists the methods for which the site has a channel. */
 type Rules = Schemas['NotifyRules']
 defineProps<{ present: string[] }>()
 const { t } = useI18n()

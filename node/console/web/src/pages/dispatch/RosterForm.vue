@@ -7,7 +7,7 @@ import Several from './Several.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
 
-/** The roster from today on. Each list is turned to begin with today's person, so that saving it unchanged changes nothing. */
+/** The roster from today on. Each list is rotated to begin with today's person, so that saving it unchanged changes nothing. */
 type Roster = Schemas['DutyRoster']
 const { roster } = defineProps<{ roster?: Roster; people: Option[] }>()
 const { t } = useI18n()

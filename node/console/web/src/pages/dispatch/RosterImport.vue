@@ -11,7 +11,7 @@ import { usePreview } from '../../preview'
 import { toast } from '../../toast'
 import { translateServerText } from '../../words/node'
 
-/** A roster from a table: the shifts that it would set, or the rows that keep it from being applied. */
+/** Previews the import of a roster: the shifts that it would set, or the rows that prevent it from being applied. */
 const { file } = defineProps<{ file: File }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
@@ -25,7 +25,7 @@ const preview = usePreview(
 )
 async function store(request: Request) {
   const { applied } = await send(request)
-  if (!applied) return preview.retry() // the directory has changed since the preview; the next one names the rows
+  if (!applied) return preview.retry() // the directory changed since the preview; a new preview names the affected rows
   toast(t('duty.import.done'))
   emit('done')
   emit('close')

@@ -5,7 +5,7 @@ import type { Schemas } from '../../api/client'
 import StepMark, { type StepState } from '../../parts/StepMark.vue'
 import { formatMinute } from '../../words/time'
 
-/** The receipt of a notice: who was told when and by which channel, and who comes next. */
+/** The delivery record of a notice: who was notified, when and by which channel, and who is next. */
 type Round = Schemas['NotifyRound']
 const { notice } = defineProps<{ notice: Notice }>()
 const { t } = useI18n()

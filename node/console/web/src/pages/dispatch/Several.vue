@@ -3,7 +3,7 @@ import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import type { Option } from './dispatch'
 
-/** Some of many, in the order in which they were chosen; with `again` one may be chosen more than once. */
+/** A multiple selection that keeps the order of choosing. With `again`, an option may be chosen more than once. */
 const { options } = defineProps<{ label: string; options: Option[]; again?: boolean }>()
 const chosen = defineModel<string[]>({ default: () => [] })
 const { t } = useI18n()

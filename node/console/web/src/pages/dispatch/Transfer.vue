@@ -15,7 +15,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 import type { Language } from '../../words'
 
-/** Tables in and out, and the undoing of an import. What a site `below` has filed can only go out. */
+/** Imports and exports tables, and undoes an import. The entries filed by a site `below` can only be exported. */
 const { kind, below } = defineProps<{ kind: Entries; below?: string }>()
 const emit = defineEmits<{ done: [] }>()
 const { t, locale } = useI18n()

@@ -8,7 +8,7 @@ import { now } from '../../clock'
 import ContentSection from '../../parts/ContentSection.vue'
 import { hasRight } from '../../session'
 
-/** Shifts and posts × the days of a week. A name that is still to come leads to a swap. */
+/** The matrix of shifts and posts by day of the week. A name in a future shift opens a swap. */
 const { overview } = defineProps<{ overview: Schemas['OfficeBoard'] }>()
 const emit = defineEmits<{ swap: [Watch, Schemas['DutySeat']] }>()
 const week = defineModel<string>({ required: true })

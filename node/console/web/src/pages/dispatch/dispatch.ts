@@ -30,7 +30,7 @@ const failures = {
   silent: /^dial|timeout|no answer/,
 }
 
-/** Why a gateway did not take a message. The node says it in English; what is common gets Chinese words. */
+/** Explains why a gateway rejected a message. The node's text is English; common failures have a Chinese translation here. */
 export function failureOf(error = ''): string {
   const [name, pattern] = Object.entries(failures).find(([, pattern]) => pattern.test(error)) ?? []
   return pattern && i18n.global.locale.value === 'zh' ? i18n.global.t(`channels.failure.${name}`, { n: pattern.exec(error)![1] }) : translateServerText(error)

@@ -11,7 +11,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 import { rethrowLocalized } from '../cases/case-details'
 
-/** Puts capture and transcript among an incident's files: by one click where the alert is in an incident, else into the one that is chosen. */
+/** Attaches the capture and transcript to an incident: with one click if the alert is already in an incident, otherwise to the chosen one. */
 const { alert: a, group, fetched } = defineProps<{ alert: Placed; group: string; fetched: Schemas['Exhibit'] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
@@ -25,9 +25,9 @@ const added = ref('')
 const attach = (number: string) =>
   run(async () => {
     const about = { id: a.id, site: a.origin, sm3: fetched.sm3 }
-    const text = new File(['\ufeff', transcriptFile(a, fetched)], '') // with the mark, Windows reads it as UTF-8
+    const text = new File(['\ufeff', transcriptFile(a, fetched)], '') // the byte order mark makes Windows read it as UTF-8
     const params = { path: { number } }
-    // A case's record cannot be edited, so what it has already is not entered again.
+    // A case's record cannot be edited, so files that it already has are not added again.
     const { files = [] } = await unwrap(client.GET('/api/v1/cases/{number}', { params }))
     const stored = (name: string) => files.some((f) => f.sm3 === about.sm3) && files.some((f) => f.name === name)
     for (const body of [

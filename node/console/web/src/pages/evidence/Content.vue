@@ -38,7 +38,7 @@ onMounted(() => {
   word-break: break-all;
   tab-size: 2;
 }
-/* Right-to-left letters stay where they were sent. */
+/* Right-to-left characters stay in the order in which they were sent. */
 .captured,
 .captured p {
   direction: ltr;

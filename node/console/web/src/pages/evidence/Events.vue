@@ -8,7 +8,7 @@ import { nameOf } from '../../tree'
 import { formatCount } from '../../words/format'
 import { masked, type Row } from '../search/rows'
 
-/** The stored events of the alert's own session; then the way to all else between its two addresses. */
+/** The stored events of the alert's session, and a link to all other events between its two addresses. */
 defineProps<{ alert: Placed; events: SessionEvents }>()
 const { t } = useI18n()
 const kindOf = ({ fields: f }: Row) =>

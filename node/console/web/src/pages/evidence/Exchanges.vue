@@ -5,7 +5,7 @@ import Message from './Message.vue'
 import { visible } from './text'
 import type { Schemas } from '../../api/client'
 
-/** The alert's request and response, and folded below them the others of the session. */
+/** The alert's request and response, with the session's other exchanges collapsed below them. */
 defineProps<{ exchanges: Schemas['TranscriptExchange'][]; wide?: boolean }>()
 const { t } = useI18n()
 const opened = reactive(new Set<number>())

@@ -6,7 +6,7 @@ import { noteOf, visible } from './text'
 import type { Schemas } from '../../api/client'
 import { formatBytes } from '../../words/format'
 
-/** A request or a response. Where there is little room its headers are folded, unless they hold the match. */
+/** A request or a response. In a narrow layout its headers are collapsed, unless they contain the match. */
 const { side, message: m, wide } = defineProps<{ side: 'request' | 'response'; message?: Schemas['TranscriptMessage']; wide?: boolean }>()
 const { t } = useI18n()
 const headers = ref(wide || !!m?.headers.spans.some((s) => s.match) || (side === 'response' && !m?.body.bytes))

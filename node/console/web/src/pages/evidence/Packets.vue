@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
-/** The packets of the capture. The session's ends are named once, above them. */
+/** The packets of the capture. The session's endpoints are named once, above them. */
 const { transcript: x } = defineProps<{ transcript: Schemas['Transcript'] }>()
 const { t } = useI18n()
 const since = (at: string) => ((Date.parse(at) - Date.parse(x.packets[0]!.time)) / 1000).toFixed(3)

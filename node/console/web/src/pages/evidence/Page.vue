@@ -25,7 +25,7 @@ const evidence = useEvidence(
 )
 const events = useSessionEvents(() => alert.value)
 
-/** The list keeps its filter in its address, so the way back is the browser's where that leads there. */
+/** The list keeps its filter in its URL, so use the browser's history when the previous entry is the list. */
 const back = () => (String(router.options.history.state.back).startsWith('/alerts/') ? router.back() : router.push(`/alerts/${id}`))
 </script>
 

@@ -5,7 +5,7 @@ import type { Evidence } from './evidence'
 import { shiftHours } from './reason'
 import { useKeys } from '../../keys'
 
-/** Asks why somebody wants evidence, in place: one field and one button. */
+/** An inline form that asks for the reason to view evidence. */
 const { evidence } = defineProps<{ evidence: Evidence; site: string }>()
 const emit = defineEmits<{ asked: [] }>()
 const { t } = useI18n()
@@ -15,7 +15,7 @@ const field = useTemplateRef('field')
 useKeys([{ keys: ['e'], labelKey: 'alerts.keys.evidence', handler: () => field.value?.focus() }])
 
 function submit() {
-  field.value?.blur() // the list's keys work again
+  field.value?.blur() // re-enables the list's shortcuts
   emit('asked')
   return evidence.fetch(why.value, shift.value)
 }

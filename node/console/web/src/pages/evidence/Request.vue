@@ -5,7 +5,10 @@ import type { SessionEvents } from './events'
 import type { Evidence } from './evidence'
 import { visible } from './text'
 
-/** Method, URL, host and status: from the packets once they are here, before that and for duty officers from the session's masked events. */
+/**
+ * Method, URL, host and status. They come from the packets once those are loaded. Until then, and for duty officers, they come from the session's masked
+ * events.
+ */
 const { evidence, events } = defineProps<{ evidence: Evidence; events: SessionEvents }>()
 const { t } = useI18n()
 const exact = computed(() => [evidence.fetched?.transcript?.exchanges?.[0]].find((e) => e?.method))

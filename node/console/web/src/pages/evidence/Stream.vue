@@ -6,12 +6,12 @@ import { instant } from './text'
 import type { Schemas } from '../../api/client'
 import { formatBytes, formatCount } from '../../words/format'
 
-/** What each side sent, from the alert's place on; what came before it unfolds. */
+/** The data that each side sent, starting at the alert's position. Earlier data can be expanded. */
 const { chunks } = defineProps<{ chunks: Schemas['TranscriptChunk'][] }>()
 const { t } = useI18n()
 const step = 20
 const own = chunks.findIndex((c) => c.alert)
-// A match in the server's answer needs the question.
+// For a match in the server's response, start at the request before it.
 const from = ref(Math.max(own - (chunks[own]?.from_client ? 0 : 1), 0))
 const to = ref(from.value + step)
 const shown = computed(() => chunks.slice(from.value, to.value))

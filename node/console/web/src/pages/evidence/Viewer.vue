@@ -32,7 +32,7 @@ const views = computed(() =>
 const chosen = ref('')
 const view = computed({ get: () => (views.value.find((v) => v.value === chosen.value) ?? views.value[0])?.value ?? '', set: (v) => (chosen.value = v) })
 
-// Who has just asked for it sees the response without scrolling.
+// Scroll to the evidence after the user requests it.
 const root = useTemplateRef('root')
 const asked = ref(false)
 watch(x, async () => {

@@ -1,4 +1,4 @@
-// Decoders take and return bytes, so that they can follow one another: URL and then GBK, Base64 twice. Bytes are strings of the characters 0 to 255.
+// Decoders take and return bytes, so that they can be chained: URL and then GBK, or Base64 twice. Bytes are strings of the characters 0 to 255.
 
 const bytesOf = (binary: string) => Uint8Array.from(binary, (c) => c.charCodeAt(0))
 export const fromText = (text: string) => Array.from(new TextEncoder().encode(text), (b) => String.fromCharCode(b)).join('')
@@ -13,13 +13,13 @@ function read(binary: string, charset: string): string | undefined {
   }
 }
 
-/** Bytes as UTF-8. Where they are not, those beyond ASCII stand as \xNN: half of a GBK text would read as other letters. */
+/** Decodes bytes as UTF-8. If they are invalid, non-ASCII bytes are shown as \xNN, because parts of a GBK text would decode to the wrong characters. */
 export const toText = (binary: string) => read(binary, 'utf-8') ?? binary.replace(/[\x80-\xff]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`)
 
-/** Runs of \uXXXX or %uXXXX are taken together, for a character may be two of them. */
+/** Runs of \uXXXX or %uXXXX are decoded together, because a character may be a surrogate pair. */
 const utf16 = (run: string) => fromText(run.replace(/.u+(.{4})/gi, (_, unit: string) => byte(unit)))
 
-// The entities of pages, and those that attacks use to get past filters.
+// Common HTML entities, and those that attacks use to bypass filters.
 const entities = new Map(
   Object.entries({
     ...{ lt: '<', gt: '>', amp: '&', quot: '"', apos: "'", nbsp: '\u00a0', copy: '©', reg: '®', yen: '¥', middot: '·', times: '×', hellip: '…' },
@@ -29,7 +29,7 @@ const entities = new Map(
   }),
 )
 
-/** Each returns undefined for what is not in its encoding. */
+/** Each decoder returns undefined for input that is not in its encoding. */
 export const decoders = {
   url: (b: string) =>
     b.replace(/\+|((?:%u[\da-f]{4})+)|%([\da-f]{2})/gi, (_, wide?: string, digits?: string) => (wide ? utf16(wide) : digits ? byte(digits) : ' ')),
@@ -37,7 +37,7 @@ export const decoders = {
     const digits = b
       .trim()
       .replace(/\s*\n\s*|=+$/g, '')
-      .replace(/[ -]/g, '+') // URL decoding has made spaces of them
+      .replace(/[ -]/g, '+') // URL decoding turns plus signs into spaces
       .replace(/_/g, '/')
     if (!/^[a-z\d+/]+$/i.test(digits) || digits.length % 4 === 1) return undefined
     const decoded = atob(digits)

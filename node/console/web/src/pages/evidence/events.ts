@@ -14,7 +14,7 @@ const retry = 5000
 const either = (field: string, values: unknown[]) => ['source', 'destination'].map((end) => oneOf(`${end}.${field}`, values.map(String))).join(' ')
 const between = (a: Placed) => either('ip', [a.src_ip, a.dest_ip])
 
-/** Only a flow's last event has its Community ID; all have its number. Numbers begin anew at a restart, so addresses and ports are compared too. */
+/** Only a flow's last event has its Community ID, but all have its number. Numbers start again at a restart, so addresses and ports are compared too. */
 function ofSession(a: Placed): string {
   const ports = a.src_port && a.dest_port && either('port', [a.src_port, a.dest_port])
   return [Number.isSafeInteger(a.flow_id) && `fengsui.flow.id:=${a.flow_id}`, between(a), ports].filter(Boolean).join(' ')
@@ -25,12 +25,15 @@ const search = (a: Placed, q: string) => ({ name: 'search', query: { in: 'events
 export const searchSession = (a: Placed) => search(a, ofSession(a))
 export const searchBetween = (a: Placed) => search(a, between(a))
 
-/** The packets' own time, which the event of a replayed capture has beside that of the replay. */
+/** Returns the packets' own time. The event of a replayed capture has it in addition to the time of the replay. */
 export const timeOf = (e: Fields) => e['fengsui.time.claimed'] ?? e['@timestamp'] ?? ''
-/** Microseconds: one millisecond may hold several requests. */
+/** Converts to microseconds, because one millisecond may hold several requests. */
 const micros = (at: string) => Math.floor(Date.parse(at) / 1000) * 1e6 + Math.floor(Number(`0${/\.\d+/.exec(at)?.[0] ?? ''}`) * 1e6)
 
-/** The last request that began before an alert. The packet on which a response is judged may also be the one that lets the next request begin. */
+/**
+ * Returns the last request that began before an alert. The packet that triggers the evaluation of a response may also be the one that starts the next
+ * request.
+ */
 export function requestOf(events: Fields[], a: Pick<Placed, 'time' | 'src_ip' | 'src_port' | 'http_status'>) {
   const requests = events.filter((e) => e['http.request.method']).sort((x, y) => micros(timeOf(x)) - micros(timeOf(y)))
   const age = (e: Fields) => micros(a.time) - micros(timeOf(e))
@@ -41,7 +44,7 @@ export function requestOf(events: Fields[], a: Pick<Placed, 'time' | 'src_ip' | 
   return { method: e['http.request.method'], url: masked(e['url.original']), host: masked(e['url.domain']), status, among: requests.length }
 }
 
-/** The stored events of an alert's session. They take no reason: they are masked like any search result. */
+/** Loads the stored events of an alert's session. No reason is required, because they are masked like any search result. */
 export function useSessionEvents(alert: () => Placed | undefined) {
   const rows = shallowRef<Row[]>()
   const [more, partial, error] = [ref(0), ref(false), ref('')]
@@ -62,7 +65,7 @@ export function useSessionEvents(alert: () => Placed | undefined) {
     rows.value = rowsOf(answer.value).reverse()
     more.value = Math.max(answer.value.matched - rows.value.length, 0)
     partial.value = !answer.value.complete
-    // The store takes a few seconds. Searches are audited, so there are no more of them than it takes.
+    // Events take a few seconds to reach the store. Searches are audited, so repeat them no more than necessary.
     const settled = a.app_proto === 'http' ? request.value?.among === 1 : rows.value.length > 0
     if (!settled && isFresh(a)) timer = window.setTimeout(() => load(a, backgroundHeaders), retry)
   }

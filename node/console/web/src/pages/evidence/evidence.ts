@@ -10,20 +10,20 @@ import { describeError } from '../../words/format'
 export type Placed = Schemas['PlacedAlert']
 export type Evidence = ReturnType<typeof useEvidence>
 
-/** Who walks down the list does not fetch, and is not audited for, what they pass over. */
+/** The delay before fetching, so that alerts that the user steps past in the list are neither fetched nor audited. */
 export const pause = 300
 /** A node writes the packets 30 s after the alert, unless their flow has ended before. */
 export const isFresh = (a: Placed) => serverTime() - Date.parse(a.received) < 60_000
 const retry = 4000
 
-/** An approval is good for one fetch, so what it has brought stays for the way back. */
+/** An approval is valid for one fetch, so its result is kept for when the user returns. */
 let approved: { id: string; fetched: Schemas['Exhibit'] } | undefined
 watch(login, () => (approved = undefined), { flush: 'sync' })
 const needsApproval = () => !!session.me?.rules.second?.includes('raw')
 
 export const captureOf = (e: Schemas['Exhibit']) => Uint8Array.from(atob(e.capture ?? ''), (c) => c.charCodeAt(0))
 
-/** The evidence of an alert. It loads by itself while a reason is in force, except where each fetch would file a request for approval. */
+/** Loads the evidence of an alert. It loads automatically while a reason is in force, unless each fetch would file a request for approval. */
 export function useEvidence(alert: () => Placed | undefined, group: () => string) {
   const fetched = shallowRef<Schemas['Exhibit']>()
   const [busy, waiting, error] = [ref(false), ref(false), ref('')]
@@ -81,7 +81,7 @@ export function useEvidence(alert: () => Placed | undefined, group: () => string
     kept,
     reason,
     fetch(text: string, shift: boolean) {
-      if (text !== reason.value?.why || shift !== !reason.value.group) state(text, group(), shift) // the same again does not make it last longer
+      if (text !== reason.value?.why || shift !== !reason.value.group) state(text, group(), shift) // repeating a reason does not extend it
       reset()
       busy.value = true
       return load()

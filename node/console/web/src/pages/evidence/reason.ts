@@ -2,7 +2,7 @@ import { computed, shallowRef, watch } from 'vue'
 import { now, serverTime } from '../../clock'
 import { session } from '../../session'
 
-/** Why somebody wants evidence. The browser only spares them typing it again: every fetch sends it, and is audited with it. */
+/** The user's reason for viewing evidence. The browser stores it only to save retyping: every fetch sends it and is audited with it. */
 export interface Reason {
   why: string
   until: number
@@ -14,7 +14,7 @@ export const shiftHours = 8
 const reasonsMax = 200
 const key = 'fengsui.reasons'
 
-/** Names one login of one person: no two end at the same nanosecond. */
+/** Identifies one login of one user: no two sessions end at the same nanosecond. */
 export const login = computed(() => (session.me ? `${session.me.site}/${session.me.number}/${session.me.until}` : ''))
 const reasons = shallowRef<Reason[]>([])
 

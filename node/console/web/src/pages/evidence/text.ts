@@ -6,7 +6,7 @@ export type Content = Schemas['TranscriptContent']
 export interface Run {
   text: string
   match?: boolean
-  /** It stands for characters that cannot be seen, or that would reorder the others. */
+  /** The run represents invisible characters, or characters that would reorder the others. */
   escape?: boolean
 }
 const { t } = i18n.global
@@ -55,7 +55,7 @@ export function dump({ spans, offset = 0 }: Pick<Content, 'spans' | 'offset'>, p
 export const noteOf = ({ code, n = 0 }: Schemas['TranscriptNote']) =>
   t(`evidence.note.${code === 'incomplete' && n ? 'short' : code}`, { n: formatCount(n), size: formatBytes(n) })
 
-/** Says which part of a content is shown; '' for all of it. */
+/** Describes which part of the content is shown. Returns '' if all of it is. */
 export const partOf = (c: Content) =>
   c.shown < c.bytes ? t('evidence.part', { from: formatCount((c.offset ?? 0) + 1), to: formatCount((c.offset ?? 0) + c.shown), all: formatCount(c.bytes) }) : ''
 
@@ -68,10 +68,10 @@ function plain(c: Content): string {
 
 export const stamp = (at: string) => toBeijingTime(at).replace('T', ' ')
 
-/** To the millisecond on any day: within a session the date alone says nothing. */
+/** Formats a time to the millisecond on any day, because a date alone is useless within a session. */
 export const instant = (at: string) => (formatTime(at).includes('-') ? stamp(at) : formatTime(at, true))
 
-/** One line for an event behind an alert. Those of the probe have no text of their own. */
+/** Formats an event behind an alert as one line. The probe's events have no text of their own. */
 export function lineOf(e: Record<string, string>): string {
   const ends = [e['source.ip'], e['destination.ip']].filter(Boolean).join(' → ')
   const facts = [formatTime(e['@timestamp'] ?? ''), e['event.dataset'], ends, e['user.name'], e['url.original'] ?? e['dns.question.name']]

@@ -34,7 +34,7 @@ function render(part: Part): VNodeChild {
 }
 const Content = (props: { parts: Part[] }) => props.parts.map(render)
 
-/** Goes to the heading that the address names, or to the top. Pictures above a heading move it until they have loaded. */
+/** Scrolls to the heading named in the URL, or to the top. Images above a heading shift it until they have loaded. */
 async function scroll() {
   if (shown.value?.name !== name.value) return
   const heading = document.getElementById(idOf(route.hash.slice(1)))

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { tree } from '../../tree'
 
-/** Leads from a decoy's alert to its transcript, which only the site that raised the alert has. */
+/** Links from a honeypot alert to its transcript, which exists only at the site that raised the alert. */
 defineProps<{ alert: Schemas['PlacedAlert'] }>()
 const { t } = useI18n()
 </script>

@@ -11,7 +11,7 @@ import Transcript from '../../parts/Transcript.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatTime, formatLatency } from '../../words/format'
 
-/** One connection to a decoy. It grows while the visitor stays. */
+/** One connection to a honeypot. Its transcript grows while the connection is open. */
 const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()

@@ -24,7 +24,7 @@ import Edit, { type Field } from '../dispatch/Edit.vue'
 
 type Honeypot = Schemas['DecoyDecoy']
 
-/** Who has touched a decoy; beside it the decoys and their seven days, or one transcript. */
+/** The connections to honeypots. The side panel shows the honeypots and their seven-day report, or one transcript. */
 const { t } = useI18n()
 const q = useParam('q')
 const limit = 200

@@ -13,7 +13,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { toBeijingTime, formatCount } from '../../words/format'
 
-/** Seven days of the decoys: those under way, or those of a report. */
+/** Seven days of honeypot activity: the current period, or that of a report. */
 const emit = defineEmits<{ source: [address: string] }>()
 const { t } = useI18n()
 const id = useParam('report', 'current')

@@ -7,7 +7,7 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import PickFile from '../../parts/PickFile.vue'
 import { fires, items, severities } from './hosts'
 
-/** Makes a patch or a library known. */
+/** Registers a patch or a library. */
 const emit = defineEmits<{ close: []; made: [] }>()
 const { t } = useI18n()
 const { run, error, busy } = useAction()

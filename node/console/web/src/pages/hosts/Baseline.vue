@@ -12,7 +12,7 @@ import { formatCount } from '../../words/format'
 import { localized } from '../dispatch/dispatch'
 import { fires } from './hosts'
 
-/** The checks that hosts are held against, those that most fail first. */
+/** The baseline checks for hosts, with the most frequently failed first. */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/baseline', o)), { every: 10_000 })
 const rows = computed(() => data.value?.checks.map((c) => ({ ...c, failing: data.value?.failing[c.id] ?? 0 })).sort((a, b) => b.failing - a.failing))

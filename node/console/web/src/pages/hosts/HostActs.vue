@@ -8,7 +8,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { filed } from '../people/people'
 import { items, minuteNs } from './hosts'
 
-/** What can be ordered for one host. `pace` is the seconds between its visits. */
+/** The actions for one host. `pace` is the number of seconds between its check-ins. */
 const props = defineProps<{ host: Schemas['FleetHost']; pace: number }>()
 const emit = defineEmits<{ changed: []; removed: [] }>()
 const { t } = useI18n()

@@ -17,7 +17,7 @@ import HostActs from './HostActs.vue'
 import { fires, portsOf, stateTone } from './hosts'
 import Trend from './Trend.vue'
 
-/** One host: how it is, what can be done, and every input of its score. */
+/** One host: its state, its actions, and every input of its score. */
 const props = defineProps<{ name: string; fleet: Schemas['FleetOverview'] }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()

@@ -11,7 +11,7 @@ import { formatMinute } from '../../words/time'
 import { scoreTone } from './hosts'
 import Trend from './Trend.vue'
 
-/** The figures that have climbed from the sites below, the worst first. */
+/** The host statistics reported by the sites below, worst first. */
 const props = defineProps<{ fleets: Schemas['FleetFigures'][] }>()
 const { t } = useI18n()
 const { covers } = useScope()

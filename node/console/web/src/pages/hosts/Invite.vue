@@ -7,7 +7,7 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { formatDateTime } from '../../words/time'
 import { minuteNs } from './hosts'
 
-/** Makes a token for hosts and shows it, once; and takes open ones back. */
+/** Creates an enrolment token for hosts and shows it once. It also revokes open tokens. */
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()

@@ -14,7 +14,7 @@ import Announce from './Announce.vue'
 import { fires, items, minuteNs } from './hosts'
 import { translateServerText } from '../../words/node'
 
-/** Patches and libraries, and how far each has come. */
+/** Patches and libraries, and the progress of each. */
 type Update = Schemas['FleetProgress']
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/fleet/updates', o)), { every: 2000 })

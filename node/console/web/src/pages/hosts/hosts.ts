@@ -3,7 +3,7 @@ import type { Schemas } from '../../api/client'
 export const severities = ['critical', 'high', 'medium', 'low'] as const
 export const minuteNs = 60e9
 
-/** A severity as Fires counts. */
+/** Converts a severity to the number that SeverityIcon takes. */
 export const fires = (severity: (typeof severities)[number]) => severities.indexOf(severity) + 1
 
 export const scoreTone = (score: number) => (score < 60 ? 'bad' : score < 85 ? 'warn' : '')
@@ -19,7 +19,7 @@ export const stateTone: Record<Schemas['FleetRow']['state'], string> = {
   revoked: 'second',
 }
 
-/** What somebody has typed as a list. */
+/** Splits typed text into a list. */
 export const items = (text: string) => text.split(/[\s,，、]+/).filter(Boolean)
 
 export const portsOf = (ports: Schemas['FleetPort'][] = []) => ports.map((p) => `${p.number}/${p.transport}`).join(' ')

@@ -9,7 +9,7 @@ import { hasRight } from '../../session'
 import { nameOf, siteOf, isUnreachable, type LinkState } from '../../tree'
 import { formatNames } from '../../words/format'
 
-/** A line of a block list: where it is in force, and who has met the indicator since. */
+/** An entry of a block list: where it is in force, and which sites have seen the indicator since. */
 const { block, seen = [] } = defineProps<{ block: Schemas['IntelBlock']; seen?: Schemas['IntelSighting'][] }>()
 const { t } = useI18n()
 const params = { path: { kind: 'blocklist', name: block.list }, query: { issuer: block.issuer } }

@@ -8,7 +8,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { translateServerText } from '../../words/node'
 
-/** What the cloud services say. They are asked only when a person wants it. */
+/** The verdicts of cloud intelligence services. They are queried only at the user's request. */
 const { value } = defineProps<{ value: string }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()

@@ -8,7 +8,7 @@ import ImportDialog from '../../parts/ImportDialog.vue'
 import { usePreview } from '../../preview'
 import { toast } from '../../toast'
 
-/** A file of intelligence: what it would change, and what of it cannot be read. */
+/** Previews the import of an intelligence file: the changes, and the parts that cannot be read. */
 const { file } = defineProps<{ file: File }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()

@@ -6,7 +6,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { translateServerText } from '../../words/node'
 import { formatCount } from '../../words/format'
 
-/** What an import or a pull changes, and what it could not carry. */
+/** The changes made by an import or a pull, and the data that it could not import. */
 defineProps<{ update: Schemas['IntelUpdate'] }>()
 const { t, te } = useI18n()
 

@@ -23,7 +23,7 @@ import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount, formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** One indicator: who says so, where it was seen first, what blocks it, and what it has raised. */
+/** One indicator: its sources, where it was first seen, its blocks and its alerts. */
 type Decision = Schemas['IntelDecision']
 const { id } = defineProps<{ id: string; place: string }>()
 const emit = defineEmits<{ walk: [by: number]; done: []; close: [] }>()

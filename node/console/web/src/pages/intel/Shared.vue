@@ -8,7 +8,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatCount } from '../../words/format'
 
-/** What this site reports to the sites above. */
+/** The indicators that this site reports to the sites above. */
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
 const q = ref('')

@@ -10,7 +10,7 @@ import { nameOf } from '../../tree'
 import { formatCount, formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** Where an indicator was seen, in order. The stops are evenly spaced, for a month and a minute may lie side by side. */
+/** The sightings of an indicator, in order. They are evenly spaced, because a gap of a month may be next to one of a minute. */
 const { d } = defineProps<{ d: IndicatorDetails }>()
 const { t } = useI18n()
 const { codes } = useScope()

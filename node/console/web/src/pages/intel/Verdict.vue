@@ -7,7 +7,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { formatNames } from '../../words/format'
 
-/** What the library says of a value, for other pages. */
+/** The intelligence store's verdict on a value, for use on other pages. */
 const { value } = defineProps<{ value: string }>()
 const { t } = useI18n()
 const { data, error } = useLoad((o) => unwrap(client.POST('/api/v1/intel/lookup', { ...o, body: { values: [value] } })), { watch: () => value })

@@ -28,11 +28,11 @@ export function kindOf({ kind = '' }: Pick<Entry, 'kind'>): string {
   return te(word) ? t(word) : kind.toUpperCase()
 }
 
-/** What it is, in a few words. */
+/** Summarizes an indicator in a few words. */
 export const summaryOf = (e: Entry) =>
   [...new Set([e.name || e.description, e.family, !(e.name && e.type === 'malware') && t(`intel.type.${e.type}`)])].filter(Boolean).join(t('intel.comma'))
 
 export const daysLeft = (e: Entry) => (e.expires ? (Date.parse(e.expires) - serverTime()) / day : Infinity)
 
-/** Without its year while that cannot be mistaken. */
+/** Formats the expiry date, without the year when that is unambiguous. */
 export const expiry = (e: Entry) => (e.expires ? toBeijingTime(e.expires).slice(Math.abs(daysLeft(e)) < 183 ? 5 : 0, 10) : t('intel.never'))

@@ -92,7 +92,7 @@ svg {
   width: 132px;
   height: 132px;
   flex: none;
-  background: #fff; /* cameras want it so in both themes */
+  background: #fff; /* scanners need a white background in both themes */
   border: 1px solid var(--line2);
   border-radius: 8px;
 }

@@ -7,12 +7,12 @@ import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatTime, formatCount, formatNames } from '../../words/format'
 
-/** How far the audit is written, checked and signed for: this site's, and those below. */
+/** How far the audit log has been written, verified and receipted, for this site and those below. */
 const { own, below } = defineProps<{ own: Schemas['AuditChain']; below: Schemas['AuditChain'][] }>()
 const emit = defineEmits<{ checked: [] }>()
 const { t } = useI18n()
 const { data: proof, error, busy, reload } = useLoad(async (o) => ({ ...(await unwrap(client.GET('/api/v1/audit/proof', o))), at: serverTime() }))
-watch(proof, () => emit('checked')) // or more would seem checked than written
+watch(proof, () => emit('checked')) // otherwise more entries could appear verified than written
 
 const linksShown = 22
 const anchored = computed(() => Math.min(own.written, (own.top ? proof.value?.lines : own.receipt?.through) ?? 0))

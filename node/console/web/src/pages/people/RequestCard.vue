@@ -14,7 +14,7 @@ import { fetchAnswer, fieldsOf, whole } from './call'
 import { rolesOf } from './people'
 import Secret from './Secret.vue'
 
-/** One request: what exactly will happen, and who has signed. */
+/** One approval request: its exact effect, and who has signed it. */
 const { request } = defineProps<{ request: Schemas['Request'] }>()
 const emit = defineEmits<{ moved: [number: number] }>()
 const { t } = useI18n()

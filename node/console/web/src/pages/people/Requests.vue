@@ -10,7 +10,7 @@ import { translateValue } from '../../words/node'
 import { formatTime } from '../../words/format'
 import RequestCard from './RequestCard.vue'
 
-/** What waits for a second person, on top; what became of earlier requests, at the end. The page's other regions stand between. */
+/** Requests that wait for an approver at the top, and the outcomes of earlier requests at the bottom. The page's other sections are between them. */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/requests', o)), { every: 5000 })

@@ -6,7 +6,7 @@ import type { Schemas } from '../../api/client'
 import { translateValue } from '../../words/node'
 import { exclusiveRoles } from './people'
 
-/** What each built-in role may do, as the node decides it. A right to read shares its row with the right to change. */
+/** The rights of each built-in role, as the node defines them. A right to read shares its row with the right to change. */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const { t } = useI18n()
 const reading: Record<string, string> = { users: 'people', issue: 'policies', triage: 'alerts', sites: 'look' }

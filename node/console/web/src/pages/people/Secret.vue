@@ -3,7 +3,7 @@ import { Check, Copy } from '@lucide/vue'
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 
-/** What is shown once: recovery codes, a first password, a token, a pass. */
+/** A secret that is shown only once: recovery codes, an initial password, a token or a pass. */
 const props = defineProps<{ title: string; lines: string[] }>()
 const { t } = useI18n()
 const copied = ref('')

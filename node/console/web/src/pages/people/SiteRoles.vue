@@ -10,7 +10,7 @@ import { translateValue } from '../../words/node'
 import { filed, listOf, withRightsInWords } from './people'
 import Ticks from './Ticks.vue'
 
-/** The roles that the site has defined itself. Nobody changes one that they hold. */
+/** The site's custom roles. Users cannot change a role that they hold. */
 const { list } = defineProps<{ list: Schemas['RoleList']; holders: (role: string) => number }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()

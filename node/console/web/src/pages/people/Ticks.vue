@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { translateValue } from '../../words/node'
 
-/** Some of a few. `words` is the group in which the values have their words; without one they are names. */
+/** A group of checkboxes. `words` is the translation group of the values; without it they are shown as they are. */
 defineProps<{ title: string; values: string[]; words?: string }>()
 const ticked = defineModel<string[]>({ required: true })
 </script>

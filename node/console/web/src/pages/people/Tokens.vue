@@ -11,7 +11,7 @@ import { formatTime } from '../../words/format'
 import { listOf } from './people'
 import Ticks from './Ticks.vue'
 
-/** By which programs act for oneself. */
+/** The user's API tokens, with which programs act on the user's behalf. */
 defineProps<{ rights: string[] }>()
 const emit = defineEmits<{ made: [token: string] }>()
 const { t } = useI18n()

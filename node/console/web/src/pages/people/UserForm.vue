@@ -8,7 +8,7 @@ import { toBeijingTime } from '../../words/format'
 import { displayName, filed, fromBeijing, type User } from './people'
 import Ticks from './Ticks.vue'
 
-/** A new account, or changes to one. Only what was changed is sent: that is what the audit, and a second person, get to read. */
+/** Creates or edits an account. Only changed fields are sent, because the audit log and the approver see exactly the request. */
 const { user } = defineProps<{ user?: User; roles: string[]; groups: string[] }>()
 const emit = defineEmits<{ done: [made?: Schemas['FirstPassword']] }>()
 const { t } = useI18n()

@@ -10,7 +10,7 @@ import { toast } from '../../toast'
 import { formatTime } from '../../words/format'
 import { displayName, filed, listOf, past, rolesOf, type User } from './people'
 
-/** One account, and what an administrator does with it. */
+/** One account, and the administrator's actions on it. */
 const { user } = defineProps<{ user: User }>()
 const emit = defineEmits<{ changed: [made?: Schemas['FirstPassword']]; edit: [] }>()
 const { t } = useI18n()

@@ -11,7 +11,7 @@ import { toBeijingTime, formatTime } from '../../words/format'
 import { filed, fromBeijing, rolesOf } from './people'
 import Ticks from './Ticks.vue'
 
-/** Who of the sites above may come in, as what, until when. */
+/** The visitors admitted from the sites above, with their roles and expiry. */
 const { parent } = defineProps<{ parent: string; roles: string[] }>()
 const { t } = useI18n()
 const { run, error } = useAction()

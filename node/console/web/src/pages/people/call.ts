@@ -9,11 +9,11 @@ type Call = Schemas['Call']
 const bytesOf = (base64 = '') => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0))
 const textOf = (base64?: string) => new TextDecoder().decode(bytesOf(base64))
 
-/** Whether the node has kept all of a call. */
+/** Reports whether the node has stored the complete body of a call. */
 export const whole = (call: Call) => bytesOf(call.body).length === call.bytes
 
 function formatField(name: string, value: unknown): string {
-  if (name === 'body') return textOf(value as string).trimEnd() // of a policy
+  if (name === 'body') return textOf(value as string).trimEnd() // the body of a policy
   if (name === 'roles') return rolesOf(value as string[])
   if (name === 'rights') return listOf((value as string[]).map((r) => translateValue('users.right', r)))
   if (name === 'kind') return translateValue('requests.kind', value as string)
@@ -21,18 +21,18 @@ function formatField(name: string, value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
 
-/** Every field of a call, in words where there are some. None is left out: the second person agrees to all of them. */
+/** Lists every field of a call, translated where possible. None is omitted, because the approver agrees to all of them. */
 export function fieldsOf(call: Call): [name: string, value: string][] {
   const text = textOf(call.body) || '{}'
   const label = (name: string) => translateValue(i18n.global.te(`users.bound.${name}`) ? 'users.bound' : 'requests.field', name)
   try {
     return Object.entries(JSON.parse(text) as object).map(([name, value]) => [label(name), formatField(name, value) || '—'])
   } catch {
-    return [[label('body'), text]] // not what the call takes
+    return [[label('body'), text]] // not a valid body for the call
   }
 }
 
-/** Makes an agreed call again. A password or link in its answer is returned, any other answer becomes a file. */
+/** Repeats an approved call. A password or link in the response is returned; any other response is downloaded as a file. */
 export async function fetchAnswer(call: Call): Promise<string> {
   const asking = fetch(call.target, {
     method: call.method,

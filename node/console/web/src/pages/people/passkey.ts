@@ -1,6 +1,6 @@
 import { Problem, type Schemas } from '../../api/client'
 
-// Browsers of the last two years turn these options and answers from and into JSON themselves. Those on government desks are older.
+// Browsers of the last two years convert these options and responses from and to JSON themselves, but those on government computers are older.
 
 const bytes = (text: string) => Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (c) => c.charCodeAt(0))
 const text = (raw: ArrayBuffer) =>
@@ -23,7 +23,7 @@ async function answer(challenge: string, asking: Promise<Credential | null>): Pr
   return { challenge, credential: JSON.stringify({ id: made.id, rawId: made.id, type: made.type, response }) }
 }
 
-/** Has a device make a key. */
+/** Asks an authenticator to create a passkey. */
 export function makePasskey({ id, options }: Schemas['Challenge']) {
   const { rp, user, challenge, pubKeyCredParams, excludeCredentials, timeout } = options as PublicKeyCredentialCreationOptionsJSON
   const publicKey = {
@@ -37,7 +37,7 @@ export function makePasskey({ id, options }: Schemas['Challenge']) {
   return answer(id, navigator.credentials.create({ publicKey }))
 }
 
-/** Has it sign with one. */
+/** Asks an authenticator to sign with a passkey. */
 export function showPasskey({ id, options }: Schemas['Challenge']) {
   const { rpId, challenge, allowCredentials, timeout } = options as PublicKeyCredentialRequestOptionsJSON
   return answer(id, navigator.credentials.get({ publicKey: { rpId, timeout, challenge: bytes(challenge), allowCredentials: keys(allowCredentials) } }))

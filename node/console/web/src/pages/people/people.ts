@@ -7,7 +7,7 @@ import './people.css'
 
 export type User = Schemas['User']
 
-/** The three offices, of which one person holds at most one. */
+/** The three administrative roles. One person may hold at most one of them. */
 export const exclusiveRoles = ['system', 'security', 'auditor']
 
 export const listOf = (items: string[]) => items.join(i18n.global.t('word.comma'))
@@ -15,16 +15,16 @@ export const rolesOf = (roles: string[] = []) => listOf(roles.map((r) => transla
 export { displayName } from '../../words/node'
 export const past = (at?: string) => !!at && Date.parse(at) < Date.now()
 
-/** What an input of the type datetime-local holds is Beijing time, like every time on a page. */
+/** Converts the value of a datetime-local input, which is Beijing time like every time in the console. */
 export const fromBeijing = (typed: string) => new Date(`${typed}+08:00`).toJSON()
 
-/** Catches a call that waits for a second person. Its form is done with: the request stands beside the list. */
+/** Handles the error of a call that now waits for an approver. The form can close, because the request is shown beside the list. */
 export function filed(e: unknown): undefined {
   if (!(e instanceof Problem) || e.code !== 'second_person') throw e
   toast(describeError(e))
 }
 
-/** The node names rights by their codes, and a form by their words. */
+/** Rethrows an error with the node's codes for rights replaced by the labels that the form shows. */
 export function withRightsInWords(e: unknown): never {
   if (!(e instanceof Problem) || !e.zh || !e.message.startsWith('the right ')) throw e
   const detail = e.zh.detail.replace(/ ?\b([a-z]+)\b ?/g, (_, right: string) => `“${translateValue('users.right', right)}”`)

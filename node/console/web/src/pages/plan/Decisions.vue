@@ -5,7 +5,10 @@ import type { Schemas } from '../../api/client'
 import LevelFlag from '../../parts/LevelFlag.vue'
 import { planWord, readablePlanText } from '../../plan-labels'
 
-/** Levels rise from left to right. The column of the example is tinted, the cell that decided is framed, and its steps stand below. */
+/**
+ * The plan's grading table, with levels rising from left to right. The example's column is tinted, the deciding cell is framed, and its steps are shown
+ * below.
+ */
 const { outline, trial } = defineProps<{ outline: Schemas['PlanOutline']; trial?: Schemas['PlanTrial'] }>()
 const { t } = useI18n()
 const allTimes = ref(false)

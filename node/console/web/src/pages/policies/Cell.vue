@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import type { Reached } from './policy'
 
-/** What one site did with a document. Each state reads without colour. */
+/** The state of a policy at one site. Each state can be recognised without colour. */
 defineProps<{ state: Reached['state']; wide?: boolean }>()
 </script>
 

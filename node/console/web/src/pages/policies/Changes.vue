@@ -6,12 +6,12 @@ import { nameOf, tree } from '../../tree'
 import { formatCount, formatNames } from '../../words/format'
 import { differing } from './text'
 
-/** Lines that came, changed and went. */
+/** The lines that were added, changed and removed. */
 const { changes, limit = Infinity } = defineProps<{ changes: Schemas['PolicyChanges']; limit?: number }>()
 const { t } = useI18n()
 const signs = { added: '+', changed: '~', removed: '−' }
 
-/** Lists add up, so a line may make no difference. */
+/** Lists are combined, so a changed line may have no effect. */
 function effectOf({ held_by, held_at }: Schemas['PolicyChange'], how: keyof typeof signs) {
   if (!held_by) return t(`policies.how.${how}`)
   const lists = held_by.map((key) => key.split('/')).map(([issuer, name]) => (issuer === tree.root?.site ? name! : `${nameOf(issuer!)} ${name}`))

@@ -11,7 +11,7 @@ import { placeOf } from '../../tree'
 import { translateServerText } from '../../words/node'
 import { repair } from './policy'
 
-/** What nodes run when they are asked, where that is not what was issued. */
+/** The nodes whose running policy, when queried, differs from the issued one. */
 const { t } = useI18n()
 const { data: drift, error } = useLoad((o) => unwrap(client.GET('/api/v1/policy-drift', { ...o })), { every: 15_000 })
 const astray = computed(() => [...new Set(drift.value?.findings.filter((f) => f.finding !== 'unknown').map((f) => f.site))])

@@ -8,7 +8,7 @@ import { nameOf } from '../../tree'
 import { translateServerText } from '../../words/node'
 import { formatCount, formatNames } from '../../words/format'
 
-/** What the sites say of a draft before it is signed, and what it makes of their recent traffic. */
+/** The sites' assessment of a draft before it is signed, and its effect on their recent traffic. */
 const { request } = defineProps<{ request: Schemas['PolicyRequest'] }>()
 const { t } = useI18n()
 const dry_run = ['ruleset', 'indicators', 'blocklist'].includes(request.kind)

@@ -10,7 +10,7 @@ import { nameOf, tree } from '../../tree'
 import { formatNames } from '../../words/format'
 import { fails, paramsOf, type Policy, type Rollout } from './policy'
 
-/** What a wave has to stay within: as the sites tell it now or, once the gate has decided, as it was then. */
+/** The limits that a wave must meet, with the values that the sites report now or, once the gate has decided, the values at that time. */
 const { policy, rollout } = defineProps<{ policy: Policy; rollout: Rollout }>()
 const { t } = useI18n()
 const live = computed(() => policy.issuer === tree.root?.site && ['running', 'paused'].includes(rollout.state) && !rollout.gate.some(fails))

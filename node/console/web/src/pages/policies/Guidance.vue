@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { localized } from '../dispatch/dispatch'
 
-/** What a built-in detection means, and what to do about its alerts. */
+/** The meaning of a built-in detection, and the recommended response to its alerts. */
 defineProps<{ detection: Schemas['BuiltinDetection'] }>()
 const { t } = useI18n()
 </script>

@@ -5,13 +5,13 @@ import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
 import { formatCount } from '../../words/format'
 
-/** Where a rule matched in a capture, as it was and as drafted. */
+/** The matches of a rule in a capture, before and after the edit. */
 const { trial } = defineProps<{ trial: Schemas['Trial'] }>()
 const { t } = useI18n()
 const sides = ['before', 'draft'] as const
 const hits = (side: (typeof sides)[number]) => trial.hits.filter((h) => h[side]).length
 
-/** At first a few of each sort, so that what the draft gains or loses is not buried under what stays. */
+/** Show only a few matches of each kind at first, so that gained and lost matches are not hidden among unchanged ones. */
 const all = ref(false)
 const shown = computed(() => {
   const seen = [0, 0, 0, 0]

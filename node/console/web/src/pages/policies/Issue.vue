@@ -25,7 +25,7 @@ import { addressOf, base64, contentOf, filesOf, labelOf, termsOf, usualPlan, typ
 import Skipped from './Skipped.vue'
 import Working from './Working.vue'
 
-/** A new document, or the next version of one: first what it holds, then what that would change. */
+/** Creates a policy or its next version: first the content, then a preview of the changes. */
 const props = defineProps<{ after?: Policy; kind?: string }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
@@ -54,10 +54,10 @@ const listKinds = ['blocklist', 'indicators', 'suppress']
 const editableBytes = 256 << 10
 const uploadBytesMax = 32 << 20
 
-const base = props.after // as it was when the form opened: the node refuses if another version has come since
+const base = props.after // the version when the form opened; the node refuses if a newer one exists
 const form = reactive({ kind: base?.kind ?? props.kind ?? 'ruleset', name: base?.name ?? '', targets: base?.targets ?? [], text: '' })
 const terms = ref({ ...base?.terms })
-const plan = ref(base?.rollout && usualPlan()) // what went in waves must not go everywhere at once by oversight
+const plan = ref(base?.rollout && usualPlan()) // a policy that was rolled out in waves must not go to all sites at once by mistake
 const files = shallowRef<File[]>([])
 const tooLarge = computed(() => files.value.reduce((n, f) => n + f.size, 0) > uploadBytesMax)
 const choose = (file: File) => (files.value = [...files.value.filter((f) => f.name !== file.name), file])
@@ -71,12 +71,12 @@ const meant = ref(false)
 const cutMeant = ref(false)
 watch(draft, () => (meant.value = cutMeant.value = false))
 const { run, busy, error } = useAction()
-// An edit while the preview is on its way would be shown but not signed.
+// Discard the preview on an edit. Otherwise an edit made while it loads would be shown but not signed.
 watch([form, files, terms, plan], () => (submitted.value = undefined), { deep: true })
 
 if (base && base.bytes <= editableBytes)
   void run(async () => {
-    form.text = decodeText(await contentOf(base)) ?? '' // else it is packed
+    form.text = decodeText(await contentOf(base)) ?? '' // empty if the content is packed
   })
 
 const reach = (targets: string[]) => (targets.length ? t('policies.below', { names: formatNames(targets.map(nameOf)) }) : t('policies.everywhere'))
@@ -95,7 +95,7 @@ const signable = computed(() => !!preview.checked && !refusal.value && (!loses.v
 const ready = computed(() => !busy.value && !preview.busy && (draft.value ? signable.value : !tooLarge.value))
 const isTable = computed(() => tableKinds.includes(form.kind))
 
-// The node may ask for a decision on columns that it has detected rightly, and a select cannot choose its present value again.
+// The node may ask for a decision on columns that it detected correctly, and a select cannot choose its current value again.
 const detected = computed(() => draft.value?.changes.table?.columns.filter((c) => !Object.hasOwn(preview.columns, c.heading)) ?? [])
 const mayConfirm = computed(() => refusal.value.includes('--column') && detected.value.length > 0)
 const confirmColumns = () => (preview.columns = { ...preview.columns, ...Object.fromEntries(detected.value.map((c) => [c.heading, c.field ?? ''])) })

@@ -12,7 +12,7 @@ import { formatAge, formatTime, formatNames } from '../../words/format'
 import Cell from './Cell.vue'
 import { repair, those, type Reached } from './policy'
 
-/** Where a document is not in force, what needs a person first. Sites with the same to say stand together. */
+/** The sites where a policy is not in force, those that need attention first. Sites with the same status are grouped. */
 const { sites } = defineProps<{ sites: Reached[] }>()
 const { t } = useI18n()
 const table = useParam('table')
@@ -27,7 +27,7 @@ const groups = computed(() => {
   return [...alike.values()]
 })
 
-// What nodes say of terms: see cascade/issue.
+// The nodes' messages about policy terms: see cascade/issue.
 const sayings = {
   wave: /^for wave (\d+)$/,
   need: /^for (.+) version \d+$/,

@@ -14,7 +14,7 @@ import Edit from '../dispatch/Edit.vue'
 import { resultOf } from './updates'
 import Working from './Working.vue'
 
-/** Offline packages: the upload, what came of it, and the keys that may sign them. */
+/** Offline packages: the upload, its result, and the keys that may sign packages. */
 defineProps<{ updates: Schemas['Updates'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()

@@ -9,7 +9,7 @@ import { formatCount } from '../../words/format'
 import { change, levels, type Action } from './overrides'
 import Working from './Working.vue'
 
-/** A new override: for one rule, its file or its class, or without a rule for whatever is typed. */
+/** A new override for one rule, its file or its class. Without a `rule`, the user types the target. */
 const { action, rule } = defineProps<{ action: Action; rule?: Schemas['TrafficRule'] }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()

@@ -7,7 +7,7 @@ import { allSites, nameOf, placeOf } from '../../tree'
 import { toBeijingTime } from '../../words/format'
 import { lasting, minute, usualPlan } from './policy'
 
-/** The terms of a draft, and its waves. Labels, needs and a beginning stay as the version before had them. */
+/** The terms of a draft, and its waves. Labels, requirements and the start time are kept from the previous version. */
 const terms = defineModel<Schemas['PolicyTerms']>('terms', { required: true })
 const plan = defineModel<Schemas['RolloutPlan'] | undefined>('plan')
 const { t } = useI18n()

@@ -12,7 +12,7 @@ import { formatTime } from '../../words/format'
 import Cell from './Cell.vue'
 import { states, those, type Reached } from './policy'
 
-/** One cell a site, a line for each child with all below it; or a table, which also names the nodes. */
+/** One cell for each site, in a row for each child with its descendants. The table view also names the nodes. */
 const { sites, nodes } = defineProps<{ sites: Reached[]; nodes: Schemas['PolicyState'][] }>()
 const { t } = useI18n()
 const table = useParam('table')

@@ -9,12 +9,12 @@ import { formatCount } from '../../words/format'
 import Covers from './Covers.vue'
 import { paramsOf, type Policy } from './policy'
 
-/** The question before earlier content is issued again. */
+/** The confirmation dialog for issuing earlier content again. */
 const props = defineProps<{ policy: Policy; to: number }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
 const { path, query } = paramsOf(props.policy)
-const [from, to] = [props.policy.version, props.to] // what was asked about, whatever is issued meanwhile
+const [from, to] = [props.policy.version, props.to] // fixed when the dialog opens, even if a version is issued meanwhile
 const { data: changes, error: loadError } = useLoad((o) =>
   unwrap(client.GET('/api/v1/policies/{kind}/{name}/changes', { ...o, params: { path, query: { ...query, from, to } } })),
 )

@@ -24,7 +24,7 @@ import RuleText from './RuleText.vue'
 import Silenced from './Silenced.vue'
 import { unfold } from './text'
 
-/** One rule, or a new one: written, checked by the node while it is typed, tried on a capture, and issued with its set. */
+/** The editor for an existing or new rule. The node checks the rule as it is typed; it can be tried on a capture and issued with its rule set. */
 const { rule } = defineProps<{ rule?: Schemas['TrafficRule']; hits?: string }>()
 const capture = defineModel<File>('capture')
 const emit = defineEmits<{ issued: [sid: string] }>()

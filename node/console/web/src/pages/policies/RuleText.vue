@@ -6,7 +6,7 @@ import type { Schemas } from '../../api/client'
 import { around } from './text'
 import { translateServerText } from '../../words/node'
 
-/** A plain text field, with line numbers, changed lines and the mistake drawn behind it: input methods, undo and screen readers stay the browser's. */
+/** A plain text field with line numbers, changed lines and the error drawn behind it, so that input methods, undo and screen readers work natively. */
 const { original, mistake } = defineProps<{ original: string; mistake?: Schemas['RuleMistake'] }>()
 const text = defineModel<string>({ required: true })
 const { t } = useI18n()

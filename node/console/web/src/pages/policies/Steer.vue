@@ -12,7 +12,7 @@ import { fails, labelOf, mayChange, paramsOf, type Policy } from './policy'
 
 type Verb = 'pause' | 'resume' | 'withdraw' | 'hold' | 'release'
 
-/** What can be done about a document as it stands: the issuer pauses, resumes and withdraws, a site below holds and releases. */
+/** The actions for a policy in its current state: the issuer can pause, resume and withdraw it, and a site below can hold and release it. */
 const { policy } = defineProps<{ policy: Policy }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()

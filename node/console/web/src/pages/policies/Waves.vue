@@ -7,7 +7,7 @@ import { nameOf } from '../../tree'
 import { formatTime, formatNames } from '../../words/format'
 import { lasting, those, type Reached, type Rollout } from './policy'
 
-/** The waves of a roll-out from left to right. Each counts the sites of those before it too. */
+/** The waves of a roll-out from left to right. Each count includes the sites of earlier waves. */
 const { rollout, sites } = defineProps<{ rollout: Rollout; sites: Reached[] }>()
 const { t } = useI18n()
 

@@ -10,7 +10,7 @@ const { t } = i18n.global
 export const levels = ['critical', 'high', 'medium', 'low']
 export const change = (body: Schemas['OverrideRequest']) => unwrap(client.POST('/api/v1/rule-overrides', { body }))
 
-/** What an override does, in the reader's words. */
+/** Describes the effect of an override in the user's language. */
 export function effectOf(o: Override): string {
   const { type, track, count, seconds } = Object.fromEntries((o.value ?? '').split(', ').map((part) => part.split(' ')))
   if (o.action === 'level') return t('overrides.level_is', { level: t(`severity.${levels.indexOf(o.value!) + 1}`) })

@@ -31,7 +31,7 @@ export function lasting(ns: number) {
   return s % 60 ? t('rollout.unit.seconds', { n: s }) : s % 3600 ? t('rollout.unit.minutes', { n: s / 60 }) : t('rollout.unit.hours', { n: s / 3600 })
 }
 
-/** Where and when a document is in force, beyond its targets. */
+/** Describes where and when a policy is in force, apart from its targets. */
 export const termsOf = ({ tiers = [], labels = [], needs = [], binding, from, until }: Policy['terms']) =>
   [
     ...tiers.map((tier) => t(`rollout.tier.${tier}`)),
@@ -42,7 +42,7 @@ export const termsOf = ({ tiers = [], labels = [], needs = [], binding, from, un
     ...needs.map((name) => t('rollout.needs', { name })),
   ].filter(Boolean)
 
-/** What stands out about a document, if anything does. */
+/** Returns a notice about a policy, if it needs one. */
 export function noticeOf(p: Policy): { text: string; tone?: 'bad' | 'warn' } | undefined {
   if (p.hold) return { text: t('rollout.held', { version: 0, ...p.hold }), tone: 'warn' }
   if (!p.rollout) return p.withdrawn ? { text: t('rollout.done.withdraw') } : undefined
@@ -59,7 +59,7 @@ export async function repair(sites: string[]) {
   toast(t('rollout.retried'))
 }
 
-/** Only the site that issued a document makes its next version. */
+/** Only the site that issued a policy can issue its next version. */
 export const mayChange = (p: { issuer: string; kind?: string }) => hasRight('issue') && p.kind !== 'library' && p.issuer === tree.root?.site
 
 export async function base64(content: Blob): Promise<string> {

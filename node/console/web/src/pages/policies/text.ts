@@ -1,10 +1,10 @@
-/** A rule's header and each of its options. A semicolon behind a backslash ends none. */
+/** Splits a rule into its header and options. A semicolon after a backslash does not end an option. */
 function partsOf(rule: string): string[] {
   const open = rule.indexOf('(') + 1
   return [rule.slice(0, open), ...(rule.slice(open).match(/(?:\\.|[^;])+;?(?:\s*\)$)?/g) ?? [])].map((p) => p.trim()).filter(Boolean)
 }
 
-/** A rule in lines for reading: what only qualifies the option before it stays on that one's line. */
+/** Breaks a rule into lines for reading. A modifier stays on the line of the option that it modifies. */
 export function unfold(rule: string): string {
   const follows = /^(nocase|depth|offset|distance|within|fast_pattern|startswith|endswith|reference|rev)\b/
   return partsOf(rule)
@@ -12,7 +12,7 @@ export function unfold(rule: string): string {
     .join('')
 }
 
-/** The options that went and those that came; all of them where only their order differs. */
+/** Returns the removed and the added options, or all options if only their order differs. */
 export function differing(before: string, after: string) {
   const [a, b] = [partsOf(before), partsOf(after)]
   const went = a.filter((p) => !b.includes(p)).join(' ')
@@ -20,7 +20,7 @@ export function differing(before: string, after: string) {
   return went || came ? { went, came } : { went: before, came: after }
 }
 
-/** A line cut round the word that begins at a column, which counts characters from 1. */
+/** Splits a line around the word that begins at `column`, which counts characters from 1. */
 export function around(line: string, column: number): [before: string, word: string, after: string] {
   const before = [...line].slice(0, column - 1).join('')
   const word = /^([\w.-]+|.)/u.exec(line.slice(before.length))?.[0] ?? ''

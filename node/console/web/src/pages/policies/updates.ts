@@ -4,7 +4,7 @@ import { formatCount } from '../../words/format'
 
 const { t } = i18n.global
 
-/** What came of an update, in a few words. */
+/** Summarizes the result of an update. */
 export function resultOf(r: Schemas['UpdateResult']): string {
   if (r.state === 'failed') return t(`updates.failure.${r.failure}`)
   const result = t(`updates.result.${r.state}`, { n: formatCount(r.entries) })

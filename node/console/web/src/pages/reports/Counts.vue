@@ -8,8 +8,8 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 import { formatCount } from '../../words/format'
 
 /**
- * Regions or units: the first few, the rest in one row, and the total. With `linked` each number opens what it counts.
- * `live` is for regions counted now: they have their open vulnerabilities, and lead to their own statistics.
+ * Counts by region or unit: the first few, the rest in one row, and the total. With `linked`, each number links to the items that it counts. `live` is
+ * for regions counted now, which show their open vulnerabilities and link to their own statistics.
  */
 const { stats, of, linked, live, limit = 4 } = defineProps<{ stats: Stats; of: 'regions' | 'units'; linked?: boolean; live?: boolean; limit?: number }>()
 const { t } = useI18n()

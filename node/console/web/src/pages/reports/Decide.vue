@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { act, type Report, type Request } from './report'
 import SignDialog from '../../parts/SignDialog.vue'
 
-/** The question before a step. The digest is that of the report as it stood when the question opened. */
+/** The confirmation dialog for a step of a report. It sends the digest that the report had when the dialog opened. */
 const { report, action } = defineProps<{ report: Report; action: Request['action'] }>()
 const emit = defineEmits<{ done: [Report] }>()
 const { t } = useI18n()

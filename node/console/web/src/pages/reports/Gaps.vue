@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import type { Stats } from './report'
 import { formatNames } from '../../words/format'
 
-/** What figures may lack. */
+/** The data that may be missing from the statistics. */
 defineProps<{ stats: Stats }>()
 const { t } = useI18n()
 </script>

@@ -8,7 +8,7 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 import { formatDateTime } from '../../words/time'
 import { localizedWording } from '../../words/wording'
 
-/** Cases that a number counts; `all` is that number. */
+/** The cases included in a count. `all` is the count. */
 const { items = [], all = 0 } = defineProps<{ items?: Schemas['StatsItem'][]; all?: number; linked?: boolean }>()
 const { t } = useI18n()
 const columns = computed(() => ['number', 'title', 'unit', 'opened', 'stage'].map((c) => t(`periodic.column.${c}`)))

@@ -12,7 +12,10 @@ import { formatMinute } from '../../words/time'
 import { localizedWording } from '../../words/wording'
 import { displayName } from '../../words/node'
 
-/** A section's heading and text. What is typed saves itself, and stays in the field until the node has it; `#` offers the numbers. */
+/**
+ * A section's heading and text. Input is saved automatically and stays in the field until the node has stored it. Typing `#` offers the report's
+ * numbers.
+ */
 const { report, section } = defineProps<{ report: Report; section: Schemas['ReportSection']; heading: string; linked: boolean }>()
 const emit = defineEmits<{ saved: [Report] }>()
 const { t } = useI18n()
@@ -44,7 +47,7 @@ async function put() {
   const now = await unwrap(client.PUT('/api/v1/reports/{id}/sections/{section}', { params: { path }, body: { body, seen: base.value.version } }))
   const kept = now.sections.find((s) => s.id === section.id)!
   if (text.value === body) text.value = kept.body
-  if (text.value === kept.body || !kept.merged) base.value = kept // else the field lacks the other's paragraphs, and the next save must merge again
+  if (text.value === kept.body || !kept.merged) base.value = kept // otherwise the field lacks the other user's paragraphs, and the next save must merge again
   emit('saved', now)
 }
 let saving = Promise.resolve(true)

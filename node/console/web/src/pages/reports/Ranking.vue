@@ -12,7 +12,7 @@ import { tree, isUnreachable, type TreeSite } from '../../tree'
 import { formatCount } from '../../words/format'
 import { formatDuration } from '../../words/time'
 
-/** The regions side by side, ordered by any one figure. Each figure opens what it counts. */
+/** The regions side by side, sorted by any one statistic. Each value links to the items that it counts. */
 type Row = Schemas['StatsRow']
 const { overview } = defineProps<{ overview: Schemas['StatsOverview'] }>()
 const { t } = useI18n()
@@ -21,7 +21,7 @@ type Name = (typeof names)[number]
 const by = useOneOf('by', names)
 const monitors = (s: TreeSite) => !isUnreachable(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
 
-/** A figure of a row, or without a row of the total. */
+/** Returns a statistic of `row`, or of the total if there is no row. */
 function cell(name: Name, row?: Row): { value?: number; text: string; to?: ReturnType<typeof behind> } {
   const counts = row?.counts ?? overview.now.total
   const scope = row ? row.scope : (overview.now.scope ?? tree.root?.site)

@@ -3,7 +3,7 @@ import { useId } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
-/** The fields of a record, each as its column takes it. */
+/** The fields of a record, each with the input for its column's type. */
 defineProps<{ columns: Schemas['CaseRecordColumn'][] }>()
 const values = defineModel<Record<string, string>>({ required: true })
 const { t } = useI18n()

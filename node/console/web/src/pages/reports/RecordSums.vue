@@ -5,7 +5,7 @@ import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
 import { formatCount } from '../../words/format'
 
-/** The records of a register counted by one field. Units and choices without a record stand out. */
+/** The records of a register, counted by one field. Units and choices without a record are highlighted. */
 const { sums } = defineProps<{ sums: Schemas['CaseRecordSums'] }>()
 const { t } = useI18n()
 const columns = computed(() => [

@@ -7,7 +7,7 @@ import type { Schemas } from '../../api/client'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import { isUnreachable } from '../../tree'
 
-/** A region's name, which leads to the same page for that region, and says when some of it is offline. */
+/** A region's name. It links to the same page for that region, and shows when part of the region is offline. */
 const { stats, row } = defineProps<{ stats: Stats; row: Schemas['StatsRow'] }>()
 const { t } = useI18n()
 const route = useRoute()

@@ -14,7 +14,7 @@ import { formatMinute } from '../../words/time'
 import { localizedWording } from '../../words/wording'
 import { displayName } from '../../words/node'
 
-/** Beside a report: whether its numbers hold, who has signed, who has read it. The slot stands at the right of the first. */
+/** The side column of a report: whether its numbers are valid, who has signed it and who has read it. The slot is at the right of the first section. */
 const { report, own } = defineProps<{ report: Report; own: boolean }>()
 const { t } = useI18n()
 const {

@@ -10,7 +10,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatCount } from '../../words/format'
 import { formatDuration } from '../../words/time'
 
-/** Incidents and the times to detect and respond, a line each over twelve months. The page's switch between charts and tables holds here too. */
+/** Line charts of incidents, time to detect and time to respond over twelve months. The page's switch between charts and tables applies here too. */
 const { period, scope } = defineProps<{ period: string; scope?: string }>()
 const { t } = useI18n()
 const table = useParam('table')

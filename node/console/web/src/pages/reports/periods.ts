@@ -22,7 +22,7 @@ export function recent(kind: Kind, today: string): string[] {
   return [...new Set(names)]
 }
 
-/** A period as a list shows it: one with a purpose, such as 2026-10-01_2026-10-07_first, by that purpose and its last day. */
+/** Formats a period for a list. A period with a purpose, such as 2026-10-01_2026-10-07_first, is shown as that purpose and its last day. */
 export function periodName(period: string): string {
   const [, last, purpose] = period.split('_')
   return purpose && i18n.global.te(`periodic.purpose.${purpose}`) ? `${i18n.global.t(`periodic.purpose.${purpose}`)} ${last}` : period

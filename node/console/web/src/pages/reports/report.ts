@@ -11,7 +11,7 @@ export type Request = Schemas['ReportRequest']
 export const act = (r: Report, body: Request) => unwrap(client.POST('/api/v1/reports/{id}/actions', { params: { path: { id: r.id } }, body }))
 export const printed = (r: Report, format: string) => `/api/v1/reports/${encodeURIComponent(r.id)}/print?format=${format}`
 
-/** Where a number leads: to the very question that it was counted by. */
+/** Returns the link for a number: the same query that counted it. */
 export function behind(f: Stats, measure?: string, row?: Schemas['StatsRow']): RouteLocationRaw | undefined {
   if (!measure || !hasRight('alerts') || row?.name === '') return
   const unit = row?.scope ? undefined : row
@@ -25,7 +25,7 @@ export function behind(f: Stats, measure?: string, row?: Schemas['StatsRow']): R
   return { path: '/search', query: { ...query, in: 'alerts', q: [unit?.filter, measure === 'high' && 'event.severity:>=3'].filter(Boolean).join(' ') } }
 }
 
-/** The high and critical alerts of each day, for `Bars`. */
+/** The high and critical alerts of each day, for `BarChart`. */
 export function daily(f: Stats) {
   const dawn = (day: number) => new Date(Math.min(Date.parse(f.period.from) + day * 86_400_000, Date.parse(f.until))).toJSON()
   const to = (day: number) => behind({ ...f, period: { ...f.period, from: dawn(day) }, until: dawn(day + 1) }, 'high')

@@ -9,7 +9,7 @@ import { useLoad } from '../../load'
 type Device = Schemas['LinkageDevice']
 type Draft = Device & { key?: string }
 
-/** How a device is reached. Its profile says which fields it takes. */
+/** The connection settings of a device. Its profile defines the fields. */
 const { device } = defineProps<{ device: Device }>()
 const { t } = useI18n()
 const { data: profiles } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/profiles', o)))

@@ -10,7 +10,7 @@ import { formatDuration } from '../../words/time'
 type Device = Schemas['LinkageDevice']
 type Draft = Omit<Schemas['LinkageRequest'], 'for_ns'> & { minutes: string }
 
-/** An order by hand or, with `trial`, a dry one for that device. */
+/** A manual order or, with `trial`, a dry run for that device. */
 const { devices, trial } = defineProps<{ devices: Device[]; trial?: Device }>()
 const emit = defineEmits<{ given: [id: string] }>()
 const { t } = useI18n()
@@ -31,13 +31,13 @@ const asked = shallowRef<{ act: string; target: string; covers?: Schemas['Covera
 const confirmed = ref(false)
 const coversOf = (d: Partial<Draft>) => (!d.dry && d.act === asked.value?.act && d.target?.trim() === asked.value?.target ? asked.value?.covers : undefined)
 
-/** An address of the site's own is named first. A confirmation holds for that address and act alone. */
+/** An address of the site's own needs confirmation first. A confirmation applies only to that address and action. */
 async function confirm({ act, target }: Pick<Draft, 'act' | 'target'>) {
   if (!coversOf({ act, target })) {
     confirmed.value = false
     asked.value = { act, target, covers: await coverageOf(target) }
   }
-  if (asked.value?.covers && !confirmed.value) throw Object.assign(new Error(t('covers.unconfirmed')), { name: '' }) // a question, not a failure
+  if (asked.value?.covers && !confirmed.value) throw Object.assign(new Error(t('covers.unconfirmed')), { name: '' }) // a request for confirmation, not a failure
 }
 
 async function save({ minutes, ...draft }: Draft) {

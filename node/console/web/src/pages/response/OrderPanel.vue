@@ -17,7 +17,7 @@ import { formatLatency } from '../../words/format'
 import { formatDuration } from '../../words/time'
 import { displayName } from '../../words/node'
 
-/** One order: why it was given, who agreed, and all that the device has answered. */
+/** One order: its reason, its approvers, and all responses of the device. */
 const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()

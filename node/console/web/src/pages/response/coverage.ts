@@ -1,7 +1,7 @@
 import { client, unwrap } from '../../api/client'
 import type { CallOptions } from '../../load'
 
-/** What an order for an address would cut off of the site's own. */
+/** Returns the site's own networks and assets that an order for `target` would cut off. */
 export async function coverageOf(target: string, o?: CallOptions) {
   return (await unwrap(client.GET('/api/v1/linkage/coverage', { ...o, params: { query: { target } } }))).covers
 }

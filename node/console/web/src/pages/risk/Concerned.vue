@@ -7,7 +7,7 @@ import { joinParts } from '../../cases'
 import { useLoad } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
 
-/** On the page of a warning that names flaws: who has them. */
+/** The assets affected by the vulnerabilities that a warning names, for the warning's page. */
 const { warning } = defineProps<{ warning: string }>()
 const { t } = useI18n()
 const { scope } = useScope()

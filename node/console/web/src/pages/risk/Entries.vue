@@ -16,7 +16,7 @@ import { hasRight } from '../../session'
 
 type Entry = Schemas['PostureEntry']
 
-/** The risks that no tool sees, rated by the same matrices. */
+/** The risks that no tool detects, rated by the same matrices. */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/risk/entries', o)))
 const editing = ref<Partial<Entry>>()

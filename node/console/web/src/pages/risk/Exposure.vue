@@ -20,7 +20,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { formatMinute } from '../../words/time'
 
-/** Whom a warning concerns: who has its flaws, who was attacked, who fell, who has mended; now, or at any hour before. */
+/** The assets that a warning concerns: vulnerable, attacked, compromised and fixed, now or at any earlier hour. */
 const { t } = useI18n()
 const { scope } = useScope()
 const [named, q, warning] = [useParam('package'), useParam('q'), useParam('warning')]

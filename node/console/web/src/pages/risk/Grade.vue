@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
-/** A risk: its value and its word. */
+/** A risk: its value and its label. */
 defineProps<{ risk?: Schemas['RiskCell'] }>()
 const { t } = useI18n()
 </script>

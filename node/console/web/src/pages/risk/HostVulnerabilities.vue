@@ -7,7 +7,7 @@ import SeverityIcon from '../../parts/SeverityIcon.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** The weaknesses that wait on one host, for any page about it. It takes the right to read alerts. */
+/** The open vulnerabilities of one host, for any page about the host. It requires the right to read alerts. */
 const { site, host } = defineProps<{ site: string; host: string }>()
 const { t } = useI18n()
 const query = () => ({ scope: `${site}!`, host, limit: 8 })

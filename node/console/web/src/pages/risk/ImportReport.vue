@@ -10,7 +10,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { usePreview } from '../../preview'
 import { translateServerText } from '../../words/node'
 
-/** A scanner's report: what it holds and what cannot be read, and then what came of it. */
+/** Imports a scanner's report: first a preview of its content and unreadable parts, then the result. */
 const { file } = defineProps<{ file: File }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
-/** The three matrices, with the cells that a rating has gone through. */
+/** The three risk matrices, with the cells that a rating used marked. */
 const { method, rating } = defineProps<{ method: Schemas['RiskMethod']; rating: Schemas['RiskRating'] }>()
 const { t } = useI18n()
 const steps = computed(

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { toneOf, type Overview } from './risk'
 import Meter from '../../parts/Meter.vue'
 
-/** The five parts of the posture, and how each has changed since yesterday. Each leads to its inputs. */
+/** The five parts of the posture, and the change of each since yesterday. Each links to its inputs. */
 const { posture } = defineProps<{ posture: Overview }>()
 const { t } = useI18n()
 function change(i: number): string {

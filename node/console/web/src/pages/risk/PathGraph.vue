@@ -11,7 +11,7 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 
 type Step = Schemas['PostureStep']
 
-/** Attack paths from left to right. A dashed line is a step that nobody has seen taken. */
+/** Attack paths from left to right. A dashed line is a step that has not been observed. */
 const { paths } = defineProps<{ paths: Step[][]; chosen: string }>()
 const { t } = useI18n()
 const box = { width: 236, height: 76, across: 112, down: 20, left: 168 }

@@ -16,7 +16,7 @@ import SplitView from '../../parts/SplitView.vue'
 import Tabs from '../../parts/Tabs.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** How an attacker could get to what matters, and where to begin. */
+/** The paths by which an attacker could reach important assets, and where to begin fixing. */
 const { t } = useI18n()
 const { scope } = useScope()
 const table = useParam('table')

@@ -4,7 +4,7 @@ import type { Schemas } from '../../api/client'
 import RowList from '../../parts/RowList.vue'
 import { translateServerText } from '../../words/node'
 
-/** What was not read of a report. Gaps may hide findings, so they stand open. */
+/** The parts of a report that were not read. Gaps may hide findings, so they are shown expanded. */
 defineProps<{ report: Schemas['WeaknessImported'] }>()
 const { t } = useI18n()
 </script>

@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import PageSummary from '../../parts/PageSummary.vue'
 import OfflineNotice from '../../parts/OfflineNotice.vue'
 
-/** What a page has to say, and whom its numbers leave out. */
+/** The summary of a risk page, with a note on the assets and sites that its numbers omit. */
 defineProps<{ text: string; unsurveyed?: number; partial?: boolean }>()
 const { t } = useI18n()
 </script>

@@ -28,7 +28,7 @@ import { formatCount } from '../../words/format'
 
 type Asset = Schemas['PostureAsset']
 
-/** Assets by risk, each with what an attacker sees of it. */
+/** Assets by risk, each with its attack surface. */
 const { t, te } = useI18n()
 const filter = reactive({ scope: useScope().scope, q: useParam('q'), only: useParam('only') })
 const offset = useOffset(() => filter)

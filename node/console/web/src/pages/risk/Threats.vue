@@ -12,7 +12,7 @@ import { categoryLabel } from '../../words/node'
 
 type Threat = Schemas['PostureThreat']
 
-/** What the assets have suffered, beside what they have not yet. */
+/** The threats that assets have already faced, beside those that they have not yet. */
 const { t } = useI18n()
 const { scope } = useScope()
 const query = () => ({ scope: scope.value })

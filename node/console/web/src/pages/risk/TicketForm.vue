@@ -5,7 +5,7 @@ import Edit, { type Field } from '../dispatch/Edit.vue'
 import { useContacts } from '../dispatch/dispatch'
 import { client, unwrap } from '../../api/client'
 
-/** Sends a weakness, or the most urgent of its host with it, to a unit. */
+/** Sends a unit a ticket for a vulnerability, optionally with the most urgent others of its host. */
 const { vulnerability } = defineProps<{ vulnerability: Vulnerability }>()
 const { t } = useI18n()
 const { unitOptions } = useContacts(() => vulnerability.site)

@@ -26,7 +26,7 @@ import { hasRight } from '../../session'
 import { formatCount } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** What to mend first; or the same counted by asset, zone or system. */
+/** Vulnerabilities in order of priority, or their counts by asset, zone or system. */
 const { t } = useI18n()
 const states = ['open', 'ticketed', 'accepted', 'false', 'mended'] as const
 const selections = ['exploited', 'exposed', 'important', 'critical', 'high', 'medium', 'low', 'flaw', 'configuration', 'password'] as const

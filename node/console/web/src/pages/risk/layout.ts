@@ -5,7 +5,7 @@ export interface Placed<T> {
   from?: Placed<T>
 }
 
-/** Lays paths out as trees: a machine that several share stands once, and each branch has a row. Paths that begin alike must follow each other. */
+/** Lays out paths as trees: a shared machine appears once, and each branch has a row. Paths with a common prefix must be adjacent. */
 export function layOut<T>(paths: T[][], keyOf: (step: T) => string): Placed<T>[] {
   const placed = new Map<string, Placed<T>>()
   let last: Placed<T> | undefined

@@ -10,7 +10,7 @@ type Asset = { site: string; host: string }
 
 export const pageSize = 100
 
-/** Of two texts the one in the reader's language, if it is there. */
+/** Returns the text in the user's language, or the other if it is missing. */
 export const either = (zh?: string, en?: string) => (i18n.global.locale.value === 'zh' ? zh || en : en || zh)
 export const titleOf = (w: Vulnerability) => (w.title === w.number && w.title_zh) || either(w.title_zh, w.title)
 export const levelOf = (w: Vulnerability) => ['critical', 'high', 'medium'].indexOf(w.severity) + 1 || 4
@@ -22,7 +22,7 @@ export const elsewhere = (site: string) => site !== tree.root?.site && nameOf(si
 
 export const toVulnerabilities = (a: Asset, weakness?: string) => ({ path: '/risk/weaknesses', query: { scope: `${a.site}!`, host: a.host, weakness } })
 
-/** Grey is well. */
+/** Returns the colour for a score. Grey means healthy. */
 export const toneOf = (score = 100) => (score < 50 ? 'critical' : score < 70 ? 'high' : 'low')
 
 export function fileOf(path: string, query: Record<string, string | undefined>): string {

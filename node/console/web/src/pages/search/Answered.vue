@@ -14,7 +14,10 @@ import { formatCount } from '../../words/format'
 
 type Answer = Schemas['SiteAnswer']
 
-/** Who answered, those who did not first. Where there are many, counties count with their city; a name narrows the search to it. */
+/**
+ * The sites that were queried, those that did not answer first. If there are many, counties are counted with their city. Clicking a name narrows the
+ * search to it.
+ */
 const { answers } = defineProps<{ answers: Answer[] }>()
 const follow = defineModel<boolean>('follow', { required: true })
 const { t } = useI18n()

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { pieces } from './language'
 import { useKeys } from '../../keys'
 
-/** The field for a query. What is seen is a coloured copy under a real input with transparent letters. */
+/** The query field. The visible text is a highlighted copy under a real input with transparent text. */
 defineProps<{ form: string; invalid: boolean }>()
 const text = defineModel<string>({ required: true })
 const { t } = useI18n()
@@ -21,7 +21,7 @@ useKeys([{ keys: ['/'], labelKey: 'keys.filter', handler: () => input.value?.sel
       <p aria-hidden="true" :style="{ textIndent: `${-scrolled}px` }">
         <span v-for="(p, i) in pieces(text)" :key="i" :class="p.kind">{{ p.text }}</span>
       </p>
-      <!-- Not v-model: that holds back what an input method is composing, which would be invisible then. -->
+      <!-- Not v-model: it withholds the text that an input method is composing, which would then be invisible. -->
       <input
         id="query"
         ref="input"

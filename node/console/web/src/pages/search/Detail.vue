@@ -12,7 +12,7 @@ import { tree } from '../../tree'
 import { fieldLabel } from '../../words/event-fields'
 import { valueLabel } from '../../words/event-values'
 
-/** All fields of a row and its raw line. Each value can narrow the search; what is sealed opens for who says why. */
+/** All fields of a row, and its raw line. Each value can narrow the search. An encrypted value is revealed when the user gives a reason. */
 const { row, store } = defineProps<{ row: Row; store: 'events' | 'logs' | 'alerts' }>()
 const emit = defineEmits<{ narrow: [condition: string]; column: [field: string] }>()
 const { t } = useI18n()
@@ -25,13 +25,13 @@ const names = computed(() =>
     .filter((name) => !/^(_|@timestamp$|event\.original$)/.test(name))
     .sort(),
 )
-// What stands in the row already, or is bookkeeping, waits behind a button.
+// Fields that the row already shows, and bookkeeping fields, are hidden behind a button.
 const plain = /^(event\.(category|dataset|ingested|sequence)|fengsui\.(collector|flow|http|node|site|tx|zone)|network\.|http\.version|url\.path|source\.port)/
 const all = ref(false)
 const listed = computed(() => names.value.filter((name) => all.value || !plain.test(name)))
 const shown = (name: string) => masked(clear.value?.[name] ?? row.fields[name])
 const sealed = computed(() => !clear.value && Object.values(row.fields).some((v) => masked(v) !== v))
-const condition = (name: string) => oneOf(name, [row.fields[name]!]) // by the sealed value: one in clear would stand in the address
+const condition = (name: string) => oneOf(name, [row.fields[name]!]) // uses the encrypted value, because a plaintext one would appear in the URL
 
 async function unmask() {
   if (store === 'alerts') return

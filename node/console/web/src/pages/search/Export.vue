@@ -12,7 +12,7 @@ import { toast } from '../../toast'
 import { nameOf } from '../../tree'
 import { formatCount, formatNames } from '../../words/format'
 
-/** Everything that was found, as a file. A file cannot say who is missing from it, so there is none while somebody is. */
+/** Exports all results as a file. A file cannot show which sites are missing, so the export is refused while any is. */
 const { q } = defineProps<{ q: SearchState }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()

@@ -13,7 +13,7 @@ import { fieldLabel } from '../../words/event-fields'
 import { valueLabel } from '../../words/event-values'
 import { toBeijingTime, formatTime } from '../../words/format'
 
-/** The rows of an answer, one of them open. What a pipe has computed has the columns that the pipe gave it. */
+/** The result rows, with one of them open. A result computed by a pipe has the columns that the pipe produced. */
 const { q } = defineProps<{ q: SearchState }>()
 const emit = defineEmits<{ narrow: [condition: string] }>()
 const { t } = useI18n()
@@ -25,7 +25,7 @@ const toggle = (name: string) => (columns.value = columns.value.includes(name) ?
 function target({ 'destination.ip': ip, 'destination.port': port, 'host.name': host }: Fields) {
   return ip && port ? `${ip.includes(':') ? `[${ip}]` : ip}:${port}` : (ip ?? host)
 }
-/** The first of some fields that a row has, for the reader. */
+/** Returns the first of `names` that a row has, formatted for display. */
 function firstOf(fields: Fields, ...names: string[]) {
   const name = names.find((n) => fields[n])
   return name && masked(valueLabel(name, fields[name]))

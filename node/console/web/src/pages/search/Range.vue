@@ -7,7 +7,7 @@ import { serverTime } from '../../clock'
 import Menu from '../../parts/Menu.vue'
 import { formatAge, toBeijingTime, formatTime } from '../../words/format'
 
-/** The time of a search: a span back from now, or from one moment to another, in Beijing time. */
+/** The time range of a search: relative to now, or between two times in Beijing time. */
 const span = defineModel<string>('span', { required: true })
 const from = defineModel<string>('from', { required: true })
 const to = defineModel<string>('to', { required: true })

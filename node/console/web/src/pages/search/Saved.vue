@@ -13,7 +13,7 @@ import { tree } from '../../tree'
 
 type Saved = Schemas['SavedSearch']
 
-/** Searches that one has kept or that others share: the same ones as `fengsui search list`. */
+/** The user's saved searches and those shared by others, as in `fengsui search list`. */
 const { q } = defineProps<{ q: SearchState }>()
 const { t } = useI18n()
 const { data: list, error: loadError, reload } = useLoad((o) => unwrap(client.GET('/api/v1/searches', o)))

@@ -1,13 +1,13 @@
-// As much of LogsQL as it takes to colour a query and to add conditions to it. Judging it is the node's business.
+// Just enough LogsQL parsing to highlight a query and add conditions to it. The node validates the query.
 
 const token = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|[\w.@]+:?|[^]/gu
 
-/** The query in pieces that, joined, are the query again. */
+/** Splits a query into tokens whose concatenation is the query. */
 export function pieces(query: string) {
   return (query.match(token) ?? []).map((text) => ({ text, kind: /^[a-z_@].*:$/i.test(text) ? 'field' : /^(and|or|not|[|!])$/i.test(text) ? 'joint' : '' }))
 }
 
-/** The filter of a query, and what stands behind it from the first `|` on. */
+/** Splits a query at the first `|` into its filter and its pipes. */
 export function split(query: string): [filter: string, pipes: string] {
   let depth = 0
   for (const { 0: text, index } of query.matchAll(token)) {
@@ -19,7 +19,7 @@ export function split(query: string): [filter: string, pipes: string] {
 
 const quote = (text: string) => (/^[\w.]+$/.test(text) && !/^(and|or|not)$/i.test(text) ? text : JSON.stringify(text))
 
-/** The condition that a field has one of some values. Both come from events, that is from attackers, and stay what they are. */
+/** Builds the condition that a field has one of some values. Both come from events, and so from attackers, and must never be read as query syntax. */
 export const oneOf = (field: string, values: string[]) =>
   `${quote(field)}:${values.length === 1 ? `=${quote(values[0]!)}` : `in(${values.map(quote).join(', ')})`}`
 

@@ -5,10 +5,10 @@ import { formatBytes, titleOf } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
 import { listedTimeOf } from '../../replayed'
 
-/** Texts by the names of docs/fields.md. */
+/** Field values, by the names in docs/fields.md. */
 export type Fields = Record<string, string>
 
-/** One thing that was found, whichever store it lay in. */
+/** One search result, from any store. */
 export interface Row {
   id: string
   fields: Fields
@@ -42,7 +42,7 @@ function ofAlert(a: Alert): Row {
 }
 
 function summaryOf(e: Fields): string {
-  if (e['event.dataset'] === 'asset') return translateServerText(e.message) // the node has written it
+  if (e['event.dataset'] === 'asset') return translateServerText(e.message) // the node wrote this message
   if (e['url.original']) return [e['http.request.method'], e['url.original']].filter(Boolean).join(' ')
   const summary = ['dns.question.name', 'tls.client.server_name', 'file.name', 'message', 'event.original'].map((name) => e[name]).find((v) => v && v !== '-')
   if (summary) return summary === e.message || summary === e['event.original'] ? withoutHeader(summary) : summary
@@ -52,7 +52,7 @@ function summaryOf(e: Fields): string {
 }
 
 function ofEvent(e: Fields, i: number): Row {
-  const severity = Number(e['event.severity']) // events count upward
+  const severity = Number(e['event.severity']) // for events, a higher number is more severe
   return {
     id: e['event.sequence'] ? `${e['fengsui.node']}/${e['event.sequence']}` : String(i),
     fields: e,
@@ -63,5 +63,5 @@ function ofEvent(e: Fields, i: number): Row {
 
 export const rowsOf = (r: Schemas['QueryResult']): Row[] => [...r.rows.map(ofAlert), ...(r.events ?? []).map(ofEvent)]
 
-/** A text with dots for what is sealed in it. */
+/** Replaces the encrypted values in a text with dots. */
 export const masked = (text = '') => text.replace(/<sealed_[^>]*>/g, '••••••')

@@ -15,14 +15,14 @@ export const stores = ['events', 'logs', 'alerts'] as const
 export const spans = ['15m', '1h', '24h', '7d', '30d']
 export const deadline = 10 // seconds that sites have for an answer
 const page = 100
-const maxRows = 2000 // more than this is for an export
+const maxRows = 2000 // more rows need an export
 const facetFields = {
   events: ['event.dataset', 'source.ip', 'destination.ip', 'destination.port'],
   logs: ['event.dataset', 'source.ip', 'event.action'],
   alerts: ['event.severity', 'rule.category', 'source.ip', 'destination.ip'],
 }
 
-/** 15m, 24h or 7d in milliseconds; anything else is an hour. */
+/** Converts 15m, 24h or 7d to milliseconds. Any other text is an hour. */
 export function lengthOf(span: string): number {
   const [, n = '1', unit = 'h'] = /^([1-9]\d{0,6})([mhd])$/.exec(span) ?? []
   return Number(n) * { m: 60_000, h: 3_600_000, d: 86_400_000 }[unit]!
@@ -32,7 +32,7 @@ export function lengthOf(span: string): number {
 const stepOf = (length: number) =>
   1000 * ([1, 5, 10, 30, 60, 300, 900, 3600, 10_800, 43_200].find((s) => length <= s * 100_000) ?? 86_400 * Math.ceil(length / 8.64e9))
 
-/** The node takes two questions of a person at once, and needs a moment to notice that one was given up. */
+/** The node runs two queries of a user at a time, and needs a moment to notice that one was cancelled, so this retries. */
 export async function ask(body: Request, o?: CallOptions, tries = 10): Promise<Result> {
   try {
     return await unwrap(client.POST('/api/v1/query', { ...o, body }))
@@ -43,7 +43,7 @@ export async function ask(body: Request, o?: CallOptions, tries = 10): Promise<R
   }
 }
 
-/** The question in the address, and its answer as it comes: rows first, then the histogram, then the facets. */
+/** The query in the URL, and its results as they arrive: rows first, then the histogram, then the facets. */
 export function useSearch() {
   const { scope, site } = useScope()
   const text = useParam('q')
@@ -63,7 +63,7 @@ export function useSearch() {
       fields.value.filter((f) => f !== field && chosen(f).length).map((f) => oneOf(f, chosen(f))),
     )
   const expr = computed(() => exprWithout())
-  /** What stands behind `|` is computed by one site alone. */
+  /** A query with pipes is computed by a single site. */
   const piped = computed(() => split(text.value)[1] !== '')
 
   const asked = shallowRef<Request>()
@@ -122,7 +122,7 @@ export function useSearch() {
       if (body === asked.value) pages.value = [...pages.value, further]
     })
 
-  // A site can be back a moment before it takes questions, so this looks at every word from the tree, not only at the change.
+  // A site can be online shortly before it accepts queries, so check on every update of the tree, not only when the site's state changes.
   const follow = ref(true)
   watch(site, () => {
     if (follow.value && missing.value.some((s) => s.status === 'offline' && siteOf(s.site)?.link === 'online' && !siteOf(s.site)?.foreign)) void load.refresh()

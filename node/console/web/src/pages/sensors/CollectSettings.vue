@@ -7,7 +7,7 @@ import { useSettings } from './settings'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** What this node collects, for who may change it. */
+/** The collection settings of this node, for users who may change them. */
 const { t } = useI18n()
 const { data, error, reload } = useSettings()
 </script>

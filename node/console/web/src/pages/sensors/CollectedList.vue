@@ -23,7 +23,7 @@ const editing = ref<{ one?: Collected }>()
 const removing = ref('')
 const shown = ref('')
 
-// What was just added shows its packets or lines at once.
+// A source or input that was just added shows its packets or lines immediately.
 watch(list, (now, before) => (shown.value = now.find((c) => !before.some((b) => b.name === c.name))?.name ?? shown.value))
 
 function where({ name, settings: s }: Collected) {

@@ -17,7 +17,7 @@ type Area = Schemas['AreaCoverage']['area']
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/coverage', o)), { every: 5000 })
 const { run, busy, error: actionError } = useAction()
-/** Changes after each attempt, so that a box that was refused is drawn anew. */
+/** Changes after each attempt, so that a checkbox is re-rendered after a refused change. */
 const attempts = ref(0)
 async function toggle(p: Probe, area: Area) {
   const areas = p.areas.includes(area) ? p.areas.filter((a) => a !== area) : [...p.areas, area]

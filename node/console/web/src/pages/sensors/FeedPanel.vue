@@ -14,7 +14,7 @@ import { hasRight } from '../../session'
 import { translateServerText } from '../../words/node'
 import { formatAge, formatTime, formatCount } from '../../words/format'
 
-/** One probe or sender: what came lately, what became of it, and what the node gives up under load. */
+/** One probe or sender: its recent input, how that was processed, and the work that the node sheds under load. */
 const { feed, seconds } = defineProps<{ feed: Schemas['Feed']; seconds: number }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -25,7 +25,7 @@ const kind = computed(() => (probe.value ? 'sources' : 'inputs'))
 const terms = computed(() => (probe.value ? (['read', 'lost'] as const) : (['read', 'unread', 'lost'] as const)))
 const input = computed(() => status.value?.inputs.find((i) => i.name === feed.input))
 
-/** Always sixty steps; those before the node knew this feed are empty. */
+/** There are always sixty bars. Those from before the node knew this feed are empty. */
 const bars = computed(() => {
   const samples = feed.samples ?? []
   const end = Date.parse(samples.at(-1)?.at ?? feed.total.at)

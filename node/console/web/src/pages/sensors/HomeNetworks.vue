@@ -7,7 +7,7 @@ import { useAction } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 
-/** Which addresses are protected. The node reads what is typed, and answers with the networks that it has understood. */
+/** The protected networks. The node parses the typed text and returns the networks that it recognised. */
 const { home } = defineProps<{ home: Schemas['HomeNetworks'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()

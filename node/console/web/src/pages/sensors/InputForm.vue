@@ -22,7 +22,7 @@ const type = computed(() => form.value.type!)
 const has = (key: string) => key in inputTypes[type.value]!
 const secure = computed(() => has('tls') && form.value.protocol !== 'udp')
 
-/** Senders over HTTP prove themselves by a token, which is made here and shown once. */
+/** HTTP senders authenticate with a token, which is generated here and shown once. */
 const newToken = () => [...crypto.getRandomValues(new Uint8Array(20))].map((b) => b.toString(16).padStart(2, '0')).join('')
 const token = ref(input ? '' : newToken())
 const text = ref('')

@@ -9,7 +9,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { localizedWording } from '../../words/wording'
 
-/** Passes a test event along the way of an alert, and shows how far it came. */
+/** Sends a test event along the path of an alert, and shows how far it got. */
 const emit = defineEmits<{ done: [Schemas['SelfTest']] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()

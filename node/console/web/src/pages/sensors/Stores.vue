@@ -11,7 +11,7 @@ import { hasRight } from '../../session'
 import { translateServerText } from '../../words/node'
 import { formatCount } from '../../words/format'
 
-/** Every class of data that the site holds. A count leads to what it counts. */
+/** Every class of data that the site holds. Each count links to its data. */
 const { t } = useI18n()
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/stores', o)), { every: 60_000 })
 const pages: Record<string, string> = {

@@ -6,7 +6,7 @@ import { i18n } from '../../words'
 export type Collected = Schemas['Collected']
 export type Kind = 'sources' | 'inputs'
 
-/** What this node collects. Only who may change it gets an answer. */
+/** Loads this node's collection settings, if the user may change them. */
 export const useSettings = () => useLoad(async (o) => (hasRight('system') ? unwrap(client.GET('/api/v1/settings', o)) : undefined), { every: 3000 })
 
 /** The inputs that the console may set, with the keys that its form shows. The node keeps the others as they are. */
@@ -44,7 +44,7 @@ const causes = {
   everything: /^entry (\d+), "(.*)", is every address/,
 }
 
-/** Why a source or input does not open, with the remedy, in the reader's language; undefined for what is rare. */
+/** Explains why a source or input does not open, with the remedy, in the user's language. Returns undefined for a rare cause. */
 export function causeOf(text = ''): string | undefined {
   for (const [name, pattern] of Object.entries(causes)) {
     const found = pattern.exec(text)
@@ -52,7 +52,7 @@ export function causeOf(text = ''): string | undefined {
   }
 }
 
-/** Takes the answer to a change; a common refusal is thrown in the reader's words. */
+/** Unwraps the response to a change. A common refusal is thrown in the user's language. */
 export const changed = <T>(call: Promise<{ data?: T; error?: unknown; response: Response }>) =>
   unwrap(call).catch((e) => Promise.reject((e instanceof Problem && causeOf(e.message)) || e))
 

@@ -1,6 +1,6 @@
 import { language } from '../../api/client'
 
-/** As UploadBytesMax of the API. */
+/** Equal to UploadBytesMax of the API. */
 const bytesMax = 2 ** 30
 
 // pcap in both byte orders and resolutions, pcapng, gzip, zstd (also a skippable frame), lz4
@@ -8,7 +8,7 @@ const captures = /^(a1b2c3d4|d4c3b2a1|a1b23c4d|4d3cb2a1|0a0d0d0a|1f8b|28b52ffd|5
 // zip, rar, 7z, xz, bzip2
 const archives = /^(504b0304|52617221|377abcaf|fd377a58|425a68)/
 
-/** Why the node would refuse a file. A browser that is refused while it still sends may never read the answer. */
+/** Returns why the node would refuse a file. It is checked first, because a browser that is refused during an upload may never read the response. */
 export async function refusalOf(file: Blob): Promise<'empty' | 'large' | 'archive' | 'format' | undefined> {
   if (!file.size) return 'empty'
   if (file.size > bytesMax) return 'large'
@@ -16,7 +16,7 @@ export async function refusalOf(file: Blob): Promise<'empty' | 'large' | 'archiv
   return captures.test(head) ? undefined : archives.test(head) ? 'archive' : 'format'
 }
 
-/** Sends the file as it is read from disk. fetch cannot tell how far it is. */
+/** Uploads the file as it is read from disk. It avoids fetch, which cannot report upload progress. */
 export const send = (file: File, signal: AbortSignal, progress: (part: number) => void) =>
   new Promise<{ data?: unknown; error?: unknown; response: Response }>((resolve, reject) => {
     const call = new XMLHttpRequest()

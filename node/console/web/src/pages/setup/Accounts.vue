@@ -9,7 +9,7 @@ import { displayName, rolesOf } from '../people/people'
 import Secret from '../people/Secret.vue'
 import UserForm from '../people/UserForm.vue'
 
-/** Who works here, what one account for everything costs, and which work nobody may do yet. */
+/** The site's accounts, the drawbacks of one account for everything, and the tasks that no account may do yet. */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/users', o)))

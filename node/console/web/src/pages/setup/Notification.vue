@@ -10,7 +10,7 @@ import ChannelForm from '../dispatch/ChannelForm.vue'
 import Edit from '../dispatch/Edit.vue'
 import { dayOf, listOf, useContacts } from '../dispatch/dispatch'
 
-/** An alert reaches a person when there is a channel and somebody is on duty. A site's only officer is on duty around the clock. */
+/** An alert reaches a person when there is a channel and a person is on duty. A site's only officer is on duty around the clock. */
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { data: channels, error, reload: reloadChannels } = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)))

@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import type { Cable } from './cables'
 
-/** Mirror ports and what captures them; a cable that carries nothing is drawn broken. */
+/** Mirror ports and their capture sources. A cable without traffic is drawn broken. */
 defineProps<{ cables: Cable[] }>()
 const { t } = useI18n()
 </script>

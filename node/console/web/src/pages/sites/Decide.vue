@@ -6,7 +6,7 @@ import { useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
 
-/** Says what a decision will do, takes the reason for the audit, and carries it out. */
+/** Describes the effect of a decision, asks for the reason for the audit log, and carries it out. */
 const { decision } = defineProps<{ decision: Decision }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()

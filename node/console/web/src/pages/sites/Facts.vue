@@ -9,7 +9,7 @@ import { disconnectedSince, allSites, nameOf, offlineSitesBelow, tree, isUnreach
 import { translateServerText } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
 
-/** A site's nodes, its line upward, and what last happened to it and below. */
+/** A site's nodes, its link to the parent, and the latest events at and below it. */
 const { site, register } = defineProps<{ site: TreeSite; register: Schemas['Site'][] }>()
 const emit = defineEmits<{ decide: [Decision] }>()
 const { t } = useI18n()

@@ -7,7 +7,7 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
 import { formatTime } from '../../words/format'
 
-/** Makes the token by which a site below enrols. It is shown once. Nodes are invited by the operator alone. */
+/** Creates the token with which a site below enrols. It is shown once. Only the operator can invite nodes. */
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()

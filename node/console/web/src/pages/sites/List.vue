@@ -7,7 +7,7 @@ import { useKeys } from '../../keys'
 import SiteStatusBars from '../../parts/SiteStatusBars.vue'
 import { childrenOf, allSites, nameOf, pathTo, offlineSitesBelow, siteOf, stateOf, type TreeSite } from '../../tree'
 
-/** The tree as a list, trouble first. A large one is unfolded only along the way to the chosen site. */
+/** The tree as a list, sites with problems first. A large tree is expanded only along the path to the selected site. */
 const { root, chosen } = defineProps<{ root: TreeSite; chosen: string }>()
 const { t } = useI18n()
 const router = useRouter()

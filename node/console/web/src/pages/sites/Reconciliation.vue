@@ -10,7 +10,7 @@ import { reconciliationOf, nameOf, offlineSitesBelow, isUnreachable, type TreeSi
 import { translateValue } from '../../words/node'
 import { formatCount } from '../../words/format'
 
-/** The books of a site and all below it, class by class in the order in which they are sent. */
+/** The reconciliation of a site and all below it, by record class, in the order in which the classes are sent. */
 const { site } = defineProps<{ site: TreeSite }>()
 const { t } = useI18n()
 const reconciliation = computed(() => reconciliationOf(site))

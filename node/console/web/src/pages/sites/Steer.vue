@@ -7,7 +7,7 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
 import { allSites, nameOf, tierOf, tree, isUnreachable, type TreeSite } from '../../tree'
 
-/** Gives a site another parent, or one that stands in for its own. */
+/** Gives a site another parent or a backup parent. */
 const { site, verb } = defineProps<{ site: TreeSite; verb: 'move' | 'backup' }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -18,7 +18,7 @@ const direct = ref(verb === 'backup' && !!site.place?.direct)
 const textOf = (what: string) => t(`sites.${verb}.${what}`, { name: nameOf(site.site), parent: nameOf(parent ?? '') })
 
 const takes = (s: TreeSite) => tierOf(s.site) < tierOf(site.site) && !isUnreachable(s) && !s.probe && !s.foreign && !s.place?.drained
-// The present parent is offered while a move is under way, which that calls off.
+// The current parent is offered during a move; choosing it cancels the move.
 const parents = computed(() => allSites().filter((s) => takes(s) && (s.site !== parent || (verb === 'move' && site.place?.next))))
 
 async function order() {

@@ -1,6 +1,6 @@
 import type { Schemas } from '../../api/client'
 
-/** The line from a mirror port to what captures it. */
+/** The connection from a mirror port to its capture source. */
 export interface Cable {
   from: string
   to: string
@@ -8,8 +8,8 @@ export interface Cable {
 }
 
 /**
- * The cables of a site. The answering site knows each of its own; a site below reports how many capture, and the first that is dead.
- * Of a site that is not heard nothing is known, so none is drawn as working.
+ * Returns the cables of a site. This site knows each of its own. A site below reports how many are capturing, and the first that is dead. Nothing is
+ * known of an unreachable site, so none of its cables is drawn as working.
  */
 export function cablesOf(site: Schemas['TopologySite'], own: Schemas['ProbeState'][] = []): Cable[] {
   if (site.link === 'self') return own.map((p) => (p.node ? { from: p.name, to: p.node, state: p.state } : { from: '', to: p.name, state: p.state }))

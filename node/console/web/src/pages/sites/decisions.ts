@@ -5,12 +5,12 @@ import { i18n } from '../../words'
 import { translateValue } from '../../words/node'
 import { formatCount } from '../../words/format'
 
-/** Something about the tree that cannot be taken back. Its words stand under `sites.<kind>`. */
+/** An irreversible change to the tree. Its texts are under `sites.<kind>`. */
 export interface Decision {
   kind: 'approve' | 'reject' | 'revoke' | 'remove' | 'resume'
   name: string
   consequences: string[]
-  /** What has to be typed first, where a site or a key is lost. */
+  /** The text that the user must type to confirm, when a site or a key would be lost. */
   confirm?: string
   carryOut: (reason: string) => Promise<unknown>
 }

@@ -24,7 +24,7 @@ import { childrenOf, nameOf, type TreeSite } from '../../tree'
 import { unclaimedGroups } from '../../watch'
 import { formatAge, formatCount } from '../../words/format'
 
-/** For leaders: a sentence, one number, the trend, and what is open. */
+/** The view for leaders: a summary, one key number, the trend and the open items. */
 const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
 const { t } = useI18n()
 const { data: posture } = usePosture()

@@ -10,7 +10,7 @@ import { formatCount } from '../../words/format'
 import { formatMinute } from '../../words/time'
 import { useFilter } from '../alerts/filter'
 
-/** All alerts of the scope and span in the address, by business system. */
+/** All alerts of the scope and time range in the URL, by business system. */
 const { limit } = defineProps<{ limit: number }>()
 const { t } = useI18n()
 const { filter, range } = useFilter()

@@ -8,7 +8,7 @@ import SiteStatusBars from '../../parts/SiteStatusBars.vue'
 
 type Feed = Schemas['Feed']
 
-/** This node's sensors by kind, in a table that hangs below the zones of the drawing in the slot. Those of no zone stand beside their kind. */
+/** This node's sensors by kind, in a table aligned below the zones of the diagram in the slot. Sensors without a zone are listed beside their kind. */
 const { sensors, zones } = defineProps<{ sensors: Schemas['Feeds']; zones: Place[] }>()
 const { t } = useI18n()
 const states = { well: 'well', done: 'well', losing: 'behind', silent: 'offline', failed: 'offline', waiting: 'none' } as const

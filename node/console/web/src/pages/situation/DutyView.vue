@@ -25,13 +25,13 @@ import { hasRight } from '../../session'
 import { tree, type TreeSite } from '../../tree'
 import { formatCount } from '../../words/format'
 
-/** The duty desk's home, the same at every tier: people first, then the world. */
+/** The home view for duty officers, the same at every tier. Items that need a person come before the general situation. */
 const { s, site } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
 const { t } = useI18n()
 const table = useParam('table')
 const mapped = computed(() => !s.zoned && !s.cut && s.land)
 
-// Rows never move under somebody who is about to click one.
+// Rows never move while the user is about to click one.
 const held = ref(false)
 const pointed = ref(false)
 const focused = ref(false)
@@ -167,7 +167,7 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (held.value = !hel
   overflow: auto;
 }
 @media (max-width: 700px) {
-  /* The sentence, what needs attention, live alerts, the drawing, then the other figures. */
+  /* The order: the summary, items that need attention, live alerts, the diagram, then the other statistics. */
   .desk {
     display: flex;
     flex-direction: column;

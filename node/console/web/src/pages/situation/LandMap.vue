@@ -13,12 +13,12 @@ import { formatCount } from '../../words/format'
 
 type Point = { x: number; y: number }
 
-/** The land of a site with its children where they lie. Each place is a link; land without a site stays empty. */
+/** The map of a site with its children at their locations. Each place is a link, and an area without a site stays empty. */
 const { land, places } = defineProps<{ land: Land; site: TreeSite; places: Place[]; pulses: Pulse[]; legend?: boolean }>()
 const { t, locale } = useI18n()
 
 const stage = ref<HTMLElement>()
-const scale = ref(0.7) // pixels a unit of the map
+const scale = ref(0.7) // pixels per map unit
 const watcher = new ResizeObserver(([e]) => (scale.value = e!.contentRect.width / land.width))
 onMounted(() => watcher.observe(stage.value!))
 onBeforeUnmount(() => watcher.disconnect())
@@ -28,7 +28,7 @@ const unmapped = computed(() => places.filter((p) => !land.places.some((area) =>
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
 const fill = (p?: Place) => (p?.state === 'offline' ? 'url(#unknown)' : `var(--land${p ? 2 + Math.round((3 * p.load) / maxLoad.value) : 1})`)
 
-// The site itself stands a little above its first city, where there is room for its name.
+// The site itself is drawn slightly above its first city, where there is space for its name.
 const hub = computed(() => ({ x: land.places[0]!.x - 56, y: land.places[0]!.y - 48 }))
 const pixels = (p: Point) => ({ x: p.x * scale.value, y: p.y * scale.value })
 const at = (p: Point) => ({ left: `${p.x}px`, top: `${p.y}px` })

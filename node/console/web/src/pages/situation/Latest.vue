@@ -10,7 +10,7 @@ import { disconnectedSince, pathTo, placeOf, tree } from '../../tree'
 import { formatTime, formatCount, formatLatency, titleOf } from '../../words/format'
 import { entityOf } from '../../words/node'
 
-/** The newest alerts, each with how far it has climbed. `discreet` leaves out whom it happened to. */
+/** The newest alerts, each with its delivery progress up the tree. `discreet` hides the victims. */
 defineProps<{ alerts: Alert[]; zoned: boolean; discreet?: boolean }>()
 const { t } = useI18n()
 const router = useRouter()

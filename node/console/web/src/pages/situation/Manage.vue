@@ -16,7 +16,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight } from '../../session'
 import { allSites, nameOf, type TreeSite } from '../../tree'
 
-/** For who manages the monitoring: whether alerts are handled, where they fall, and whether sites and probes work. */
+/** The view for managers of the monitoring: whether alerts are handled, where they occur, and whether sites and probes work. */
 const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
 const { t } = useI18n()
 const { scope } = useScope()

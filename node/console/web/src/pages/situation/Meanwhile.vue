@@ -5,7 +5,7 @@ import type { Schemas } from '../../api/client'
 import { translateServerText } from '../../words/node'
 import { formatCount } from '../../words/format'
 
-/** What goes on while the line upward is cut, each by the node's own check of it. */
+/** The functions that continue while the link to the parent is down, each with the result of the node's own check. */
 const { status, health } = defineProps<{ status: Schemas['Status']; health: Schemas['Health'] }>()
 const { t } = useI18n()
 const lines = computed(() =>

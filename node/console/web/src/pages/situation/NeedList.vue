@@ -11,13 +11,13 @@ import Meter from '../../parts/Meter.vue'
 import { unclaimedGroups } from '../../watch'
 import { formatAge } from '../../words/format'
 
-/** The five things that most need a person; the rest is a number. Without `acts` there is nothing to press. */
+/** The five most urgent items that need a person, and a count of the rest. Without `acts` there are no buttons. */
 const { needs } = defineProps<{ needs: Need[]; acts?: boolean }>()
 const { t } = useI18n()
 const all = ref(false)
 const shown = computed(() => (all.value ? needs : needs.slice(0, 5)))
 
-/** Runs as a clock for ten minutes, 4:12, and is a span after that. */
+/** Formats the wait as a running clock (4:12) for ten minutes, and as a duration after that. */
 function waited(since: string): string {
   const s = Math.max(0, Math.round((now.value - Date.parse(since)) / 1000))
   return s < 600 ? `${Math.floor(s / 60)}:${String(s % 60).padStart(2, '0')}` : formatAge(since, now.value)

@@ -10,7 +10,7 @@ import { unclaimedGroups } from '../../watch'
 import { formatAge } from '../../words/format'
 import { formatDuration } from '../../words/time'
 
-/** The opening sentence: that the line is cut, or how much needs a person. That nothing does is said only when it is known. */
+/** The summary sentence: that the link is down, or how many items need a person. It reports that none does only when that is known. */
 const { s } = defineProps<{ s: Situation }>()
 const { t } = useI18n()
 const first = computed(() => (s.needs[0]?.clock?.due ? deadlineStatus(s.needs[0].clock, now.value) : undefined))

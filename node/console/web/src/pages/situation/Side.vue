@@ -20,7 +20,7 @@ import { reconciliationOf, nameOf, offlineSitesBelow, isUnreachable, type TreeSi
 import { categoryLabel, translateValue } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
 
-/** The desk's right column: who must act, then the books, then what the alerts are made of. */
+/** The right column of the duty view: required actions, then the reconciliation, then a breakdown of the alerts. */
 const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
 const { t } = useI18n()
 const reconciliation = computed(() => reconciliationOf(site))

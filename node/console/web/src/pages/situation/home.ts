@@ -1,7 +1,7 @@
-/** The views of the home page: for who acts, who manages, and who decides. */
+/** The views of the home page: for duty officers, managers and leaders. */
 export const homes = ['desk', 'manage', 'brief'] as const
 
-/** The view that somebody's home page opens with. Who also handles alerts gets the duty desk. */
+/** Returns the default view for a user's roles. A user who also handles alerts gets the duty view. */
 export function homeOf(roles: readonly string[] = []): (typeof homes)[number] {
   if (roles.includes('duty') || roles.includes('analyst')) return 'desk'
   if (roles.join() === 'leader') return 'brief'

@@ -5,16 +5,16 @@ export interface Box {
   h: number
 }
 
-/** A place at x, y with a sign of radius r and a name of w by h. */
+/** A place at x, y with a marker of radius r and a label of size w by h. */
 export type Named = Box & { r: number }
 
 const common = (a: number, aLong: number, b: number, bLong: number) => Math.max(0, Math.min(a + aLong, b + bLong) - Math.max(a, b))
 const overlap = (a: Box, b: Box) => common(a.x, a.w, b.x, b.w) * common(a.y, a.h, b.y, b.h)
 
-/** About how wide a text is at 12 px. */
+/** Estimates the width of a text at 12 px. */
 export const widthOf = (text: string) => [...text].reduce((sum, c) => sum + (c > '\u2e80' ? 12 : c === ' ' ? 4 : 7.2), 0)
 
-/** Where a name may stand, the best first: away from its line to the hub, the other side, below, above, then at the corners. */
+/** Returns the candidate positions of a label, best first: away from its line to the hub, the opposite side, below, above, then the corners. */
 function sides({ x, y, w, h, r }: Named, hub: Box): Box[] {
   const [right, left, below, above] = [x + r, x - r - w, y + r, y - r - h]
   const corners = [right - 3, left + 3].flatMap((x) => [below - 5, above + 5].map((y) => [x, y]))
@@ -22,7 +22,7 @@ function sides({ x, y, w, h, r }: Named, hub: Box): Box[] {
   return [...beside, [x - w / 2, below], [x - w / 2, above], ...corners].map(([x = 0, y = 0]) => ({ x, y, w, h }))
 }
 
-/** Puts each name where it covers least of signs, other names and the hub. A few rounds let the first make way for the last. */
+/** Places each label where it least overlaps markers, other labels and the hub. It runs a few rounds, so that early labels can make way for later ones. */
 export function arrange(places: Named[], hub: Box): Box[] {
   const signs = places.map(({ x, y, r }) => ({ x: x - r, y: y - r, w: 2 * r, h: 2 * r }))
   const names: Box[] = []

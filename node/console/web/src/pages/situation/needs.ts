@@ -17,15 +17,15 @@ import { formatCount, formatNames } from '../../words/format'
 import { localizedWording } from '../../words/wording'
 import { noticeOf, type Policy } from '../policies/policy'
 
-/** Something that waits for a person. */
+/** An item that needs a person's attention. */
 export interface Need {
   key: string
   urgent: boolean
-  /** Since when it waits, where that is known. */
+  /** When it began to wait, if known. */
   since?: string
   /** Its deadline, where it has one. */
   clock?: DeadlineTimes
-  /** What its button says, if that does more than show it. */
+  /** The label of its button, if the button does more than show the item. */
   verb?: string
   state: string
   title: string
@@ -36,7 +36,7 @@ export interface Need {
 const ends = (n: Need) => Date.parse(n.clock?.due ?? n.clock?.alarm ?? '') || Number.MAX_SAFE_INTEGER
 const began = (n: Need) => (n.since ? Date.parse(n.since) : Number.MAX_SAFE_INTEGER)
 
-/** What waits for a person within the scope: the urgent first, then by the time left, then by the time waited. */
+/** The items in scope that need a person: urgent ones first, then by time left, then by time waited. */
 export function useNeeds() {
   const { t } = useI18n()
   const { site, alone, covers } = useScope()
@@ -65,9 +65,9 @@ export function useNeeds() {
     ]
   }
 
-  /** Each pressing clock of this site's own cases, and the first of each case below. Tickets have a region of their own. */
+  /** Returns each urgent clock of this site's own cases, and the first of each case below. Tickets have their own section. */
   function clocks(): Need[] {
-    const ours = (code: string) => code === tree.root?.site || !siteOf(code) // a warning from above is owed here
+    const ours = (code: string) => code === tree.root?.site || !siteOf(code) // a warning from above is this site's to handle
     return openClocks.value
       .filter((d) => d.case.kind !== 'ticket' && covers(d.case.site) && isUrgent(d.clock))
       .filter((d, i, all) => ours(d.case.site) || all.findIndex((other) => other.case.number === d.case.number) === i)

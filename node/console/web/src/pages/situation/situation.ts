@@ -17,7 +17,7 @@ const lands = import.meta.glob<Land>('../../../maps/*.geojson', { import: 'defau
 
 export type Situation = ReturnType<typeof useSituation>
 
-/** Everything that desk, leaders and wall are shown of the scope. It comes from one place, so their numbers agree. */
+/** All data of the scope for the duty, leader and wall views. It comes from one place, so that their numbers agree. */
 export function useSituation() {
   const { t } = useI18n()
   const { scope, site, alone, codes, covers } = useScope()
@@ -45,12 +45,12 @@ export function useSituation() {
     (_, before) => before !== undefined && places.value.forEach((p) => p.state !== 'offline' && pulse(p.key, true)),
   )
 
-  /** Milliseconds from detection to this site's ledger that half of the latest alerts stayed within. */
+  /** The median time from detection to this site's ledger for the latest alerts, in milliseconds. */
   const median = computed(
     () => latest.value.map((a) => Math.max(0, Date.parse(a.received) - Date.parse(a.detected))).sort((a, b) => a - b)[latest.value.length >> 1],
   )
 
-  /** What the numbers leave out. */
+  /** Notes on the data that the numbers omit. */
   const limits = computed(() => {
     const without = silent.value.length && t('situation.without', { sites: formatNames(silent.value.map((s) => nameOf(s.site))) })
     const behind = places.value.filter((p) => p.state === 'behind').map((p) => p.name)
@@ -82,7 +82,7 @@ function useLatest(origins: () => string[] | undefined, covers: (code: string) =
   })
 }
 
-/** One pulse a line at a time: a burst is no fireworks. */
+/** Each link shows one pulse at a time, so that a burst of alerts does not flood the diagram. */
 function usePulses() {
   const pulses = shallowRef<Pulse[]>([])
   let made = 0

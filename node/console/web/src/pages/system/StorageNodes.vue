@@ -8,7 +8,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import { translateServerText } from '../../words/node'
 import { formatBytes } from '../../words/format'
 
-/** The machines that keep the site's events; nothing where its nodes keep them. */
+/** The storage nodes that keep the site's events. It renders nothing if the site's own nodes keep them. */
 const { t } = useI18n()
 const { data } = useLoad((o) => unwrap(client.GET('/api/v1/storage-nodes', { ...o })), { every: 5000 })
 </script>

@@ -9,7 +9,7 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { formatTime } from '../../words/format'
 
-/** A page before and after. Its picture comes later than the rest, with the browser's next visit. */
+/** A page before and after a change. Its screenshot arrives later than the rest, with the browser's next visit. */
 const { site, id, visited } = defineProps<{ site: string; id: string; visited?: string; past: boolean }>()
 const { t } = useI18n()
 const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/website-evidence/{site}/{id}', { ...o, params: { path: { site, id } } })), {

@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import type { Alert } from '../../api/client'
 
-/** The website that an alert is about, and the way to its evidence. */
+/** The website that an alert is about, with a link to its evidence. */
 const { alert } = defineProps<{ alert: Alert }>()
 const { t } = useI18n()
 const label = (name: string) => alert.metadata?.[`website_${name}`]?.[0]

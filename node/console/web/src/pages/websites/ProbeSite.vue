@@ -8,7 +8,7 @@ import { formatTime } from '../../words/format'
 import { dayOf } from '../dispatch/dispatch'
 import { translateServerText } from '../../words/node'
 
-/** The last round of one site that looks. */
+/** The last round of checks from one probe site. */
 defineProps<{ site: string; reach: Schemas['WebsiteVantage']['reach']; sighting?: Schemas['WebsiteSighting'] }>()
 const { t } = useI18n()
 const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const

@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 
-/** A sign. What it quotes is an attacker's, and never a link. */
+/** One reason for a verdict. The text that it quotes is controlled by an attacker and is never rendered as a link. */
 defineProps<{ sign: Schemas['WebsiteSign']; calm?: boolean }>()
 const { t, locale } = useI18n()
 </script>

@@ -5,7 +5,7 @@ import type { Schemas } from '../../api/client'
 import { sum } from '../../alert-stats'
 import { formatDateTime } from '../../words/time'
 
-/** A bar an hour, the present one last. One with failed rounds stands higher, so that it reads without colour. */
+/** One bar for each hour, the current hour last. A bar with failed checks is taller, so that it can be recognised without colour. */
 const { hours } = defineProps<{ hours: Schemas['WebsiteSeries'] }>()
 const { t } = useI18n()
 const bars = computed(() =>

@@ -7,7 +7,7 @@ import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 
-/** Has the node open any URL, and shows the verdict with all that the page did. */
+/** Has the node open any URL, and shows the verdict and everything that the page did. */
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()

@@ -21,7 +21,7 @@ import { formatTime, formatNames } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 import { translateServerText } from '../../words/node'
 
-/** One website, named as owner/id: what is wrong, the evidence, and how each vantage sees it. */
+/** One website, named as owner/id: its problems, the evidence, and the result from each probe site. */
 const { which } = defineProps<{ which: string }>()
 const emit = defineEmits<{ edit: [Website]; close: [] }>()
 const { t, locale } = useI18n()
@@ -40,7 +40,7 @@ const episodes = computed(() =>
   sightings.value.flatMap((s) => s.episodes?.map((e) => ({ ...e, site: s.site })) ?? []).sort((a, b) => Date.parse(b.since) - Date.parse(a.since)),
 )
 
-/** The evidence that the address names as website/vantage/id, or else that of what goes on. */
+/** The evidence that the URL names as website/probe site/id, or else that of the ongoing problem. */
 const named = useParam('evidence')
 const evidence = computed(() => {
   const open = episodes.value.filter((e) => e.evidence && !e.until)
@@ -55,7 +55,7 @@ const evidence = computed(() => {
   }
 })
 
-/** What the question has shown is accepted, and nothing that came since. */
+/** Only the findings that the dialog showed are accepted, and none that arrived since. */
 const accepting = ref<typeof acceptable.value>()
 async function accept() {
   await unwrap(client.POST('/api/v1/websites/{id}/accept', { params, body: { findings: accepting.value!.flatMap((f) => f.ids) } }))

@@ -3,14 +3,14 @@ import { formatCount } from '../../words/format'
 
 export type Website = Schemas['WebsiteRow']
 
-/** Rounded down: 100% is all. */
+/** Formats the availability, rounded down so that 100% means no failure. */
 export const available = ({ rounds, failed }: { rounds: number; failed: number }) =>
   rounds ? `${Math.floor((10_000 * (rounds - failed)) / rounds) / 100}%` : '—'
 export const millis = (ns: number) => formatCount(Math.round(ns / 1e6))
 export const jpeg = (base64: string) => `data:image/jpeg;base64,${base64}`
 export const tone = { up: 'second', paused: 'second', unknown: 'warn', partly: 'warn', down: 'bad' }
 
-/** Each finding once, with the vantages that have it. */
+/** Returns each finding once, with the probe sites that report it. */
 export function findingsOf(website: Website) {
   const all = new Map<string, Schemas['WebsiteFinding'] & { sites: Set<string>; ids: string[] }>()
   for (const { site, sighting } of website.vantages)
