@@ -2,12 +2,12 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { chartOf, sum, toAlerts, type AlertStats as Stats } from '../alert-stats'
+import { chartOf, sum, toAlerts, type AlertStats } from '../alert-stats'
 import BarChart from './BarChart.vue'
 import { formatCount } from '../words/format'
 
 /** The alerts of 24 hours. A bar or a range of bars links to its alerts, within `scope` if that differs from the page's scope. */
-const { stats, scope } = defineProps<{ stats: Stats; scope?: string }>()
+const { stats, scope } = defineProps<{ stats: AlertStats; scope?: string }>()
 const { t } = useI18n()
 const router = useRouter()
 const between = (first: number, last: number) => toAlerts({ from: stats.hours[first]?.at, to: stats.hours[last + 1]?.at, scope })

@@ -11,7 +11,7 @@ import { client, unwrap } from '../../api/client'
 import { detectionGaps } from '../../blind-spots'
 import { term } from '../../cases'
 import { now } from '../../clock'
-import { chartOf, levelsOf, sum, toAlerts, type AlertStats as Stats } from '../../alert-stats'
+import { chartOf, levelsOf, sum, toAlerts, type AlertStats } from '../../alert-stats'
 import { useLoad } from '../../load'
 import BarChart from '../../parts/BarChart.vue'
 import Deadline from '../../parts/Deadline.vue'
@@ -25,7 +25,7 @@ import { unclaimedGroups } from '../../watch'
 import { formatAge, formatCount } from '../../words/format'
 
 /** The view for leaders: a summary, one key number, the trend and the open items. */
-const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
+const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const { data: posture } = usePosture()
 const from = computed(() => stats.hours[0]?.at)

@@ -12,7 +12,7 @@ import { useParam } from '../../address'
 import type { Alert } from '../../api/client'
 import { noAlertsText } from '../../blind-spots'
 import { totalCounts } from '../../reconciliation'
-import { toAlerts, type AlertStats as Stats } from '../../alert-stats'
+import { toAlerts, type AlertStats } from '../../alert-stats'
 import { useKeys } from '../../keys'
 import TableToggle from '../../parts/TableToggle.vue'
 import Empty from '../../parts/Empty.vue'
@@ -26,7 +26,7 @@ import { tree, type TreeSite } from '../../tree'
 import { formatCount } from '../../words/format'
 
 /** The home view for duty officers, the same at every tier. Items that need a person come before the general situation. */
-const { s, site } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
+const { s, site } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const table = useParam('table')
 const mapped = computed(() => !s.zoned && !s.cut && s.land)

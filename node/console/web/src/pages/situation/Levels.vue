@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { levelsOf, toAlerts, tones, type AlertStats as Stats } from '../../alert-stats'
+import { levelsOf, toAlerts, tones, type AlertStats } from '../../alert-stats'
 import RankedBars from '../../parts/RankedBars.vue'
 
 /** The alerts of 24 hours by level. */
-const { stats } = defineProps<{ stats: Stats }>()
+const { stats } = defineProps<{ stats: AlertStats }>()
 const { t } = useI18n()
 const lines = computed(() =>
   levelsOf(stats, 'day').map((n, i) => ({

@@ -7,7 +7,7 @@ import type { Situation } from './situation'
 import Areas from '../sensors/Areas.vue'
 import { useScope } from '../../address'
 import { client, unwrap } from '../../api/client'
-import { chartOf, toAlerts, type AlertStats as Stats } from '../../alert-stats'
+import { chartOf, toAlerts, type AlertStats } from '../../alert-stats'
 import { useLoad } from '../../load'
 import BarChart from '../../parts/BarChart.vue'
 import HourlyAlerts from '../../parts/HourlyAlerts.vue'
@@ -17,7 +17,7 @@ import { hasRight } from '../../session'
 import { allSites, nameOf, type TreeSite } from '../../tree'
 
 /** The view for managers of the monitoring: whether alerts are handled, where they occur, and whether sites and probes work. */
-const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
+const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const { scope } = useScope()
 const { data: groups, error } = useLoad(

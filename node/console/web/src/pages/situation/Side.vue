@@ -9,7 +9,7 @@ import { usePosture } from '../risk/risk'
 import { useOneOf, useScope } from '../../address'
 import { totalCounts } from '../../reconciliation'
 import { casePath, openClocks, deadlineTimesOf } from '../../cases'
-import { toAlerts, type AlertStats as Stats } from '../../alert-stats'
+import { toAlerts, type AlertStats } from '../../alert-stats'
 import ReconciliationTotals from '../../parts/ReconciliationTotals.vue'
 import Choice from '../../parts/Choice.vue'
 import Deadline from '../../parts/Deadline.vue'
@@ -21,7 +21,7 @@ import { categoryLabel, translateValue } from '../../words/node'
 import { formatTime, formatCount } from '../../words/format'
 
 /** The right column of the duty view: required actions, then the reconciliation, then a breakdown of the alerts. */
-const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: Stats }>()
+const { s, site, stats } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
 const reconciliation = computed(() => reconciliationOf(site))
 const queued = computed(() => reconciliation.value.filter((b) => b.pending))
