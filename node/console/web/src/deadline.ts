@@ -1,30 +1,30 @@
-/** The moments of a deadline. Without `due` no number is printed in the plan: nobody is late, and the time taken is shown. */
-export interface Moments {
+/** The times of a deadline. `due` is absent when the plan sets no time limit: the deadline cannot be missed, and the elapsed time is shown. */
+export interface DeadlineTimes {
   start: string
   due?: string
   done?: string
   paused?: boolean
-  /** When one without a number turns red. */
+  /** The time at which a deadline without `due` turns red. */
   alarm?: string
 }
 
-export interface Reading {
+export interface DeadlineStatus {
   state: 'running' | 'counting' | 'paused' | 'over' | 'met' | 'late'
-  /** Milliseconds: left while it runs, beyond it when it is over or was late, else since the start. */
+  /** Milliseconds: the time left while running, the time overdue when over or late, and otherwise the time since the start. */
   ms: number
   /** How much of the time is used, from 0 to 1. */
   part: number
   red: boolean
 }
 
-/** What a deadline shows at a moment. It turns red when less than a third is left. */
-export function read(m: Moments, now: number): Reading {
+/** Returns the status of a deadline at the time `now`. It turns red when less than a third of the time is left. */
+export function deadlineStatus(m: DeadlineTimes, now: number): DeadlineStatus {
   if (m.paused) return { state: 'paused', ms: 0, part: 0, red: false }
-  const taken = Math.max(0, (m.done ? Date.parse(m.done) : now) - Date.parse(m.start))
-  if (!m.due) return { state: m.done ? 'met' : 'counting', ms: taken, part: 0, red: !m.done && !!m.alarm && now >= Date.parse(m.alarm) }
-  const whole = Math.max(1, Date.parse(m.due) - Date.parse(m.start))
-  if (taken > whole) return { state: m.done ? 'late' : 'over', ms: taken - whole, part: 1, red: true }
-  const part = taken / whole
-  if (m.done) return { state: 'met', ms: taken, part, red: false }
-  return { state: 'running', ms: whole - taken, part, red: part > 2 / 3 }
+  const elapsed = Math.max(0, (m.done ? Date.parse(m.done) : now) - Date.parse(m.start))
+  if (!m.due) return { state: m.done ? 'met' : 'counting', ms: elapsed, part: 0, red: !m.done && !!m.alarm && now >= Date.parse(m.alarm) }
+  const allowed = Math.max(1, Date.parse(m.due) - Date.parse(m.start))
+  if (elapsed > allowed) return { state: m.done ? 'late' : 'over', ms: elapsed - allowed, part: 1, red: true }
+  const part = elapsed / allowed
+  if (m.done) return { state: 'met', ms: elapsed, part, red: false }
+  return { state: 'running', ms: allowed - elapsed, part, red: part > 2 / 3 }
 }

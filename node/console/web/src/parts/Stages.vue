@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import StepMark, { type StepState } from './StepMark.vue'
-import { minute } from '../words/time'
+import { formatMinute } from '../words/time'
 
 export interface Stage {
   what: string
@@ -9,7 +9,7 @@ export interface Stage {
   at?: string
 }
 
-/** How far something has come, from left to right. */
+/** The progress through stages, from left to right. */
 defineProps<{ stages: Stage[] }>()
 const { t } = useI18n()
 </script>
@@ -19,7 +19,7 @@ const { t } = useI18n()
     <li v-for="s in stages" :key="s.what" :class="s.state" :aria-current="s.state === 'now' && 'step'">
       <StepMark :state="s.state" />
       <component :is="s.state === 'now' ? 'b' : 'span'">{{ s.what }}</component>
-      <span v-if="s.at || s.state === 'now'" class="note">{{ s.at ? minute(s.at) : t('step.now') }}</span>
+      <span v-if="s.at || s.state === 'now'" class="note">{{ s.at ? formatMinute(s.at) : t('step.now') }}</span>
     </li>
   </ol>
 </template>
@@ -52,7 +52,7 @@ li.done:not(:last-child)::after {
   border-color: var(--ink2);
 }
 @media (max-width: 700px) {
-  /* Each word stands below its mark. */
+  /* Each label is below its mark. */
   .stages {
     display: grid;
     grid-template-columns: repeat(auto-fit, minmax(68px, 1fr));

@@ -1,9 +1,9 @@
 import { i18n } from '.'
 
-export { told } from './told'
+export { translateServerText } from './server-text'
 
-/** The classes of rules are whole sentences, too long for a facet in English too. */
-const reasons: Record<string, [zh: string, en: string]> = {
+/** Short labels for rule classes, which are whole sentences and too long for a facet even in English. */
+const categoryLabels: Record<string, [zh: string, en: string]> = {
   'Not Suspicious Traffic': ['无可疑', 'Not suspicious'],
   'Unknown Traffic': ['未知流量', 'Unknown traffic'],
   'Asset change': ['资产变动', 'Asset change'],
@@ -78,17 +78,18 @@ const reasons: Record<string, [zh: string, en: string]> = {
 
 const chinese = () => i18n.global.locale.value === 'zh'
 
-/** Why a rule raises its alerts: its class. */
-export const reason = (category: string | undefined): string => reasons[category ?? '']?.[chinese() ? 0 : 1] ?? category ?? ''
+/** Returns the label of a rule's class. */
+export const categoryLabel = (category: string | undefined): string => categoryLabels[category ?? '']?.[chinese() ? 0 : 1] ?? category ?? ''
 
-/** A single word of the node, such as a state; the group is a key of the words. */
-export const word = (group: string, name: string): string => (i18n.global.te(`${group}.${name}`) ? i18n.global.t(`${group}.${name}`) : name)
+/** Translates a single value from the node, such as a state. `group` is the prefix of its translation key. */
+export const translateValue = (group: string, name: string): string => (i18n.global.te(`${group}.${name}`) ? i18n.global.t(`${group}.${name}`) : name)
 
-/** Whom an alert is about where that is no address: "user:li, host:pc1" in the reader's words. */
+/** Translates the subject of an alert that is not an address, such as "user:li, host:pc1". */
 export const entityOf = (entity = ''): string =>
   entity.replace(/(^|, )(\w+):/g, (part, comma: string, kind: string) =>
     i18n.global.te(`entity.${kind}`) ? `${comma && ' · '}${i18n.global.t(`entity.${kind}`)} ` : part,
   )
 
-/** Who did something. The command line has no account. */
-export const called = (p?: { name?: string; full?: string }): string => (p?.name === '(operator)' ? i18n.global.t('cases.operator') : p?.full || p?.name || '')
+/** Returns the display name of an actor. The command line has no account and is shown as the operator. */
+export const displayName = (p?: { name?: string; full?: string }): string =>
+  p?.name === '(operator)' ? i18n.global.t('cases.operator') : p?.full || p?.name || ''

@@ -2,8 +2,8 @@
 import { ChevronDown, ChevronUp, Ellipsis, Link, X } from '@lucide/vue'
 import { computed, shallowRef, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Climb from './Climb.vue'
-import Course from './Course.vue'
+import DeliveryPath from './DeliveryPath.vue'
+import ActionHistory from './ActionHistory.vue'
 import type { Deciding } from './deciding'
 import Findings from './Findings.vue'
 import { endpoint, isMe, standing, title, toBlock, toIsolate, type Group, type Verb } from './group'
@@ -13,25 +13,25 @@ import Roles from './Roles.vue'
 import Similar from './Similar.vue'
 import type { Schemas } from '../../api/client'
 import type { Kind } from '../../cases'
-import Fires from '../../parts/Fires.vue'
+import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Menu from '../../parts/Menu.vue'
-import Trouble from '../../parts/Trouble.vue'
-import { may } from '../../session'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { placeOf } from '../../tree'
-import { ago, count } from '../../words/say'
+import { formatAge, formatCount } from '../../words/format'
 import { useSessionEvents } from '../evidence/events'
 import { useEvidence } from '../evidence/evidence'
 import Request from '../evidence/Request.vue'
 import Viewer from '../evidence/Viewer.vue'
 import { entityOf } from '../../words/node'
 
-/** One group explained: who attacked whom and how it ended, what can be done, the evidence, why it was raised, what was done, its delivery. */
-const { group: g, detail, deciding } = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; wrong: string; deciding: Deciding }>()
+/** The details of one group: attacker, victim and outcome, available actions, evidence, detection reason, history and delivery. */
+const { group: g, detail, deciding } = defineProps<{ group: Group; detail?: Schemas['AlertGroup']; place: string; error: string; deciding: Deciding }>()
 defineEmits<{ step: [by: number]; case: [Kind]; close: [] }>()
 const { t } = useI18n()
 
-// The alert that is being read stays, with its evidence, when a newer one joins the group.
+// The displayed alert and its evidence stay when a newer alert joins the group.
 const read = shallowRef<{ group: string; alert: Schemas['PlacedAlert'] }>()
 watchEffect(() => {
   if (read.value?.group !== g.id) read.value = detail?.alert && { group: g.id, alert: detail.alert }
@@ -46,9 +46,9 @@ const events = useSessionEvents(() => read.value?.alert)
 const verdict = computed(() => {
   const target = endpoint(g.target, g.port) || entityOf(g.entity)
   const parties = g.source && target ? t('alerts.verdict.between', { source: g.source, target }) : g.source || target || ''
-  const span = ago(g.first, Math.max(Date.parse(g.last), Date.parse(g.first) + 1000))
+  const span = formatAge(g.first, Math.max(Date.parse(g.last), Date.parse(g.first) + 1000))
   return [
-    t(g.count > 1 ? 'alerts.verdict.many' : 'alerts.verdict.once', { parties, span, n: count(g.count), place: placeOf(g.origin) }),
+    t(g.count > 1 ? 'alerts.verdict.many' : 'alerts.verdict.once', { parties, span, n: formatCount(g.count), place: placeOf(g.origin) }),
     g.asset && t('alerts.verdict.asset', { name: g.asset }),
   ].join('')
 })
@@ -56,7 +56,7 @@ const main = computed<Verb>(() => (g.state === 'false' || g.state === 'done' ? '
 const begin = (verb: Verb, address?: string) => deciding.begin(verb, [g], address)
 const address = computed(() => toBlock(g))
 const blocked = computed(() => g.blocked_address === address.value)
-// Roles may be unknown or wrong, so a person may block the other end too.
+// Roles may be unknown or wrong, so the user may block the other endpoint too.
 const others = computed(() => [g.source, g.target].filter((end): end is string => !!end && end !== address.value && end !== toIsolate(g)))
 
 async function copy() {
@@ -69,7 +69,7 @@ async function copy() {
   <aside class="panel" :aria-label="t('alerts.panel')">
     <div class="top">
       <p class="tools">
-        <Fires :severity="g.level" word />
+        <SeverityIcon :severity="g.level" word />
         <span class="rule clip">{{ g.rule ? t('alerts.rule', { id: g.rule }) : g.indicator }}</span>
         <span class="note">{{ place }}</span>
         <button :aria-label="t('alerts.keys.previous')" :title="t('alerts.keys.previous')" @click="$emit('step', -1)"><ChevronUp class="icon" /></button>
@@ -84,8 +84,8 @@ async function copy() {
         {{ verdict }}
         <b v-if="g.state !== 'open'" class="standing">{{ standing(g) }}</b>
       </p>
-      <div v-if="may('triage') || may('cases')" class="actions">
-        <template v-if="may('triage')">
+      <div v-if="hasRight('triage') || hasRight('cases')" class="actions">
+        <template v-if="hasRight('triage')">
           <button class="button" :class="{ main: main !== 'reopen' }" @click="begin(main)">
             {{ t(`alerts.verb.${main}`) }}
             <kbd v-if="main !== 'reopen'">{{ main === 'take' ? 'A' : 'C' }}</kbd>
@@ -106,10 +106,10 @@ async function copy() {
             <button v-if="main !== 'reopen' && g.holder" @click="begin('reopen')">{{ t('alerts.verb.reopen') }}</button>
           </Menu>
         </template>
-        <InCases v-if="may('cases')" :key="g.id" :group="g.id" @open="$emit('case', $event)" />
+        <InCases v-if="hasRight('cases')" :key="g.id" :group="g.id" @open="$emit('case', $event)" />
       </div>
       <Refused :deciding />
-      <Trouble :text="wrong" />
+      <ErrorMessage :text="error" />
     </div>
     <div v-if="detail" class="rest">
       <Viewer v-if="read && read.alert.detector !== 'website'" :key="`evidence ${read.alert.id}`" v-bind="read" :evidence :events />
@@ -117,7 +117,7 @@ async function copy() {
         <header>
           <h3>{{ t('alerts.course') }}</h3>
         </header>
-        <Course :acts="detail.acts" :origin="g.origin" @undo="deciding.undo(g.id, $event)" />
+        <ActionHistory :acts="detail.acts" :origin="g.origin" @undo="deciding.undo(g.id, $event)" />
       </section>
       <Findings v-if="read" :key="read.alert.id" v-bind="read" :builtin="detail.builtin" :exhibit="evidence.fetched" />
       <Similar :key="`similar ${g.id}`" :group="g.id" />
@@ -125,7 +125,7 @@ async function copy() {
         <header>
           <h3>{{ t('alerts.road.title') }}</h3>
         </header>
-        <Climb v-if="detail.alert" :alert="detail.alert" :parent="detail.parent" />
+        <DeliveryPath v-if="detail.alert" :alert="detail.alert" :parent="detail.parent" />
         <p v-else class="note">{{ t('alerts.road.gone') }}</p>
       </section>
     </div>

@@ -1,17 +1,17 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Deciding } from './deciding'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 
-/** Which other groups a decision reaches. Why the last decision was not carried out, and where a colleague was faster, the way to do it all the same. */
+/** Shows the other groups that a decision affects, and why the last decision failed. If a colleague acted first, it offers to proceed anyway. */
 defineProps<{ deciding: Deciding }>()
 const { t } = useI18n()
 </script>
 
 <template>
   <p v-if="deciding.alongside" class="note alongside">{{ t('alertlist.alongside', { n: deciding.alongside }) }}</p>
-  <div v-if="!deciding.question && !deciding.confirming && (deciding.wrong || deciding.refusal)" class="refused spread">
-    <Trouble :text="deciding.wrong || deciding.refusal" />
+  <div v-if="!deciding.prompt && !deciding.confirming && (deciding.error || deciding.refusal)" class="refused spread">
+    <ErrorMessage :text="deciding.error || deciding.refusal" />
     <button v-if="deciding.contested" class="button small" @click="deciding.insist()">
       {{ t('alerts.insist', { verb: t(`alerts.verb.${deciding.contested}`) }) }}
     </button>

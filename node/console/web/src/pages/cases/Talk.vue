@@ -2,17 +2,17 @@
 import { SendHorizontal } from '@lucide/vue'
 import { computed, ref, watchPostEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { called, useDossier, type View } from './dossier'
-import { isStaff, joined } from '../../cases'
+import { displayName, useCaseDetails, type View } from './case-details'
+import { isStaff, joinParts } from '../../cases'
 import { useAction } from '../../load'
-import Trouble from '../../parts/Trouble.vue'
-import { minute } from '../../words/time'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { formatMinute } from '../../words/time'
 
-/** What unit and centre say to each other about a ticket. It is part of the record. */
+/** The messages between the unit and the centre about a ticket. They are part of the record. */
 const { view } = defineProps<{ view: View }>()
 const { t } = useI18n()
-const dossier = useDossier()
-const { run, busy, wrong } = useAction()
+const caseDetails = useCaseDetails()
+const { run, busy, error } = useAction()
 const title = computed(() => t(isStaff() ? 'tickets.talk_unit' : 'tickets.talk_centre'))
 const lines = computed(() => view.timeline.filter((l) => l.what.en === 'noted'))
 const newest = computed(() => lines.value.at(-1)?.id)
@@ -21,7 +21,7 @@ watchPostEffect(() => newest.value && list.value?.scrollTo(0, list.value.scrollH
 
 const text = ref('')
 async function send() {
-  if (text.value && (await run(() => dossier.post({ what: 'noted', text: text.value })))) text.value = ''
+  if (text.value && (await run(() => caseDetails.post({ what: 'noted', text: text.value })))) text.value = ''
 }
 </script>
 
@@ -30,11 +30,11 @@ async function send() {
     <h2 class="region">{{ title }}</h2>
     <ol ref="list" tabindex="0" aria-live="polite">
       <li v-for="l in lines" :key="l.id" :class="{ ours: !l.of_unit === isStaff() }">
-        <span class="note">{{ joined(called(l.who), minute(l.at)) }}</span>
+        <span class="note">{{ joinParts(displayName(l.who), formatMinute(l.at)) }}</span>
         <p class="prose">{{ l.text }}</p>
       </li>
     </ol>
-    <Trouble :text="wrong" />
+    <ErrorMessage :text="error" />
     <form v-if="!view.closed" class="inline" @submit.prevent="send">
       <input v-model.trim="text" maxlength="4000" autocomplete="off" :readonly="busy" :aria-label="title" :placeholder="t('tickets.write')" />
       <button class="tool" :aria-label="t('cases.send')" :title="t('cases.send')"><SendHorizontal class="icon" /></button>

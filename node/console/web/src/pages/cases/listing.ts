@@ -1,7 +1,7 @@
 import { computed, proxyRefs, reactive, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useOneOf, useParam, useScope } from '../../address'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import type { Kind } from '../../cases'
 import { useLoad } from '../../load'
 import { lastToast } from '../../toast'
@@ -9,7 +9,7 @@ import './cases.css'
 
 export type Listing = ReturnType<typeof useListing>
 
-/** A page of the cases of one kind, by the filters in the address. */
+/** Loads a page of the cases of one kind, with the filters in the URL. */
 export function useListing(kind: () => Kind) {
   const { t } = useI18n()
   const { scope } = useScope()
@@ -36,14 +36,14 @@ export function useListing(kind: () => Kind) {
   }))
   watch(filter, () => after.value && (after.value = ''))
   const query = () => ({ ...filter.value, after: after.value, limit: 100 })
-  const { data, wrong, refresh } = useLoad((o) => take(client.GET('/api/v1/cases', { ...o, params: { query: query() } })), { every: 5000, watch: query })
+  const { data, error, refresh } = useLoad((o) => unwrap(client.GET('/api/v1/cases', { ...o, params: { query: query() } })), { every: 5000, watch: query })
   watch(lastToast, refresh)
 
   return proxyRefs({
     page: data,
     /** The open ones first. */
     rows: computed(() => (data.value?.rows ?? []).filter((c) => c.kind === kind()).sort((a, b) => Number(!!a.closed) - Number(!!b.closed))),
-    wrong,
+    error,
     refresh,
     show,
     text,

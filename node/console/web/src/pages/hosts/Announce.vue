@@ -1,23 +1,23 @@
 <script setup lang="ts">
 import { reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take, type Schemas } from '../../api/client'
-import { base64, useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import { client, unwrap, type Schemas } from '../../api/client'
+import { readAsBase64, useAction } from '../../load'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import PickFile from '../../parts/PickFile.vue'
 import { fires, items, severities } from './hosts'
 
-/** Makes a patch or a library known. */
+/** Registers a patch or a library. */
 const emit = defineEmits<{ close: []; made: [] }>()
 const { t } = useI18n()
-const { run, wrong, busy } = useAction()
+const { run, error, busy } = useAction()
 const form = reactive<Schemas['HostAnnounce']>({ kind: 'patch', name: '', to: '', severity: 'high' })
 const fixes = ref('')
 const file = ref<File>()
 
 function picked(chosen: File) {
-  wrong.value = chosen.size > 32 << 20 ? t('hosts.too_large') : ''
-  if (wrong.value) return
+  error.value = chosen.size > 32 << 20 ? t('hosts.too_large') : ''
+  if (error.value) return
   file.value = chosen
   const [, name, to, arch] = /^(.+)_(.+)_(.+)\.deb$/.exec(chosen.name) ?? /^(.+)-([^-]+-[^-]+)\.(\w+)\.rpm$/.exec(chosen.name) ?? []
   Object.assign(form, to ? { kind: 'patch', name, to: to.replace('%3a', ':'), arch } : { kind: 'library', name: chosen.name })
@@ -25,18 +25,20 @@ function picked(chosen: File) {
 
 const announce = () =>
   run(async () => {
-    await take(client.POST('/api/v1/fleet/updates', { body: { ...form, fixes: items(fixes.value), content: file.value && (await base64(file.value)) } }))
+    await unwrap(
+      client.POST('/api/v1/fleet/updates', { body: { ...form, fixes: items(fixes.value), content: file.value && (await readAsBase64(file.value)) } }),
+    )
     emit('made')
     emit('close')
   })
 </script>
 
 <template>
-  <Ask
+  <ConfirmDialog
     :title="t('hosts.announce')"
     :then="[t('hosts.announce_then')]"
     :verb="t('hosts.announce')"
-    :wrong="wrong"
+    :error="error"
     :ready="!busy"
     @yes="announce"
     @no="emit('close')"
@@ -83,7 +85,7 @@ const announce = () =>
       {{ t('hosts.field.note') }}
       <input v-model="form.note" maxlength="500" />
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>
 
 <style scoped>

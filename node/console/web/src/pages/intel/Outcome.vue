@@ -2,11 +2,11 @@
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import RowList from '../../parts/RowList.vue'
-import Trouble from '../../parts/Trouble.vue'
-import { told } from '../../words/node'
-import { count } from '../../words/say'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { translateServerText } from '../../words/node'
+import { formatCount } from '../../words/format'
 
-/** What an import or a pull changes, and what it could not carry. */
+/** The changes made by an import or a pull, and the data that it could not import. */
 defineProps<{ update: Schemas['IntelUpdate'] }>()
 const { t, te } = useI18n()
 
@@ -15,24 +15,24 @@ function reason(why: string): string {
     .replace(/^held back: |[:;"].*/g, '')
     .trim()
     .replace(/\W+/g, '_')}`
-  return te(word) ? t(word, { why }) : told(why)
+  return te(word) ? t(word, { why }) : translateServerText(why)
 }
 </script>
 
 <template>
-  <Trouble v-if="update.refusal" :text="t('imports.refusal', { why: told(update.refusal) })" />
+  <ErrorMessage v-if="update.refusal" :text="t('imports.refusal', { why: translateServerText(update.refusal) })" />
   <p v-else class="outcome">{{ update.format === 'warninglist' ? t('intel.list_read') : t('intel.outcome', update) }}</p>
   <p v-if="update.incomplete" class="warn">{{ t('intel.incomplete') }}</p>
   <details v-if="update.faults?.length">
     <summary>{{ t('intel.rows', { rows: 0, skipped: 0, ...update }) }}</summary>
     <RowList v-slot="{ row: f }" :rows="update.faults" :total="update.skipped" :label="t('intel.losses')">
-      <span class="second">{{ told(f.place) }}</span>
+      <span class="second">{{ translateServerText(f.place) }}</span>
       {{ f.value }}: {{ reason(f.text) }}
     </RowList>
   </details>
   <ul v-if="update.losses" tabindex="0" :aria-label="t('intel.losses')">
     <li v-for="(l, i) in update.losses" :key="i">
-      <span class="number">{{ count(l.count) }}</span>
+      <span class="number">{{ formatCount(l.count) }}</span>
       <span>
         {{ l.what }}: {{ reason(l.why) }}
         <span class="note">{{ l.example }}</span>

@@ -2,25 +2,25 @@
 import qrcode from 'qrcode-generator'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction, useLoad } from '../../load'
-import Digits from '../../parts/Digits.vue'
-import Trouble from '../../parts/Trouble.vue'
-import { look } from '../../session'
+import CodeInput from '../../parts/CodeInput.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { refreshSession } from '../../session'
 import FactorTabs, { type Way } from './FactorTabs.vue'
 import { makePasskey, passkeysWork } from './passkey'
 
 /** Binds a second factor of any kind. The first one comes with recovery codes. */
 const emit = defineEmits<{ bound: [codes: string[]] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const way = ref<Way>('code')
 const national = ref(false)
 const shown = ref(false)
 const code = ref('')
 
 const kind = computed(() => (national.value ? 'totp-sm3' : 'totp'))
-const { data: offer, wrong: noOffer } = useLoad((o) => take(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })), {
+const { data: offer, error: offerError } = useLoad((o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })), {
   watch: () => kind.value,
 })
 const square = computed(() => {
@@ -34,14 +34,14 @@ const square = computed(() => {
 })
 
 const binders = {
-  code: () => take(client.POST('/api/v1/me/factors', { body: { kind: kind.value, secret: offer.value?.secret, code: code.value } })),
-  certificate: () => take(client.POST('/api/v1/me/factors/certificate', { body: {} })),
-  passkey: async () => take(client.POST('/api/v1/me/passkeys', { body: await makePasskey(await take(client.POST('/api/v1/me/passkeys/offer'))) })),
+  code: () => unwrap(client.POST('/api/v1/me/factors', { body: { kind: kind.value, secret: offer.value?.secret, code: code.value } })),
+  certificate: () => unwrap(client.POST('/api/v1/me/factors/certificate', { body: {} })),
+  passkey: async () => unwrap(client.POST('/api/v1/me/passkeys', { body: await makePasskey(await unwrap(client.POST('/api/v1/me/passkeys/offer'))) })),
 }
 async function bind() {
   await run(async () => {
     emit('bound', (await binders[way.value]()).codes)
-    await look()
+    await refreshSession()
   })
   code.value = ''
 }
@@ -49,12 +49,12 @@ async function bind() {
 
 <template>
   <div class="bind">
-    <FactorTabs v-model="way" @update:model-value="wrong = ''" />
+    <FactorTabs v-model="way" @update:model-value="error = ''" />
     <div v-if="way === 'code' && offer" class="scan">
       <svg :viewBox="`-3 -3 ${square.size + 6} ${square.size + 6}`" role="img" :aria-label="t('welcome.square')"><path :d="square.path" /></svg>
       <div>
         <p>{{ t('welcome.help.code') }}</p>
-        <Digits v-model="code" class="small" :label="t('login.second.code')" :wrong="!!wrong" @whole="bind" />
+        <CodeInput v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @whole="bind" />
         <code v-if="shown" class="secret">{{ offer.secret }}</code>
         <button v-else type="button" class="link" @click="shown = true">{{ t('welcome.cannot_scan') }}</button>
         <label class="inline note">
@@ -70,7 +70,7 @@ async function bind() {
         <button type="button" class="button main" :disabled="busy" @click="bind">{{ t(`welcome.bind.${way}`) }}</button>
       </p>
     </template>
-    <Trouble :text="wrong || noOffer" />
+    <ErrorMessage :text="error || offerError" />
   </div>
 </template>
 
@@ -92,7 +92,7 @@ svg {
   width: 132px;
   height: 132px;
   flex: none;
-  background: #fff; /* cameras want it so in both themes */
+  background: #fff; /* scanners need a white background in both themes */
   border: 1px solid var(--line2);
   border-radius: 8px;
 }

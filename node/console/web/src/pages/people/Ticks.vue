@@ -1,7 +1,7 @@
 <script setup lang="ts">
-import { word } from '../../words/node'
+import { translateValue } from '../../words/node'
 
-/** Some of a few. `words` is the group in which the values have their words; without one they are names. */
+/** A group of checkboxes. `words` is the translation group of the values; without it they are shown as they are. */
 defineProps<{ title: string; values: string[]; words?: string }>()
 const ticked = defineModel<string[]>({ required: true })
 </script>
@@ -11,7 +11,7 @@ const ticked = defineModel<string[]>({ required: true })
     <legend>{{ title }}</legend>
     <label v-for="v in values" :key="v" class="inline">
       <input v-model="ticked" type="checkbox" :value="v" />
-      {{ words ? word(words, v) : v }}
+      {{ words ? translateValue(words, v) : v }}
     </label>
   </fieldset>
 </template>

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
-import { said } from '../office/office'
+import { localized } from '../dispatch/dispatch'
 
-/** What a built-in detection means, and what to do about its alerts. */
+/** The meaning of a built-in detection, and the recommended response to its alerts. */
 defineProps<{ detection: Schemas['BuiltinDetection'] }>()
 const { t } = useI18n()
 </script>
@@ -11,9 +11,9 @@ const { t } = useI18n()
 <template>
   <dl class="guidance">
     <dt>{{ t('builtin.meaning') }}</dt>
-    <dd>{{ said(detection.meaning) }}</dd>
+    <dd>{{ localized(detection.meaning) }}</dd>
     <dt>{{ t('builtin.advice') }}</dt>
-    <dd>{{ said(detection.advice) }}</dd>
+    <dd>{{ localized(detection.advice) }}</dd>
     <dt>ATT&amp;CK</dt>
     <dd class="mono">{{ detection.techniques.join(' ') }}</dd>
   </dl>

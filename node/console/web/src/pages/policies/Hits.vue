@@ -3,15 +3,15 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import DataTable from '../../parts/DataTable.vue'
-import { count } from '../../words/say'
+import { formatCount } from '../../words/format'
 
-/** Where a rule matched in a capture, as it was and as drafted. */
+/** The matches of a rule in a capture, before and after the edit. */
 const { trial } = defineProps<{ trial: Schemas['Trial'] }>()
 const { t } = useI18n()
 const sides = ['before', 'draft'] as const
 const hits = (side: (typeof sides)[number]) => trial.hits.filter((h) => h[side]).length
 
-/** At first a few of each sort, so that what the draft gains or loses is not buried under what stays. */
+/** Show only a few matches of each kind at first, so that gained and lost matches are not hidden among unchanged ones. */
 const all = ref(false)
 const shown = computed(() => {
   const seen = [0, 0, 0, 0]
@@ -27,7 +27,7 @@ const columns = computed(() => [
 
 <template>
   <DataTable v-if="trial.hits.length" v-slot="{ row: h }" class="hits" :columns :rows="shown">
-    <td class="second">{{ count(h.packet) }}</td>
+    <td class="second">{{ formatCount(h.packet) }}</td>
     <td class="bytes">
       <p class="note clip">{{ h.src }} → {{ h.dest }}</p>
       <p class="mono clip">

@@ -4,9 +4,9 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../api/client'
 import { around } from './text'
-import { told } from '../../words/node'
+import { translateServerText } from '../../words/node'
 
-/** A plain text field, with line numbers, changed lines and the mistake drawn behind it: input methods, undo and screen readers stay the browser's. */
+/** A plain text field with line numbers, changed lines and the error drawn behind it, so that input methods, undo and screen readers work natively. */
 const { original, mistake } = defineProps<{ original: string; mistake?: Schemas['RuleMistake'] }>()
 const text = defineModel<string>({ required: true })
 const { t } = useI18n()
@@ -16,7 +16,7 @@ const lines = computed(() =>
     parts: mistake?.line === i + 1 ? around(line, mistake.column) : [line, '', ''],
   })),
 )
-function mend() {
+function applyFix() {
   text.value = lines.value.map(({ parts: [before, word, after] }) => `${before}${word && mistake!.instead}${after}`).join('\n')
 }
 </script>
@@ -36,8 +36,8 @@ function mend() {
     <p v-if="mistake" class="mistake bad" role="alert">
       <CircleAlert class="icon" aria-hidden="true" />
       <b>{{ t('word.place', mistake) }}</b>
-      <span>{{ mistake.instead ? t('rules.instead', mistake) : [mistake.keyword, told(mistake.reason)].filter(Boolean).join(': ') }}</span>
-      <button v-if="mistake.instead" class="button small" @click="mend">{{ t('rules.mend', mistake) }}</button>
+      <span>{{ mistake.instead ? t('rules.instead', mistake) : [mistake.keyword, translateServerText(mistake.reason)].filter(Boolean).join(': ') }}</span>
+      <button v-if="mistake.instead" class="button small" @click="applyFix">{{ t('rules.mend', mistake) }}</button>
     </p>
   </div>
 </template>

@@ -2,17 +2,17 @@
 import { Pause, Play } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { client, take } from '../../api/client'
+import { client, unwrap } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
-import Trouble from '../../parts/Trouble.vue'
-import { may } from '../../session'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
+import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { fails, labelOf, mayChange, paramsOf, type Policy } from './policy'
 
 type Verb = 'pause' | 'resume' | 'withdraw' | 'hold' | 'release'
 
-/** What can be done about a document as it stands: the issuer pauses, resumes and withdraws, a site below holds and releases. */
+/** The actions for a policy in its current state: the issuer can pause, resume and withdraw it, and a site below can hold and release it. */
 const { policy } = defineProps<{ policy: Policy }>()
 const emit = defineEmits<{ done: [] }>()
 const { t } = useI18n()
@@ -25,17 +25,17 @@ const verbs = computed(() => {
     pause: own && state === 'running',
     resume: own && state === 'paused',
   }
-  return may('issue') && !policy.withdrawn ? (Object.keys(offered) as Verb[]).filter((v) => offered[v]) : []
+  return hasRight('issue') && !policy.withdrawn ? (Object.keys(offered) as Verb[]).filter((v) => offered[v]) : []
 })
 const asks = (verb: Verb) => verb === 'withdraw' || verb === 'hold' || (verb === 'resume' && policy.rollout?.gate.some(fails))
 const asking = ref<Verb>()
 const why = ref('')
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 
 const act = (verb: Verb) =>
   run(async () => {
     const body = { issuer: policy.issuer, why: why.value, version: verb === 'hold' ? 0 : policy.version }
-    await take(client.POST(`/api/v1/policies/{kind}/{name}/${verb}`, { params: { path: paramsOf(policy).path }, body }))
+    await unwrap(client.POST(`/api/v1/policies/{kind}/{name}/${verb}`, { params: { path: paramsOf(policy).path }, body }))
     toast(t(`rollout.done.${verb}`))
     asking.value = undefined
     emit('done')
@@ -43,19 +43,19 @@ const act = (verb: Verb) =>
 </script>
 
 <template>
-  <Trouble v-if="!asking" :text="wrong" />
+  <ErrorMessage v-if="!asking" :text="error" />
   <button v-for="v in verbs" :key="v" class="button" :disabled="busy" @click="asks(v) ? (asking = v) : act(v)">
     <component :is="v === 'pause' ? Pause : Play" v-if="v === 'pause' || v === 'resume'" class="icon" aria-hidden="true" />
     {{ t(`rollout.verb.${v}`) }}{{ asks(v) ? '…' : '' }}
   </button>
-  <Ask
+  <ConfirmDialog
     v-if="asking"
     :title="t('rollout.ask', { verb: t(`rollout.verb.${asking}`), name: labelOf(policy) })"
     :then="[t(`rollout.then.${asking}`)]"
     :verb="t(`rollout.verb.${asking}`)"
     :danger="asking !== 'hold'"
     :ready="!busy"
-    :wrong="wrong"
+    :error="error"
     @yes="act(asking)"
     @no="asking = undefined"
   >
@@ -63,5 +63,5 @@ const act = (verb: Verb) =>
       {{ t('rollout.why') }}
       <input v-model.trim="why" required maxlength="300" autocomplete="off" />
     </label>
-  </Ask>
+  </ConfirmDialog>
 </template>

@@ -4,19 +4,19 @@ import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { oneOf } from './language'
 import { masked, type Fields, type Row } from './rows'
-import { client, Problem, take } from '../../api/client'
+import { client, Problem, unwrap } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
-import { may } from '../../session'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
+import { hasRight } from '../../session'
 import { tree } from '../../tree'
 import { fieldLabel } from '../../words/event-fields'
 import { valueLabel } from '../../words/event-values'
 
-/** All fields of a row and its raw line. Each value can narrow the search; what is sealed opens for who says why. */
+/** All fields of a row, and its raw line. Each value can narrow the search. An encrypted value is revealed when the user gives a reason. */
 const { row, store } = defineProps<{ row: Row; store: 'events' | 'logs' | 'alerts' }>()
 const emit = defineEmits<{ narrow: [condition: string]; column: [field: string] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const clear = shallowRef<Fields>()
 const why = ref<string>()
 
@@ -25,17 +25,17 @@ const names = computed(() =>
     .filter((name) => !/^(_|@timestamp$|event\.original$)/.test(name))
     .sort(),
 )
-// What stands in the row already, or is bookkeeping, waits behind a button.
+// Fields that the row already shows, and bookkeeping fields, are hidden behind a button.
 const plain = /^(event\.(category|dataset|ingested|sequence)|fengsui\.(collector|flow|http|node|site|tx|zone)|network\.|http\.version|url\.path|source\.port)/
 const all = ref(false)
 const listed = computed(() => names.value.filter((name) => all.value || !plain.test(name)))
 const shown = (name: string) => masked(clear.value?.[name] ?? row.fields[name])
 const sealed = computed(() => !clear.value && Object.values(row.fields).some((v) => masked(v) !== v))
-const condition = (name: string) => oneOf(name, [row.fields[name]!]) // by the sealed value: one in clear would stand in the address
+const condition = (name: string) => oneOf(name, [row.fields[name]!]) // uses the encrypted value, because a plaintext one would appear in the URL
 
 async function unmask() {
   if (store === 'alerts') return
-  const { events } = await take(client.POST('/api/v1/events/unmask', { body: { store, events: [row.id], why: why.value! } }))
+  const { events } = await unwrap(client.POST('/api/v1/events/unmask', { body: { store, events: [row.id], why: why.value! } }))
   if (!events[0]) throw new Problem('not_found', t('search.gone'))
   clear.value = events[0]
   why.value = undefined
@@ -61,18 +61,18 @@ async function unmask() {
     <p class="inline">
       <button v-if="listed.length < names.length" class="button small" @click="all = true">{{ t('search.fields', names.length) }}</button>
       <RouterLink v-if="store === 'alerts'" class="button small" :to="`/alerts/${row.id}`">{{ t('search.to_alert') }}</RouterLink>
-      <button v-else-if="sealed && may('raw') && row.fields['fengsui.site'] === tree.root?.site" class="button small" @click="why = ''">
+      <button v-else-if="sealed && hasRight('raw') && row.fields['fengsui.site'] === tree.root?.site" class="button small" @click="why = ''">
         <Eye class="icon" />
         {{ t('search.unmask') }}…
       </button>
       <span v-else-if="sealed" class="note">{{ t('search.sealed') }}</span>
     </p>
-    <Ask
+    <ConfirmDialog
       v-if="why !== undefined"
       :title="t('search.unmask')"
       :then="[t('search.unmask_audited')]"
       :verb="t('search.unmask')"
-      :wrong="wrong"
+      :error="error"
       @yes="run(unmask)"
       @no="why = undefined"
     >
@@ -80,7 +80,7 @@ async function unmask() {
         {{ t('search.why') }}
         <input v-model.trim="why" required maxlength="500" />
       </label>
-    </Ask>
+    </ConfirmDialog>
   </div>
 </template>
 

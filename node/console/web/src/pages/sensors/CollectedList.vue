@@ -8,34 +8,36 @@ import { causeOf, changed, inputTypes, type Collected, type Kind } from './setti
 import SourceForm from './SourceForm.vue'
 import { client, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
-import Ask from '../../parts/Ask.vue'
+import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { toast } from '../../toast'
-import { told, word } from '../../words/node'
-import { count } from '../../words/say'
+import { translateServerText, translateValue } from '../../words/node'
+import { formatCount } from '../../words/format'
 
 /** The capture sources or the log inputs of this node, to add, change and remove. */
 const { kind, settings } = defineProps<{ kind: Kind; settings: Schemas['Settings'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { run, busy, wrong } = useAction()
+const { run, busy, error } = useAction()
 const list = computed(() => settings[kind])
 const editing = ref<{ one?: Collected }>()
 const removing = ref('')
 const shown = ref('')
 
-// What was just added shows its packets or lines at once.
+// A source or input that was just added shows its packets or lines immediately.
 watch(list, (now, before) => (shown.value = now.find((c) => !before.some((b) => b.name === c.name))?.name ?? shown.value))
 
 function where({ name, settings: s }: Collected) {
   if (kind === 'sources') return [s.interface ?? s.pcap, s.filter].filter((text) => text && text !== name).join(' · ')
   const place = s.listen ?? s.paths ?? s.units ?? s.address ?? s.brokers ?? s.targets
-  return [word('sensors.kinds', String(s.type)), s.protocol && String(s.protocol).toUpperCase(), place && [place].flat().join(' ')].filter(Boolean).join(' · ')
+  return [translateValue('sensors.kinds', String(s.type)), s.protocol && String(s.protocol).toUpperCase(), place && [place].flat().join(' ')]
+    .filter(Boolean)
+    .join(' · ')
 }
 const editable = (c: Collected) => kind === 'sources' || String(c.settings.type) in inputTypes
 
 function close() {
   editing.value = undefined
-  removing.value = wrong.value = ''
+  removing.value = error.value = ''
   emit('changed')
 }
 const remove = () =>
@@ -52,8 +54,8 @@ const remove = () =>
       <div class="line">
         <b class="clip name">{{ c.name }}</b>
         <span class="second clip where" :title="where(c)">{{ where(c) }}</span>
-        <span :class="c.error ? 'bad' : 'second'">{{ word('collect.state', c.state) }}</span>
-        <span class="second number">{{ t(`collect.${kind}.count`, { n: count(c.count) }) }}</span>
+        <span :class="c.error ? 'bad' : 'second'">{{ translateValue('collect.state', c.state) }}</span>
+        <span class="second number">{{ t(`collect.${kind}.count`, { n: formatCount(c.count) }) }}</span>
         <span class="inline tools">
           <span v-if="c.origin === 'file'" class="tag" :title="t('collect.from_file_help')">{{ t('collect.from_file') }}</span>
           <button v-if="c.state !== 'unused'" class="button small" :aria-expanded="shown === c.name" @click="shown = shown === c.name ? '' : c.name">
@@ -65,7 +67,7 @@ const remove = () =>
           </template>
         </span>
       </div>
-      <p v-if="c.error" class="bad">{{ causeOf(c.error) ?? told(c.error) }}</p>
+      <p v-if="c.error" class="bad">{{ causeOf(c.error) ?? translateServerText(c.error) }}</p>
       <Newest v-if="shown === c.name && c.state !== 'unused'" :kind :name="c.name" />
     </div>
     <p>
@@ -76,13 +78,13 @@ const remove = () =>
     </p>
     <SourceForm v-if="editing && kind === 'sources'" :source="editing.one" @close="close" />
     <InputForm v-else-if="editing" :input="editing.one" :directories="settings.log_directories" :names="list.map((c) => c.name)" @close="close" />
-    <Ask
+    <ConfirmDialog
       v-if="removing"
       danger
       :title="t('collect.remove', { name: removing })"
       :then="[t(`collect.${kind}.remove_then`), t('collect.remove_stays')]"
       :verb="t('office.remove')"
-      :wrong
+      :error
       :ready="!busy"
       @yes="remove"
       @no="close"

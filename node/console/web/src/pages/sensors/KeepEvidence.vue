@@ -5,16 +5,16 @@ import { changed } from './settings'
 import { client, type Schemas } from '../../api/client'
 import { useAction } from '../../load'
 import Choice from '../../parts/Choice.vue'
-import Trouble from '../../parts/Trouble.vue'
+import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { toast } from '../../toast'
 import { tree } from '../../tree'
-import { bytes, clock, count } from '../../words/say'
+import { formatBytes, formatTime, formatCount } from '../../words/format'
 
 /** Whether the packets behind alerts are kept. */
 defineProps<{ evidence: Schemas['EvidenceSetting'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
-const { run, wrong } = useAction()
+const { run, error } = useAction()
 const kept = computed(() => tree.status?.evidence)
 const set = (choice: string) =>
   run(async () => {
@@ -42,10 +42,10 @@ const set = (choice: string) =>
       @update:model-value="set"
     />
     <p v-if="kept?.oldest" class="note">
-      {{ t('collect.evidence.reach', { used: bytes(kept.bytes), most: bytes(kept.bytes_max ?? 0), oldest: clock(kept.oldest) }) }}
+      {{ t('collect.evidence.reach', { used: formatBytes(kept.bytes), most: formatBytes(kept.bytes_max ?? 0), oldest: formatTime(kept.oldest) }) }}
     </p>
-    <p v-if="kept?.not_kept" class="note bad">{{ t('collect.evidence.not_kept', { n: count(kept.not_kept) }) }}</p>
-    <p v-if="kept?.displaced" class="note bad">{{ t('collect.evidence.displaced', { n: count(kept.displaced) }) }}</p>
-    <Trouble :text="wrong" />
+    <p v-if="kept?.not_kept" class="note bad">{{ t('collect.evidence.not_kept', { n: formatCount(kept.not_kept) }) }}</p>
+    <p v-if="kept?.displaced" class="note bad">{{ t('collect.evidence.displaced', { n: formatCount(kept.displaced) }) }}</p>
+    <ErrorMessage :text="error" />
   </div>
 </template>

@@ -1,0 +1,106 @@
+import type { RouteLocationRaw } from 'vue-router'
+import { client, unwrap, type Schemas } from './api/client'
+import { totalCounts } from './reconciliation'
+import { useLoad } from './load'
+import type { Bar, Series } from './parts/BarChart.vue'
+import { hasRight } from './session'
+import { reconciliationOf, childrenOf, allSites, nameOf, stateOf, type LinkState, type TreeSite } from './tree'
+import { unclaimedGroups } from './watch'
+import { i18n } from './words'
+import { formatAge, toBeijingTime, formatCount } from './words/format'
+
+// The node's alert statistics, and their conversion to diagrams and charts. A list of levels runs from critical to low.
+
+export type AlertStats = Schemas['Situation']
+const { t } = i18n.global
+
+/** Polls the alert statistics of the given origins, or of all origins. */
+export function useAlertStats(origins: () => string[] | undefined) {
+  const querySerializer = { array: { style: 'form', explode: false } } as const
+  return useLoad((o) => unwrap(client.GET('/api/v1/situation', { ...o, querySerializer, params: { query: { origins: origins() } } })), {
+    every: 5000,
+    watch: origins,
+  })
+}
+
+export const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0)
+export const tones = ['critical', 'high', 'medium', 'low'] as const
+
+/** Counts alerts by level for the last hour or 24 hours: all of them, or those of `site` and the sites below it. */
+export function levelsOf(stats: AlertStats | undefined, span: 'hour' | 'day', site?: TreeSite): number[] {
+  const codes = site ? allSites(site).map((s) => s.site) : Object.keys(stats?.sites ?? {})
+  return tones.map((_, i) => sum(codes.map((code) => stats?.sites[code]?.[span][i] ?? 0)))
+}
+
+/** Returns a link to the filtered list of alerts, if the user may see alerts. */
+export const toAlerts = (query: Record<string, string | string[] | undefined>) => (hasRight('alerts') ? { path: '/alerts', query } : undefined)
+
+/** Builds a chart of the `levels` most severe levels for each hour or day, with the most severe on top. */
+export function chartOf(periods: Schemas['Period'][], step: 'hour' | 'day', levels = 4): { series: Series[]; bars: Bar[] } {
+  const shown = [...Array(levels).keys()].reverse()
+  const severity = levels < 4 ? shown.map((i) => String(i + 1)) : undefined
+  return {
+    series: shown.map((i) => ({ name: t(`severity.${i + 1}`), tone: tones[i]! })),
+    bars: periods.map((p, k) => ({
+      label: step === 'hour' ? toBeijingTime(p.at).slice(11, 16) : toBeijingTime(p.at).slice(5, 10),
+      values: shown.map((i) => p.levels[i] ?? 0),
+      to: toAlerts({ from: p.at, to: periods[k + 1]?.at, severity }),
+    })),
+  }
+}
+
+/** An item that a diagram shows below a site: a child site or a zone. */
+export interface Place {
+  key: string
+  name: string
+  state: LinkState
+  /** A description of the problem with its link, or ''. */
+  linkProblem: string
+  /** Alerts in the last hour. */
+  load: number
+  /** The number of unclaimed groups of critical alerts, if known. */
+  critical?: number
+  to?: RouteLocationRaw
+}
+
+/** Counts the unclaimed alert groups of a level, at a site and below it. */
+export function countUnclaimed(site: TreeSite, level: number): number {
+  const codes = allSites(site).map((s) => s.site)
+  return sum((unclaimedGroups.value?.sites ?? []).filter((w) => w.level === level && codes.includes(w.site)).map((w) => w.count))
+}
+
+export function linkProblemOf(site: TreeSite): string {
+  const state = stateOf(site)
+  if (state === 'well' && site.health.state === 'stuck') return t('site_health.state.stuck')
+  if (state === 'well') return site.clock_off ? t('line.clock') : ''
+  return t(`line.${site.link === 'unknown' ? site.link : state}`, { time: formatAge(site.since), n: formatCount(totalCounts(reconciliationOf(site)).pending) })
+}
+
+export function placesBelow(site: TreeSite, stats: AlertStats | undefined, to: (code: string) => RouteLocationRaw): Place[] {
+  return childrenOf(site).map((s) => ({
+    key: s.site,
+    name: nameOf(s.site),
+    state: stateOf(s),
+    linkProblem: linkProblemOf(s),
+    load: sum(levelsOf(stats, 'hour', s)),
+    critical: countUnclaimed(s, 1),
+    to: to(s.site),
+  }))
+}
+
+/** Returns the zones of a site without children: those with alerts, and the `known` ones without. */
+export function zonesOf(stats: AlertStats | undefined, code: string | undefined, known: string[] = []): Place[] {
+  const loads = new Map(stats?.zones.map((z) => [z.value, z.count]))
+  // The node sends the zone only for the first few unclaimed groups.
+  const named = unclaimedGroups.value?.first.filter((g) => g.origin === code && g.level === 1) ?? []
+  const complete = named.length === (unclaimedGroups.value?.sites.find((w) => w.site === code && w.level === 1)?.count ?? 0)
+  return [...new Set([...known, ...[...loads.keys()].sort()])].map((name) => ({
+    key: name,
+    name,
+    state: 'well',
+    linkProblem: '',
+    load: loads.get(name) ?? 0,
+    critical: complete ? named.filter((g) => g.zone === name).length : undefined,
+    to: toAlerts({ scope: `${code}!`, zone: name, from: stats?.since }),
+  }))
+}
