@@ -9,10 +9,10 @@ import (
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/cloud/cloudmod"
 	"fengsui/node/feature/datasec/datasecmod"
-	"fengsui/node/feature/decoy/decoymod"
 	"fengsui/node/feature/doctor/doctormod"
 	"fengsui/node/feature/filescan/filescanmod"
 	"fengsui/node/feature/handback/handbackmod"
+	"fengsui/node/feature/honeypot/honeypotmod"
 	"fengsui/node/feature/hosts/hostsmod"
 	"fengsui/node/feature/response/responsemod"
 	"fengsui/node/feature/storecatalog/storecatalogmod"
@@ -100,7 +100,7 @@ func assemble(opt Options) *Node {
 	add(n, agentmod.New())
 	hosts := add(n, hostsmod.New(n.mesh, n.tree, n.sensor, n.collector, assets, vulns, files))
 	add(n, responsemod.New(n.tree, n.policy, n.records, n.sensor, dispatch, triage, cases, hosts))
-	add(n, decoymod.New(n.mesh, n.sensor, dispatch, cases))
+	add(n, honeypotmod.New(n.mesh, n.sensor, dispatch, cases))
 	add(n, handbackmod.New(n.tree, backups, n.records, dispatch, assets, hosts))
 	n.doctor = add(n, doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, addresses, n.detection, n.sensor, n.collector, dispatch, intel, n.events, status{n}))
 	add(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))

@@ -81,7 +81,7 @@ func TestNothingTurnsTextIntoCode(t *testing.T) {
 		"node/feature/agent/software",
 		"node/cli", // setup starts this program, or systemctl
 		"node/infra/sandbox",
-		"node/feature/decoy/child",
+		"node/feature/honeypot/child",
 		"node/feature/response/driver",
 		"node/cli/demo",
 		"node/storage/victorialogs",

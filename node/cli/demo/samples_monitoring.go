@@ -22,9 +22,9 @@ import (
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/datasec"
 	"fengsui/node/feature/datasec/datasecmod"
-	"fengsui/node/feature/decoy"
-	"fengsui/node/feature/decoy/decoymod"
 	"fengsui/node/feature/filescan/filescanmod"
+	"fengsui/node/feature/honeypot"
+	"fengsui/node/feature/honeypot/honeypotmod"
 	"fengsui/node/feature/response"
 	"fengsui/node/feature/response/responsemod"
 	"fengsui/node/feature/scanpermit"
@@ -81,14 +81,14 @@ func (s *sampleLoader) honeypots(ctx context.Context) error {
 		{"运维管理平台", "web", fmt.Sprintf("POST /login HTTP/1.0\r\nContent-Length: %d\r\n\r\n%s", len(login), login)},
 		{"缓存服务器", "redis", "ping\r\nconfig get dir\r\nconfig set dir /var/spool/cron\r\nsave\r\n"},
 	} {
-		d := decoy.Honeypot{Service: h.service, Listen: "127.0.0.1:0"}
+		d := honeypot.Honeypot{Service: h.service, Listen: "127.0.0.1:0"}
 		d.ID = h.name
-		if err := decoymod.SetHoneypot(ctx, s.top.Client(), d); err != nil {
+		if err := honeypotmod.SetHoneypot(ctx, s.top.Client(), d); err != nil {
 			return err
 		}
 		if err := poll(ctx, func() (bool, error) {
-			all, err := decoymod.Honeypots(ctx, s.top.Client())
-			if i := slices.IndexFunc(all, func(d decoy.Honeypot) bool { return d.ID == h.name }); i >= 0 {
+			all, err := honeypotmod.Honeypots(ctx, s.top.Client())
+			if i := slices.IndexFunc(all, func(d honeypot.Honeypot) bool { return d.ID == h.name }); i >= 0 {
 				d = all[i]
 			}
 			if d.State.Problem != "" {

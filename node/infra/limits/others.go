@@ -157,7 +157,7 @@ func replicated() []Limit {
 		What: Text{"indicators with hits in 180 days", "180 天内有命中的情报指标"},
 		Lost: Text{"Those without a hit for longest lose their count.", "最久没有命中的指标丢失计数。"},
 	}, {
-		Value: 10_000, Source: "node/feature/decoy.storedConnectionsMax", Metric: rows,
+		Value: 10_000, Source: "node/feature/honeypot.storedConnectionsMax", Metric: rows,
 		What: Text{"honeypot visits in 190 days", "190 天内的蜜罐访问记录"}, Lost: oldest,
 	}, {
 		Value: 20_000, Source: "node/feature/filescan.filesMax", Metric: rows,

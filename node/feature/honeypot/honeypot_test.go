@@ -1,4 +1,4 @@
-package decoy
+package honeypot
 
 import (
 	"bufio"
@@ -23,8 +23,8 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/internal/testenv"
-	"fengsui/node/feature/decoy/child"
-	"fengsui/node/feature/decoy/emulator"
+	"fengsui/node/feature/honeypot/child"
+	"fengsui/node/feature/honeypot/emulator"
 	"fengsui/node/infra/printdoc"
 	"fengsui/node/infra/sandbox"
 	"fengsui/node/soc/notify"

@@ -1,4 +1,4 @@
-package decoy
+package honeypot
 
 import (
 	"errors"
@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
-	"fengsui/node/feature/decoy/emulator"
+	"fengsui/node/feature/honeypot/emulator"
 	"fengsui/node/storage/lwwstore"
 )
 

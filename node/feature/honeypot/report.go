@@ -1,4 +1,4 @@
-package decoy
+package honeypot
 
 import (
 	"cmp"

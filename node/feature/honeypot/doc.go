@@ -1,4 +1,4 @@
-// Package decoy runs honeypots: emulated services that have no legitimate users, so that every connection deserves an
+// Package honeypot runs honeypots: emulated services that have no legitimate users, so that every connection deserves an
 // alert.
 //
 // Each honeypot is a document in the ledger, and names the node that listens for it. Every connection is recorded with
@@ -8,4 +8,4 @@
 // Package emulator implements the protocols, and runs in the sandboxed process of package child.
 //
 // A Service is safe for concurrent use.
-package decoy
+package honeypot

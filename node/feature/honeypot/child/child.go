@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"fengsui/federation/task"
-	"fengsui/node/feature/decoy/emulator"
+	"fengsui/node/feature/honeypot/emulator"
 	"fengsui/node/infra/sandbox"
 )
 

@@ -1,4 +1,4 @@
-package decoy
+package honeypot
 
 import (
 	"context"
@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"fengsui/federation/task"
-	"fengsui/node/feature/decoy/child"
-	"fengsui/node/feature/decoy/emulator"
+	"fengsui/node/feature/honeypot/child"
+	"fengsui/node/feature/honeypot/emulator"
 )
 
 const (

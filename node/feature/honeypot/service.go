@@ -1,4 +1,4 @@
-package decoy
+package honeypot
 
 import (
 	"cmp"
@@ -17,7 +17,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/feature/decoy/emulator"
+	"fengsui/node/feature/honeypot/emulator"
 	"fengsui/node/soc/notify"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"

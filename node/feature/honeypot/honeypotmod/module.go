@@ -1,12 +1,12 @@
-// Package decoymod is the module that runs a node's honeypots in a sandboxed child process.
-package decoymod
+// Package honeypotmod is the module that runs a node's honeypots in a sandboxed child process.
+package honeypotmod
 
 import (
 	"time"
 
 	"fengsui/node/api"
-	"fengsui/node/feature/decoy"
-	"fengsui/node/feature/decoy/child"
+	"fengsui/node/feature/honeypot"
+	"fengsui/node/feature/honeypot/child"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
@@ -24,7 +24,7 @@ type Module struct {
 	dispatch *dispatchmod.Module
 	cases    *casesmod.Module
 
-	svc *decoy.Service
+	svc *honeypot.Service
 }
 
 // New returns the module, not yet open.
@@ -39,7 +39,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.svc = decoy.New(decoy.Config{
+	m.svc = honeypot.New(honeypot.Config{
 		Site: m.Site, Name: m.SiteName(), Node: m.Config.Node, Docs: m.Documents(), Observations: m.Observations, Memory: childMemoryBytes, IsLeader: m.Cluster.IsLeader,
 		LookupAsset: m.dispatch.LookupAddress, Raise: m.sensor.Raise, Notify: m.dispatch.Service.Notifier.Send, Logger: m.Log.With("part", "decoys"),
 		Nodes: func() map[string]bool {

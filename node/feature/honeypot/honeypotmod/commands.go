@@ -1,4 +1,4 @@
-package decoymod
+package honeypotmod
 
 import (
 	"cmp"
@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"fengsui/node/api"
-	"fengsui/node/feature/decoy"
+	"fengsui/node/feature/honeypot"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
 )
@@ -32,7 +32,7 @@ func honeypotSetCommand() command.Command {
 					return err
 				}
 				command.ApplyGivenFlags(f, map[string]any{"service": &d.Service, "listen": &d.Listen, "on": &d.Node, "host": &d.Host, "ignore": &d.Ignore, "off": &d.Off})
-				if d.ID, d.State = f.Args[0], (decoy.State{}); d.Service == "" || d.Listen == "" {
+				if d.ID, d.State = f.Args[0], (honeypot.State{}); d.Service == "" || d.Listen == "" {
 					return command.Usagef("a new decoy wants --service and --listen")
 				}
 				err = SetHoneypot(ctx, c, d)
@@ -43,20 +43,20 @@ func honeypotSetCommand() command.Command {
 				if err == nil && !d.Off && d.State.Address == "" {
 					err = fmt.Errorf("%s is set, but %s", d.ID, describeState(f, d))
 				}
-				return command.Present(f, d, err, func(d decoy.Honeypot) string { return d.ID + " " + describeState(f, d) + "\n" })
+				return command.Present(f, d, err, func(d honeypot.Honeypot) string { return d.ID + " " + describeState(f, d) + "\n" })
 			}
 		})
 }
 
-func findHoneypot(ctx context.Context, c *api.Client, name string) (d decoy.Honeypot, err error) {
+func findHoneypot(ctx context.Context, c *api.Client, name string) (d honeypot.Honeypot, err error) {
 	all, err := Honeypots(ctx, c)
-	if i := slices.IndexFunc(all, func(d decoy.Honeypot) bool { return d.ID == name }); i >= 0 {
+	if i := slices.IndexFunc(all, func(d honeypot.Honeypot) bool { return d.ID == name }); i >= 0 {
 		d = all[i]
 	}
 	return d, err
 }
 
-func describeState(f *command.Flags, d decoy.Honeypot) string {
+func describeState(f *command.Flags, d honeypot.Honeypot) string {
 	switch s := d.State; {
 	case d.Off:
 		return f.T("is off")
@@ -86,7 +86,7 @@ func honeypotListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"}, func(d decoy.Honeypot) []any { return []any{d.ID, d.Service, d.Node, describeState(f, d)} })
+			return command.PrintAll(f, all, []string{"decoy", "service", "node", "state…"}, func(d honeypot.Honeypot) []any { return []any{d.ID, d.Service, d.Node, describeState(f, d)} })
 		}
 	})
 }
@@ -111,11 +111,11 @@ func honeypotConnectionsCommand() command.Command {
     fengsui honeypot connections exploit`, func(f *command.Flags) command.Action {
 		limit := f.Int("limit", 50, "how many")
 		return func(ctx context.Context, c *api.Client) error {
-			all, err := HoneypotConnections(ctx, c, decoy.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
+			all, err := HoneypotConnections(ctx, c, honeypot.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
 			if err != nil {
 				return err
 			}
-			return command.PrintAll(f, all, []string{"touch", "began", "source", "decoy", "deed", "gist…"}, func(t decoy.Connection) []any {
+			return command.PrintAll(f, all, []string{"touch", "began", "source", "decoy", "deed", "gist…"}, func(t honeypot.Connection) []any {
 				return []any{t.ID, command.FormatTime(t.Began), t.Source, t.Honeypot, command.Word(t.Action), t.Summary}
 			})
 		}
@@ -128,7 +128,7 @@ func honeypotShowCommand() command.Command {
     fengsui honeypot show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			t, err := HoneypotConnection(ctx, c, f.Args[0])
-			return command.Present(f, t, err, func(t decoy.Connection) string {
+			return command.Present(f, t, err, func(t honeypot.Connection) string {
 				s := f.Sprintf("%s at %s (%s), %s\n", t.Source, t.Honeypot, t.Service, command.FormatTime(t.Began))
 				for _, l := range t.Lines {
 					s += command.Labelled(f.T(string(l.Action)), l.Text) + command.Labelled("  ←", l.Answer)
@@ -151,7 +151,7 @@ func honeypotReportCommand() command.Command {
 			return func(ctx context.Context, c *api.Client) error {
 				id := cmp.Or(f.Args...)
 				if *out != "" {
-					file, err := PrintHoneypotReport(ctx, c, cmp.Or(id, decoy.Current), strings.TrimPrefix(filepath.Ext(*out), "."))
+					file, err := PrintHoneypotReport(ctx, c, cmp.Or(id, honeypot.Current), strings.TrimPrefix(filepath.Ext(*out), "."))
 					if err != nil {
 						return err
 					}
@@ -162,15 +162,15 @@ func honeypotReportCommand() command.Command {
 					if err != nil {
 						return err
 					}
-					return command.PrintAll(f, all, []string{"first day", "touches", "addresses", "inside"}, func(r decoy.Report) []any { return []any{r.ID, r.Connections, r.Addresses, r.Inside} })
+					return command.PrintAll(f, all, []string{"first day", "touches", "addresses", "inside"}, func(r honeypot.Report) []any { return []any{r.ID, r.Connections, r.Addresses, r.Inside} })
 				}
 				r, err := HoneypotReport(ctx, c, id)
-				if err = command.Present(f, r, err, func(r decoy.Report) string {
+				if err = command.Present(f, r, err, func(r honeypot.Report) string {
 					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n", beijing.Format(r.From, time.DateOnly), r.Connections, r.Addresses, r.Inside)
 				}); err != nil || *f.JSON {
 					return err
 				}
-				return command.PrintAll(f, r.Sources, []string{"source", "inside", "touches", "last", "deed", "gist…"}, func(s decoy.Source) []any {
+				return command.PrintAll(f, r.Sources, []string{"source", "inside", "touches", "last", "deed", "gist…"}, func(s honeypot.Source) []any {
 					return []any{s.Address, s.Inside, s.Connections, command.FormatTime(s.Last), command.Word(s.Action), s.Summary}
 				})
 			}

@@ -1,4 +1,4 @@
-package decoy
+package honeypot
 
 import (
 	"cmp"
@@ -10,7 +10,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
-	"fengsui/node/feature/decoy/emulator"
+	"fengsui/node/feature/honeypot/emulator"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )

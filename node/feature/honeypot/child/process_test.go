@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"fengsui/node/feature/decoy/emulator"
+	"fengsui/node/feature/honeypot/emulator"
 	"fengsui/node/infra/sandbox"
 )
 
