@@ -49,14 +49,16 @@ func (k sivKey) xorKeyStream(b, iv []byte) {
 		cipher.NewCTR(k.block, slices.Clone(iv)).XORKeyStream(b, b)
 		return
 	}
-	high, low := binary.BigEndian.Uint64(iv), binary.BigEndian.Uint64(iv[8:])
+	high := binary.BigEndian.Uint64(iv)
+	low := binary.BigEndian.Uint64(iv[8:])
 	stream := make([]byte, sm4.BlockSize)
 	for len(b) > 0 {
 		binary.BigEndian.PutUint64(stream, high)
 		binary.BigEndian.PutUint64(stream[8:], low)
 		k.block.Encrypt(stream, stream)
 		b = b[subtle.XORBytes(b, b, stream):]
-		if low++; low == 0 {
+		low++
+		if low == 0 {
 			high++
 		}
 	}
@@ -94,7 +96,9 @@ func (s *Sealer) OpenDeterministic(dst, sealed []byte) ([]byte, error) {
 	if number < 1 || number > len(keys) {
 		return nil, ErrDecrypt
 	}
-	key, tag, at := keys[number-1], sealed[1:DeterministicOverhead], len(dst)
+	key := keys[number-1]
+	tag := sealed[1:DeterministicOverhead]
+	at := len(dst)
 	dst = append(dst, sealed[DeterministicOverhead:]...)
 	key.xorKeyStream(dst[at:], tag)
 	if mac := key.mac.sum(dst[at:]); subtle.ConstantTimeCompare(mac[:sivMACSize], tag) != 1 {

@@ -79,11 +79,15 @@ func selfTestExchange() error {
 	var k [4]*ecdh.PrivateKey
 	for i, s := range scalars {
 		var err error
-		if k[i], err = ecdh.P256().NewPrivateKey(decodeHex(s)); err != nil {
+		k[i], err = ecdh.P256().NewPrivateKey(decodeHex(s))
+		if err != nil {
 			return err
 		}
 	}
-	dA, rA, dB, rB := k[0], k[1], k[2], k[3]
+	dA := k[0]
+	rA := k[1]
+	dB := k[2]
+	rB := k[3]
 	u, err := dA.SM2MQV(rA, dB.PublicKey(), rB.PublicKey())
 	if err != nil {
 		return err

@@ -105,7 +105,10 @@ func (be *bench) initNode(dir, name, token string) (*Node, error) {
 		return nil, err
 	}
 	cfg := *config.Default()
-	cfg.Site, cfg.Node, cfg.Data, cfg.Listen = "440106", name, filepath.Join(be.Dir, dir), port.LocalAddr().String()
+	cfg.Site = "440106"
+	cfg.Node = name
+	cfg.Data = filepath.Join(be.Dir, dir)
+	cfg.Listen = port.LocalAddr().String()
 	cfg.FoldWindow = 0
 	if err := port.Close(); err != nil {
 		return nil, err
@@ -151,7 +154,8 @@ func (be *bench) pollUntil(f func() (bool, error)) error {
 // makeTemplates replays the capture in a separate site, so that the rules do not count towards the memory of the
 // measured site.
 func (be *bench) makeTemplates() (err error) {
-	if be.n, err = be.initNode("sensor", "n1", ""); err != nil {
+	be.n, err = be.initNode("sensor", "n1", "")
+	if err != nil {
 		return err
 	}
 	n := be.n
@@ -305,7 +309,8 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 }
 
 func (be *bench) fillLedger() (err error) {
-	if be.n, err = be.initNode("ledger", "n1", ""); err != nil {
+	be.n, err = be.initNode("ledger", "n1", "")
+	if err != nil {
 		return err
 	}
 	if err := be.pollUntil(func() (bool, error) { return be.n.Cluster.IsLeader(), nil }); err != nil {
@@ -374,7 +379,8 @@ func (be *bench) measureCommits() error {
 	}
 	slices.Sort(quiet)
 	slices.Sort(sealing)
-	be.out.QuietP99, be.out.SealingP99 = quiet[len(quiet)/2], sealing[len(sealing)/2]
+	be.out.QuietP99 = quiet[len(quiet)/2]
+	be.out.SealingP99 = sealing[len(sealing)/2]
 	return nil
 }
 
@@ -401,7 +407,8 @@ func (be *bench) measureState() error {
 	if _, err := be.n.mesh.State.Copy(count); err != nil {
 		return err
 	}
-	be.out.Snapshot, be.out.SnapshotBytes = time.Since(start).Seconds(), count.n
+	be.out.Snapshot = time.Since(start).Seconds()
+	be.out.SnapshotBytes = count.n
 	debug.FreeOSMemory()
 	be.out.ResidentBytes = resident.Bytes()
 	return nil

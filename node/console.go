@@ -49,7 +49,8 @@ func (n *Node) openConsole() error {
 		cfg.Clients = append(cfg.Clients, p)
 	}
 	var err error
-	if n.console, err = console.Open(cfg); err != nil {
+	n.console, err = console.Open(cfg)
+	if err != nil {
 		return err
 	}
 	n.registerConsoleTelemetry()

@@ -18,7 +18,8 @@ func (n *Node) loadCredentials() error {
 	if err != nil {
 		return err
 	}
-	if n.Cred, err = damagemod.Credentials(n.Inventory, n.Config, pass); err != nil {
+	n.Cred, err = damagemod.Credentials(n.Inventory, n.Config, pass)
+	if err != nil {
 		return err
 	}
 	m := n.Cred.Member

@@ -40,8 +40,12 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 			out.ConsoleNote = console.NotBuilt
 		}
 	}
-	out.Load, out.Evidence, out.History, out.Events = s.sensor.LoadStatus(), s.sensor.EvidenceStatus(), s.storage.HistoryStatus(), s.events.EventsStatus()
-	out.Share, out.BlindSpots = s.forward.ShareStatus(), s.doctor.BlindSpots(ctx)
+	out.Load = s.sensor.LoadStatus()
+	out.Evidence = s.sensor.EvidenceStatus()
+	out.History = s.storage.HistoryStatus()
+	out.Events = s.events.EventsStatus()
+	out.Share = s.forward.ShareStatus()
+	out.BlindSpots = s.doctor.BlindSpots(ctx)
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
 	out.Pipeline.Folded = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
 	if !out.Cluster.Quorum { // briefly normal at every start and change of leader; if it lasts, there is a cause to find

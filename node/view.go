@@ -141,7 +141,8 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 		keys, err3 := register.KeysOf(b)
 		parent, err4 := register.ParentOf(b)
 		topologyDoc, err5 := register.TopologyOf(b)
-		site.HasTopology, site.NeedsNewKey = topologyDoc != nil, keys != nil && len(keys.Chain) == 0
+		site.HasTopology = topologyDoc != nil
+		site.NeedsNewKey = keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {
 				site.Nodes = append(site.Nodes, m.Node)

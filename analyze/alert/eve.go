@@ -78,13 +78,16 @@ func ParseEVE(line []byte) (*Alert, error) {
 		Proto: e.Proto, AppProto: e.AppProto, FlowID: e.FlowID, PacketNumber: e.PcapCnt, Count: 1,
 	}
 	var err error
-	if a.Time, err = time.Parse(timestampLayout, e.Timestamp); err != nil {
+	a.Time, err = time.Parse(timestampLayout, e.Timestamp)
+	if err != nil {
 		return nil, fmt.Errorf("decode alert: timestamp: %w", err)
 	}
-	if a.Src, err = addrPort(e.SrcIP, e.SrcPort); err != nil {
+	a.Src, err = addrPort(e.SrcIP, e.SrcPort)
+	if err != nil {
 		return nil, fmt.Errorf("decode alert: src_ip: %w", err)
 	}
-	if a.Dst, err = addrPort(e.DestIP, e.DestPort); err != nil {
+	a.Dst, err = addrPort(e.DestIP, e.DestPort)
+	if err != nil {
 		return nil, fmt.Errorf("decode alert: dest_ip: %w", err)
 	}
 	if e.TxID != nil {
@@ -130,10 +133,12 @@ func (a *Alert) setExtra(x *eveExtra) error {
 	if x.Count > 1 {
 		a.Count = x.Count
 		var err error
-		if a.First, err = time.Parse(timestampLayout, x.First); err != nil {
+		a.First, err = time.Parse(timestampLayout, x.First)
+		if err != nil {
 			return fmt.Errorf("decode alert: first: %w", err)
 		}
-		if a.Last, err = time.Parse(timestampLayout, x.Last); err != nil {
+		a.Last, err = time.Parse(timestampLayout, x.Last)
+		if err != nil {
 			return fmt.Errorf("decode alert: last: %w", err)
 		}
 	}

@@ -62,7 +62,9 @@ func (f *Fold) Len() int { return len(f.live) }
 // Add processes an alert. The alerts drive the time: windows that ended before a.Time are closed first.
 func (f *Fold) Add(a *Alert) {
 	if a.Count == 0 {
-		a.Count, a.First, a.Last = 1, a.Time, a.Time
+		a.Count = 1
+		a.First = a.Time
+		a.Last = a.Time
 	}
 	if f.window <= 0 {
 		f.emit(a)

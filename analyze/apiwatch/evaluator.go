@@ -86,8 +86,10 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	credentials := r.credentials()
 	v.Endpoint, v.Anonymous = c.endpoint(v.Path), credentials == ""
 	hits := r.disclosedPersonalData()
-	tally, served := personal.Count(hits), len(hits) > 0 || c.status < 300 && !r.failed()
-	v.IsAPI, v.Guarded = served && len(r.members) > 0, v.Anonymous && !served && c.status == 401
+	tally := personal.Count(hits)
+	served := len(hits) > 0 || c.status < 300 && !r.failed()
+	v.IsAPI = served && len(r.members) > 0
+	v.Guarded = v.Anonymous && !served && c.status == 401
 	r.checkPasswords(&v)
 	if !served {
 		return v
@@ -138,7 +140,8 @@ func (e *Evaluator) classifyResponse(scheme *dataclass.Scheme, r *parsedCall, v 
 	}
 	key := hash(v.Endpoint)
 	h, named := e.endpoints.get(key), false
-	if h.responses++; h.responses <= classifyFirst || h.responses%classifyEvery == 0 || tally != nil && h.grade == 0 {
+	h.responses++
+	if h.responses <= classifyFirst || h.responses%classifyEvery == 0 || tally != nil && h.grade == 0 {
 		r.members = r.response.fields(fieldsMax)
 		for _, column := range columnsOf(r.members) {
 			label := scheme.Classify(column)
@@ -146,14 +149,16 @@ func (e *Evaluator) classifyResponse(scheme *dataclass.Scheme, r *parsedCall, v 
 			if class == nil || label.Basis == dataclass.InText && tally == nil {
 				continue
 			}
-			v.Labels, h.grade = append(v.Labels, label), max(h.grade, class.Grade)
+			v.Labels = append(v.Labels, label)
+			h.grade = max(h.grade, class.Grade)
 			named = named || class.Form == "name" && !strings.Contains(column.Values[0], "*")
 			if class.Form == "" && class.Category == dataclass.Personal && label.Basis != dataclass.Protected {
 				disclosed = max(disclosed, class.Grade)
 			}
 		}
 	}
-	if e.endpoints.put(key, h); !named {
+	e.endpoints.put(key, h)
+	if !named {
 		disclosed = 0
 	}
 	return h.grade, disclosed
@@ -189,7 +194,8 @@ func (e *Evaluator) trackEnumeration(r *parsedCall, v *Verdict, credentials stri
 		followed++
 		key := hash(v.Endpoint, r.Client.Addr().String(), credentials, p.name, stem)
 		w := e.walks.get(key).with(access{number, responseHash, r.Time})
-		if e.walks.put(key, w); w.isEnumeration() {
+		e.walks.put(key, w)
+		if w.isEnumeration() {
 			v.addVulnerability(Enumerable, p.name)
 		}
 	}

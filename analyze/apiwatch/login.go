@@ -101,7 +101,8 @@ func (pc *parsedCall) checkPasswords(v *Verdict) {
 }
 
 func (pc *parsedCall) checkPassword(v *Verdict, account string, p field) {
-	if p.value = tryDecodeBase64(p.value); dataclass.Scrambled(p.value) {
+	p.value = tryDecodeBase64(p.value)
+	if dataclass.Scrambled(p.value) {
 		return
 	}
 	// Behind a gateway that terminates TLS, the sensor sees plaintext that is not visible outside. A URL is still

@@ -37,7 +37,8 @@ type fields []field
 
 func (fi *fields) add(f field) {
 	if len(*fi) < fieldsMax && len(f.name) <= nameMax {
-		f.value, f.words = f.value[:min(len(f.value), valueMax)], dataclass.NameOf(f.name)
+		f.value = f.value[:min(len(f.value), valueMax)]
+		f.words = dataclass.NameOf(f.name)
 		*fi = append(*fi, f)
 	}
 }
@@ -76,7 +77,8 @@ func (fi *fields) addJSON(body []byte, limit int) {
 			top.named = false
 			open = append(open, level{name: top.name, object: delim == '{'})
 		default:
-			if top.named = false; token != nil {
+			top.named = false
+			if token != nil {
 				fi.add(field{name: top.name, value: fmt.Sprint(token), depth: len(open) - 1})
 			}
 		}

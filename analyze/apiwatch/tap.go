@@ -31,7 +31,8 @@ type Target struct {
 // ParseTarget reads a network, or an address or host name with or without a port.
 func ParseTarget(source, address string) (t Target, err error) {
 	t.Source = source
-	if t.network, err = netip.ParsePrefix(address); err == nil {
+	t.network, err = netip.ParsePrefix(address)
+	if err == nil {
 		if t.network.Bits() < 8 {
 			return t, fmt.Errorf("%s is nearly everybody: name your own servers", address)
 		}

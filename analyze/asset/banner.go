@@ -125,11 +125,13 @@ func Recognise(protocol, banner string) OpenPort {
 		}
 		version, update := "*", "*"
 		if m := leadingVersion.FindStringSubmatch(rest); m != nil {
-			if s.Version, version = m[1]+m[2], m[1]+m[2]; len(m[2]) > 1 {
+			s.Version, version = m[1]+m[2], m[1]+m[2]
+			if len(m[2]) > 1 {
 				version, update = m[1], m[2]
 			}
 		}
-		s.Product, s.CPE = p.name, fmt.Sprintf("cpe:2.3:a:%s:%s:%s:*:*:*:*:*:*", p.cpe, version, update)
+		s.Product = p.name
+		s.CPE = fmt.Sprintf("cpe:2.3:a:%s:%s:%s:*:*:*:*:*:*", p.cpe, version, update)
 		return s
 	}
 	// If the protocol has a field for the product name, an unknown name is taken as it is. The greetings of other

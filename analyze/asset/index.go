@@ -42,7 +42,8 @@ func (i *Index) At(a netip.Addr) *Machine { return i.byAddress[a.Unmap()] }
 // Set adds a machine, replacing the one with the same first address.
 func (i *Index) Set(m *Machine) {
 	i.Remove(m.Addr())
-	if i.byPrimary[m.Addr()] = m; m.UDPOnly {
+	i.byPrimary[m.Addr()] = m
+	if m.UDPOnly {
 		i.udpOnly++
 	}
 	for _, a := range m.Addresses {
@@ -59,7 +60,8 @@ func (i *Index) Remove(listed netip.Addr) {
 	if m == nil {
 		return
 	}
-	if delete(i.byPrimary, listed); m.UDPOnly {
+	delete(i.byPrimary, listed)
+	if m.UDPOnly {
 		i.udpOnly--
 	}
 	for _, a := range m.Addresses {
@@ -112,7 +114,8 @@ func (i *Index) See(s Sighting) Effect {
 			e.Writes[rest.Addr()] = &rest
 		}
 	}
-	if u.apply(); !u.changed {
+	u.apply()
+	if !u.changed {
 		return Effect{}
 	}
 	if e.Before != nil {
@@ -120,7 +123,8 @@ func (i *Index) See(s Sighting) Effect {
 	}
 	e.After, e.Turns, e.Writes[u.Addr()] = u.Machine, u.changes, u.Machine
 	for a, m := range e.Writes {
-		if i.Remove(a); m != nil {
+		i.Remove(a)
+		if m != nil {
 			i.Set(m)
 		}
 	}

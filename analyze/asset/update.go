@@ -82,7 +82,8 @@ func (u *update) add(list *[]string, texts ...string) {
 }
 
 func (u *update) set(field *string, text string) {
-	if text = sanitize(text); text != "" && text != *field {
+	text = sanitize(text)
+	if text != "" && text != *field {
 		*field, u.changed = text, true
 	}
 }
@@ -101,7 +102,8 @@ func (u *update) mergeFrom(other *Machine) {
 	addUnique(&u.Names, other.Names...)
 	addUnique(&u.Prints, other.Prints...)
 	addUnique(&u.Sources, other.Sources...)
-	if u.OS = cmp.Or(u.OS, other.OS); other.First.Before(u.First) {
+	u.OS = cmp.Or(u.OS, other.OS)
+	if other.First.Before(u.First) {
 		u.First = other.First
 	}
 	for _, s := range other.Services {

@@ -115,8 +115,11 @@ func (s *System) Understands(e *event.Event) bool {
 
 func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood bool) {
 	r := s.readRecord(e)
-	sql, method, target := e.Text(event.DBStatement), r.text[slotMethod], r.text[slotPath]
-	module, action := lowerAndClip(r.text[slotModule]), lowerAndClip(r.text[slotAction])
+	sql := e.Text(event.DBStatement)
+	method := r.text[slotMethod]
+	target := r.text[slotPath]
+	module := lowerAndClip(r.text[slotModule])
+	action := lowerAndClip(r.text[slotAction])
 	if m := requestLine.FindStringSubmatch(target); m != nil {
 		method, target = cmp.Or(method, m[1]), m[2]
 	}
@@ -146,7 +149,8 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 		return s.appendStatementActs(list, a, sql, e.Find(event.DBStatementCut) != nil), true
 	}
 	a.Method = strings.ToUpper(clip(method))
-	if s.classifyRequest(&a, target, module, action); a.Verb == Nothing {
+	s.classifyRequest(&a, target, module, action)
+	if a.Verb == Nothing {
 		return list, true
 	}
 	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303") // redirected to the login page
@@ -188,7 +192,11 @@ func (s *System) applyResource(a *Act, matches func(*Resource) bool) {
 		if a.Verb == Nothing && r.Sensitive { // a sensitive image, such as a scanned identity card, counts
 			a.Verb = View
 		}
-		a.Resource, a.Described, a.Verb, a.Sensitive, a.allowedRoles = r.Name, true, cmp.Or(r.Does, a.Verb), r.Sensitive, r.Roles
+		a.Resource = r.Name
+		a.Described = true
+		a.Verb = cmp.Or(r.Does, a.Verb)
+		a.Sensitive = r.Sensitive
+		a.allowedRoles = r.Roles
 	}
 }
 
@@ -200,7 +208,10 @@ var sqlVerbs = map[string]Verb{
 
 func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated bool) []Act {
 	for _, shape := range database.Shapes([]byte(sql)) {
-		base.Database, base.Method, base.Verb, base.Whole = true, shape.Operation, sqlVerbs[shape.Operation], shape.Whole && !truncated
+		base.Database = true
+		base.Method = shape.Operation
+		base.Verb = sqlVerbs[shape.Operation]
+		base.Whole = shape.Whole && !truncated
 		if shape.Out {
 			base.Verb = Export
 		}
@@ -213,10 +224,14 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 				continue
 			}
 			if i > 0 && a.Verb == Change { // only the first table is written to
-				a.Verb, a.Whole, a.Counted = View, false, false
+				a.Verb = View
+				a.Whole = false
+				a.Counted = false
 			}
-			a.table, a.Resource = name, name[strings.LastIndexByte(name, '.')+1:]
-			if s.applyResource(&a, func(r *Resource) bool { return matchAnyGlob(r.tables, name) || matchAnyGlob(r.tables, a.Resource) }); a.Verb != Nothing {
+			a.table = name
+			a.Resource = name[strings.LastIndexByte(name, '.')+1:]
+			s.applyResource(&a, func(r *Resource) bool { return matchAnyGlob(r.tables, name) || matchAnyGlob(r.tables, a.Resource) })
+			if a.Verb != Nothing {
 				list = append(list, a)
 			}
 		}

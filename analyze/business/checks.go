@@ -67,7 +67,8 @@ func (i *checkInput) checkBulkExport() *finding {
 		return nil
 	}
 	l := &i.terms.Limits
-	rows, megabytes := i.actor.exported.add(i.At, time.Hour, i.Records()), i.actor.bytes.add(i.At, time.Hour, i.Bytes)>>20
+	rows := i.actor.exported.add(i.At, time.Hour, i.Records())
+	megabytes := i.actor.bytes.add(i.At, time.Hour, i.Bytes) >> 20
 	switch {
 	case rows >= l.Exported:
 		return newFinding(BulkExport, "%d rows exported within an hour; the limit is %d", "1 小时内导出 %d 条，上限 %d 条", rows, l.Exported)

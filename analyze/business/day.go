@@ -62,14 +62,21 @@ func (d *Day) Add(u Use) {
 		d.Uses = append(d.Uses, Use{Link: u.Link})
 	}
 	to := &d.Uses[i]
-	to.Described, to.Sensitive = to.Described || u.Described, to.Sensitive || u.Sensitive
-	to.Reads, to.Rows, to.Changes, to.Alerts = to.Reads+u.Reads, to.Rows+u.Rows, to.Changes+u.Changes, to.Alerts+u.Alerts
+	to.Described = to.Described || u.Described
+	to.Sensitive = to.Sensitive || u.Sensitive
+	to.Reads = to.Reads + u.Reads
+	to.Rows = to.Rows + u.Rows
+	to.Changes = to.Changes + u.Changes
+	to.Alerts = to.Alerts + u.Alerts
 }
 
 // Merge adds the counters of another Day of the same system.
 func (d *Day) Merge(other *Day) {
 	if !other.Last.Before(d.Last) {
-		d.System, d.Title, d.Date, d.Last = other.System, other.Title, other.Date, other.Last
+		d.System = other.System
+		d.Title = other.Title
+		d.Date = other.Date
+		d.Last = other.Last
 	}
 	d.Alerts += other.Alerts
 	for hour, n := range other.Hours {
@@ -85,7 +92,8 @@ func (d *Day) ByRole() Day {
 	out := *d
 	out.Uses, out.indexByLink = nil, nil
 	for _, u := range d.Uses {
-		if u.Account = ""; !u.Described && !u.Table {
+		u.Account = ""
+		if !u.Described && !u.Table {
 			u.Resource = ""
 		}
 		out.Add(u)
@@ -94,7 +102,8 @@ func (d *Day) ByRole() Day {
 }
 
 func (d *Day) count(a *Act, alerts int) {
-	if d.Hours[Beijing(a.At).Hour()]++; a.At.After(d.Last) {
+	d.Hours[Beijing(a.At).Hour()]++
+	if a.At.After(d.Last) {
 		d.Last = a.At
 	}
 	u := Use{Link: Link{a.Account, a.Role, a.Resource, a.Database}, Described: a.Described, Sensitive: a.Sensitive, Alerts: int64(alerts)}

@@ -70,7 +70,8 @@ type watchedSystem struct {
 func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	d, records := &Detector{servers: map[netip.Addr][]*watchedSystem{}}, map[string]*systemState{}
+	d := &Detector{servers: map[netip.Addr][]*watchedSystem{}}
+	records := map[string]*systemState{}
 	for _, s := range systems {
 		records[s.Name] = cmp.Or(m.systems[s.Name], newRecord())
 		p := &watchedSystem{s, records[s.Name], &site, m, max(cmp.Or(m.ActorsMax, actorsMax)/max(len(systems), systemShare), 1)}
@@ -168,7 +169,8 @@ func (ev *evaluator) matchByLog(e *event.Event) {
 // raise emits an alert that refers to the event without quoting it, because the logs of business systems contain
 // citizens' records and session keys.
 func (ev *evaluator) raise(a *alert.Alert, e *event.Event, from netip.Addr) {
-	if a.Src, a.Dst = netip.AddrPortFrom(from, 0), Server(e); e.Sequence != 0 {
+	a.Src, a.Dst = netip.AddrPortFrom(from, 0), Server(e)
+	if e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}
 	}
 	ev.emit(a)
@@ -269,8 +271,10 @@ func (w *watchedSystem) rateLimitedAlert(f *finding, at time.Time) *alert.Alert 
 		q = &quota{since: at}
 		w.quotas[f.check] = q
 	}
-	if q.count++; q.count > maxAlertsPerHour {
-		if w.memory.Withheld.Add(1); q.count > maxAlertsPerHour+1 {
+	q.count++
+	if q.count > maxAlertsPerHour {
+		w.memory.Withheld.Add(1)
+		if q.count > maxAlertsPerHour+1 {
 			return nil
 		}
 		f = newFinding(TooManyAlerts, "%s has raised %d alerts within an hour, and further ones are only counted: see whether the description is right",

@@ -276,7 +276,8 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 		if r.named[i] {
 			continue
 		}
-		if r.text[i] = usual.read(e); r.text[i] == "" && best[i].text != "" {
+		r.text[i] = usual.read(e)
+		if r.text[i] == "" && best[i].text != "" {
 			r.text[i], r.guessed[i] = best[i].text, best[i].name
 		}
 	}
@@ -347,7 +348,8 @@ func flatten(name string, v *fastjson.Value, depth int, remaining *int, yield fu
 	default:
 		text = v.String()
 	}
-	if *remaining--; !yield(name, text) {
+	*remaining--
+	if !yield(name, text) {
 		*remaining = 0
 	}
 }

@@ -117,7 +117,8 @@ type peerBaseline struct {
 // whichever is higher. A rush that affects everyone then raises no alert, and one person cannot move the baseline.
 func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
 	y := s.peerBaselines.getOrAdd(of.peerGroup)
-	if y.lookups++; y.lookups < len(s.actors) && at.Sub(y.at).Abs() < time.Minute {
+	y.lookups++
+	if y.lookups < len(s.actors) && at.Sub(y.at).Abs() < time.Minute {
 		return y
 	}
 	var usual, now []int64
@@ -136,7 +137,8 @@ func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
 	y.usual = Median(usual)
 	for _, views := range [][]int64{usual, now} {
 		if len(views) >= minPeers {
-			y.views, y.people = max(y.views, Median(views)), max(y.people, len(views))
+			y.views = max(y.views, Median(views))
+			y.people = max(y.people, len(views))
 		}
 	}
 	return y

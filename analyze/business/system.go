@@ -117,7 +117,8 @@ type Hours struct{ From, To int }
 
 func (h Hours) contains(t time.Time) bool {
 	hour, minute, _ := Beijing(t).Clock()
-	if minute += hour * 60; h.From < h.To {
+	minute += hour * 60
+	if h.From < h.To {
 		return minute >= h.From && minute < h.To
 	}
 	return minute >= h.From || minute < h.To

@@ -116,7 +116,8 @@ func (a *Attack) ifActiveAt(f *Finding) *Attack {
 
 // roles returns the victim of a finding, the other end, and whether the activity originates from the victim.
 func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
-	source, target := f.party(f.Source), f.party(cmp.Or(f.Target, f.host()))
+	source := f.party(f.Source)
+	target := f.party(cmp.Or(f.Target, f.host()))
 	r := f.Roles
 	if r == (Roles{}) && f.Stage != "" {
 		r = RolesOf(f.toAlert(), nil)

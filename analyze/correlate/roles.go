@@ -43,7 +43,8 @@ func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
 	case dst && !src:
 		s.inside = alert.SideDestination
 	}
-	if s.home = cmp.Or(s.inside, a.Home); s.home == alert.SideUnknown && s.inbound {
+	s.home = cmp.Or(s.inside, a.Home)
+	if s.home == alert.SideUnknown && s.inbound {
 		s.home = alert.SideDestination
 	}
 

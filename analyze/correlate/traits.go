@@ -101,10 +101,12 @@ func messageFamily(msg string) string {
 
 func traitsOf(a *alert.Alert) (n ruleTraits) {
 	stage := StageOf(a.Class, a.Metadata)
-	if n.activity = activityByDetector[a.Detector]; n.activity != unclear {
+	n.activity = activityByDetector[a.Detector]
+	if n.activity != unclear {
 		return n
 	}
-	if n.activity = activityByClass[a.Class]; n.activity == unclear || len(a.Metadata[LabelStage]) > 0 {
+	n.activity = activityByClass[a.Class]
+	if n.activity == unclear || len(a.Metadata[LabelStage]) > 0 {
 		n.activity = activityAt(stage, a.Metadata[LabelTechnique])
 	}
 	if a.Detector == alert.Signature {
@@ -122,7 +124,8 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	isResponse := cmp.Or(a.Client, clientOf(a)) == alert.SideDestination
 	familyActivity := activityByFamily[family]
 	t.adjustActivity(a, family, isResponse, mentions("webshell", "web shell", "backdoor"))
-	if t.victimRole = victimRoleOf(family, a.Metadata[LabelTarget]); mentions("webshell", "web shell") && t.victimRole == victimEither {
+	t.victimRole = victimRoleOf(family, a.Metadata[LabelTarget])
+	if mentions("webshell", "web shell") && t.victimRole == victimEither {
 		t.victimRole = victimServer
 	}
 	t.inbound = mentions("inbound")

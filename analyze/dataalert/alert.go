@@ -33,8 +33,11 @@ func Stamp(a *alert.Alert, asset string, grade int) error {
 	if a.Metadata == nil {
 		a.Metadata = map[string][]string{}
 	}
-	a.Class, a.Indicator, a.Severity = Category, asset, max(int(a.Grade)-1, 1)
-	a.Metadata[LabelType], a.Metadata[LabelAsset] = []string{a.Rule}, []string{asset}
+	a.Class = Category
+	a.Indicator = asset
+	a.Severity = max(int(a.Grade)-1, 1)
+	a.Metadata[LabelType] = []string{a.Rule}
+	a.Metadata[LabelAsset] = []string{asset}
 	if grade > 0 {
 		a.Metadata[LabelGrade] = []string{strconv.Itoa(grade)}
 	}

@@ -39,7 +39,8 @@ const minValuesWithoutName = 5 // distinct values that determine a class without
 func (s *Scheme) Classify(column Column) Label {
 	values := make([]string, 0, len(column.Values))
 	for _, v := range column.Values {
-		if v = strings.TrimSpace(v); v != "" {
+		v = strings.TrimSpace(v)
+		if v != "" {
 			values = append(values, v)
 		}
 	}
@@ -50,18 +51,23 @@ func (s *Scheme) Classify(column Column) Label {
 	strength := func(basis string) int {
 		return slices.Index([]string{ByName, Protected, InText, ByValues, ByBoth}, basis)
 	}
-	best, grade := Label{Name: column.Name, Sampled: len(values)}, 0
+	best := Label{Name: column.Name, Sampled: len(values)}
+	grade := 0
 	for i := range s.Classes {
 		c := &s.Classes[i]
 		if basis, matched := c.match(name, values, found); basis != "" && cmp.Or(strength(basis)-strength(best.Basis), c.Grade-grade) > 0 {
-			best.Class, best.Basis, best.Matched, grade = c.ID, basis, matched, c.Grade
+			best.Class = c.ID
+			best.Basis = basis
+			best.Matched = matched
+			grade = c.Grade
 		}
 	}
 	return best
 }
 
 func (c *Class) match(name Name, values []string, found personal.Tally) (basis string, matched int) {
-	named, inText := c.Columns.In(name), found[personal.Kind(c.Form)]
+	named := c.Columns.In(name)
+	inText := found[personal.Kind(c.Form)]
 	if !named && !c.Telling && inText == 0 || c.Unless.In(name) {
 		return "", 0
 	}
@@ -127,7 +133,8 @@ func (s *Scheme) NewText() *Text { return &Text{scheme: s, phraseFound: map[stri
 
 // Write implements io.Writer. It never fails.
 func (t *Text) Write(p []byte) (int, error) {
-	if t.recent = append(t.recent, p...); len(t.recent) >= 32<<10 {
+	t.recent = append(t.recent, p...)
+	if len(t.recent) >= 32<<10 {
 		t.searchPhrases()
 		t.recent = slices.Delete(t.recent, 0, len(t.recent)-phraseMax)
 	}

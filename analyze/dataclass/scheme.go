@@ -164,7 +164,8 @@ func (c *Class) compile() (err error) {
 	case slices.ContainsFunc(c.Phrases, func(p string) bool { return utf8.RuneCountInString(strings.TrimSpace(p)) < 3 || len(p) > phraseMax }):
 		return fmt.Errorf("a phrase has at least three characters, or it matches everything, and at most %d bytes", phraseMax)
 	case c.Pattern != "":
-		if c.pattern, err = regexp.Compile(c.Pattern); err != nil {
+		c.pattern, err = regexp.Compile(c.Pattern)
+		if err != nil {
 			return err
 		}
 		if c.Telling && slices.ContainsFunc([]string{"", "1", "2048", "ok", "正常"}, c.pattern.MatchString) {
@@ -186,7 +187,8 @@ func NameOf(name string) Name { return Name(personal.AppendWords(nil, []byte(nam
 
 func (w Words) compile() error {
 	for i, word := range w {
-		if w[i] = strings.TrimSpace(string(NameOf(word))); w[i] == "" {
+		w[i] = strings.TrimSpace(string(NameOf(word)))
+		if w[i] == "" {
 			return fmt.Errorf("%.40q is no word, and would match everything", word)
 		}
 	}

@@ -76,7 +76,8 @@ func Learn(names []Name) Spelling {
 // gramProbabilities returns the probability of the last symbol of each n-gram, given the others. Rare contexts are
 // smoothed with the shorter n-grams.
 func gramProbabilities(names []Name, n int, shorter []float64) []float64 {
-	grams, contexts := make([]float64, len(shorter)*symbols), make([]float64, len(shorter))
+	grams := make([]float64, len(shorter)*symbols)
+	contexts := make([]float64, len(shorter))
 	for _, name := range names {
 		for i := range len(name.Label) + 1 {
 			g := gramIndex(name.Label, i, n)
@@ -167,7 +168,9 @@ func countChars(label string) (c charStats) {
 		case class == other:
 			c.hyphens, run = c.hyphens+1, 0
 		case strings.IndexByte("aeiouy", b) >= 0:
-			class, c.vowels, run = vowel, c.vowels+1, 0
+			class = vowel
+			c.vowels = c.vowels + 1
+			run = 0
 		default:
 			class, run = consonant, run+1
 		}
@@ -179,7 +182,9 @@ func countChars(label string) (c charStats) {
 		if !seen[b] {
 			c.different++
 		}
-		seen[b], before, c.consonantRun = true, class, max(c.consonantRun, run)
+		seen[b] = true
+		before = class
+		c.consonantRun = max(c.consonantRun, run)
 	}
 	return c
 }

@@ -48,12 +48,14 @@ func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool)
 		return worst, false
 	}
 	g.batch = slices.DeleteFunc(g.batch, func(s scored) bool { return at.Sub(s.at).Abs() > Span })
-	if g.batch = append(g.batch, scored{at, n, m.ScoreName(n)}); len(g.batch) < Batch {
+	g.batch = append(g.batch, scored{at, n, m.ScoreName(n)})
+	if len(g.batch) < Batch {
 		return worst, false
 	}
 	sum, top := 0.0, g.batch[0]
 	for _, s := range g.batch {
-		if sum += s.score; s.score > top.score {
+		sum += s.score
+		if s.score > top.score {
 			top = s
 		}
 	}
@@ -96,10 +98,13 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 	if carried == 0 {
 		return 0, 0, false
 	}
-	if t.bytes -= float64(max(at.Sub(t.last), 0)) / float64(tunnelLeakInterval); t.bytes <= 0 {
+	t.bytes -= float64(max(at.Sub(t.last), 0)) / float64(tunnelLeakInterval)
+	if t.bytes <= 0 {
 		t.bytes, t.messages = 0, 0
 	}
-	t.last, t.bytes, t.messages = at, t.bytes+float64(carried), t.messages+1
+	t.last = at
+	t.bytes = t.bytes + float64(carried)
+	t.messages = t.messages + 1
 	return int(t.bytes), t.messages, t.bytes >= tunnelBytes && t.messages >= tunnelMessages
 }
 
@@ -110,7 +115,8 @@ func (m *Model) isEncoded(label string) bool {
 
 // Network returns the /16 (IPv4) or /32 (IPv6) network of an address, which is usually one provider in one region.
 func Network(a netip.Addr) netip.Prefix {
-	if a = a.Unmap(); a.Is4() {
+	a = a.Unmap()
+	if a.Is4() {
 		return netip.PrefixFrom(a, 16).Masked()
 	}
 	return netip.PrefixFrom(a, 32).Masked()
@@ -168,7 +174,8 @@ func (f *Forgery) Add(at time.Time, addresses []netip.Addr) (earlier netip.Addr,
 		return earlier, false
 	}
 	if at.Sub(f.at).Abs() > Race {
-		f.at, f.first = at, slices.Clone(addresses[:min(len(addresses), recentMax)])
+		f.at = at
+		f.first = slices.Clone(addresses[:min(len(addresses), recentMax)])
 		return earlier, false
 	}
 	return f.first[0], !slices.ContainsFunc(addresses, func(a netip.Addr) bool {

@@ -62,7 +62,8 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 	if year < 1900 || int(midnight.Month()) != month || midnight.Day() != day {
 		return Date{}, bad
 	}
-	if rest = strings.TrimLeft(rest, " ,T"); rest == "" {
+	rest = strings.TrimLeft(rest, " ,T")
+	if rest == "" {
 		return Date{Time: time.Date(year, midnight.Month(), day, 0, 0, 0, 0, zone)}, nil
 	}
 	since, zone, ok := parseClock(sixDigits.ReplaceAllString(rest, "$1:$2:$3"), zone)
@@ -87,7 +88,8 @@ func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
 		return atoiOrZero(m[3]), parseMonthName(m[1]), atoiOrZero(m[2]), m[4], false
 	}
 	if m := dayMonth.FindStringSubmatch(s); m != nil {
-		if year = atoiOrZero(m[3]); year < 100 {
+		year = atoiOrZero(m[3])
+		if year < 100 {
 			year += 2000
 		}
 		return year, parseMonthName(m[2]), atoiOrZero(m[1]), m[4], false
@@ -101,7 +103,9 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	if m == nil {
 		return 0, nil, false
 	}
-	hour, minute, second := atoiOrZero(m[2]), atoiOrZero(m[3]+m[6]), atoiOrZero(m[4]+m[7])
+	hour := atoiOrZero(m[2])
+	minute := atoiOrZero(m[3] + m[6])
+	second := atoiOrZero(m[4] + m[7])
 	switch half := m[1] + strings.ToLower(m[8]); {
 	case hour == 12 && (half == "am" || half == "上午" || half == "凌晨"):
 		hour = 0

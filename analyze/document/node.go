@@ -102,7 +102,9 @@ func Take[T comparable](n *Node, paths string, parse func(string) (T, bool)) (va
 	for _, c := range n.All(paths) {
 		if text := strings.TrimSpace(c.text); text != "" {
 			if v, ok := parse(text); ok && (!found || v == value) {
-				value, found, c.read = v, true, true
+				value = v
+				found = true
+				c.read = true
 			}
 		}
 	}

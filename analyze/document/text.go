@@ -107,7 +107,8 @@ func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
 		return nil, err
 	}
 	if string(magic) == "\x1f\x8b" {
-		if r, err = gzip.NewReader(r); err != nil {
+		r, err = gzip.NewReader(r)
+		if err != nil {
 			return nil, fmt.Errorf("unpacking: %w", err)
 		}
 		size = 0
@@ -117,7 +118,8 @@ func unpack(r io.Reader, bytesMax int64) ([]byte, error) {
 		return nil, tooLarge
 	}
 	var raw []byte
-	if r = io.LimitReader(r, bytesMax+1); size == 0 {
+	r = io.LimitReader(r, bytesMax+1)
+	if size == 0 {
 		raw, err = io.ReadAll(r)
 	} else { // in one allocation, where ReadAll would need the memory twice
 		buf := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
@@ -146,7 +148,8 @@ func sizeOf(r io.Reader) int64 {
 // decode unpacks a workbook, or converts a text.
 func (f *File) decode(raw []byte) (err error) {
 	if table.IsWorkbook(raw) {
-		if f.workbook, err = table.Open(raw, cmp.Or(f.limits.Rows, f.limits.Values)); err != nil {
+		f.workbook, err = table.Open(raw, cmp.Or(f.limits.Rows, f.limits.Values))
+		if err != nil {
 			return err
 		}
 		f.Encoding, f.Text = "XLSX", f.workbook.Text()
@@ -156,7 +159,8 @@ func (f *File) decode(raw []byte) (err error) {
 		return err
 	}
 	var bad int
-	if f.Text, f.Encoding, bad = text.Convert(raw); bad > 0 {
+	f.Text, f.Encoding, bad = text.Convert(raw)
+	if bad > 0 {
 		f.incomplete = true
 		loss := Loss{What: "characters", Why: "not valid " + f.Encoding, Count: bad}
 		f.Losses.add(loss)

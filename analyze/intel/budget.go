@@ -27,7 +27,8 @@ func (b *patternBudget) isExhausted(now time.Duration) bool {
 // charge accounts for the time that one pattern took. patterns is the number of patterns that share the budget.
 func (b *workerBudget) charge(s *patternBudget, patterns int, from, to time.Duration) {
 	took := min(to-from, budgetSlack/4) // a single stall of the machine is not an overload
-	if b.due = min(max(b.due, from)+2*took, to+2*budgetSlack); b.due > to+budgetSlack {
+	b.due = min(max(b.due, from)+2*took, to+2*budgetSlack)
+	if b.due > to+budgetSlack {
 		s.due.Store(max(s.due.Load(), int64(from)) + 4*int64(patterns)*int64(took))
 	}
 }

@@ -112,7 +112,10 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction) {
 	for _, h := range in.hits {
 		a := h.Alert(p.Time, h.seen)
-		a.Proto, a.Src, a.Dst, a.PacketNumber = protoName(p), netip.AddrPortFrom(p.Src, p.SrcPort), netip.AddrPortFrom(p.Dst, p.DstPort), p.Number
+		a.Proto = protoName(p)
+		a.Src = netip.AddrPortFrom(p.Src, p.SrcPort)
+		a.Dst = netip.AddrPortFrom(p.Dst, p.DstPort)
+		a.PacketNumber = p.Number
 		if f != nil {
 			a.FlowID = f.ID
 			if f.App != flow.AppUnknown {

@@ -102,7 +102,8 @@ func parseLine(line string) (x *Indicator, column int, err error) {
 		return nil, columns[0] + len(list[0]), fmt.Errorf("%s without a value", kind)
 	}
 	x = &Indicator{Kind: kind, Severity: 2}
-	if x.Value, err = normalize(kind, list[1]); err != nil {
+	x.Value, err = normalize(kind, list[1])
+	if err != nil {
 		return nil, columns[1], err
 	}
 	if kind == CIDR && !strings.Contains(x.Value, "/") {

@@ -39,7 +39,8 @@ func (s *Seeker) try(k Kind, value []byte, seen ...[]byte) bool {
 // Addr looks for an address with its port, and alone.
 func (s *Seeker) Addr(a netip.Addr, port uint16) {
 	if port != 0 && s.In.Count(IPPort) > 0 {
-		if s.key = netip.AddrPortFrom(a.Unmap(), port).AppendTo(s.key[:0]); s.try(IPPort, s.key, s.key) {
+		s.key = netip.AddrPortFrom(a.Unmap(), port).AppendTo(s.key[:0])
+		if s.try(IPPort, s.key, s.key) {
 			return
 		}
 	}
@@ -56,7 +57,8 @@ func (s *Seeker) Name(name []byte, port uint16) {
 	s.key = appendName(s.key[:0], name)
 	bare := len(s.key)
 	if port != 0 && s.In.Count(DomainPort) > 0 {
-		if s.key = appendPort(s.key, port); s.tryDomains(DomainPort, s.key, name) {
+		s.key = appendPort(s.key, port)
+		if s.tryDomains(DomainPort, s.key, name) {
 			return
 		}
 	}
@@ -83,7 +85,8 @@ func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
 }
 
 func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
-	if s.key = appendName(s.key[:0], host); host[0] != '[' && bytes.IndexByte(host, ':') >= 0 {
+	s.key = appendName(s.key[:0], host)
+	if host[0] != '[' && bytes.IndexByte(host, ':') >= 0 {
 		s.key = append(slices.Insert(s.key, 0, '['), ']')
 	}
 	if port != 0 {
@@ -115,7 +118,8 @@ func (s *Seeker) File(sum func(name string) []byte) {
 		if s.In.Count(k) == 0 {
 			continue
 		}
-		if s.key = hex.AppendEncode(s.key[:0], sum(k.String())); s.try(k, s.key, s.key) {
+		s.key = hex.AppendEncode(s.key[:0], sum(k.String()))
+		if s.try(k, s.key, s.key) {
 			return
 		}
 	}

@@ -128,7 +128,8 @@ func (c *Change) selectsByPattern(e *entry) bool {
 
 func (a *applier) fail(change int, e *entry, reason string) {
 	o := &a.outcomes[change-1]
-	if o.Failed++; o.Reason == "" {
+	o.Failed++
+	if o.Reason == "" {
 		o.Reason = fmt.Sprintf("sid %d: %s", e.sid, reason)
 	}
 }
@@ -219,7 +220,8 @@ func (a *applier) enable() {
 	var uncommented []*entry
 	for _, e := range a.all {
 		if e.on && !e.enabledInSource {
-			if e.on = !taken[e.id()]; e.on {
+			e.on = !taken[e.id()]
+			if e.on {
 				taken[e.id()], uncommented = true, append(uncommented, e)
 			}
 		}
@@ -265,7 +267,8 @@ func (a *applier) keepBitSetters() {
 				if e.silent || !e.enabledInSource && (queue[i].enabledInSource || taken[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
 					continue
 				}
-				if e.silent, taken[e.id()], queue = true, true, append(queue, e); !e.enabledInSource {
+				e.silent, taken[e.id()], queue = true, true, append(queue, e)
+				if !e.enabledInSource {
 					uncommented = append(uncommented, e)
 				}
 			}
@@ -285,10 +288,12 @@ func (a *applier) finalText(e *entry) string {
 	var without, with []string
 	if e.level != 0 {
 		l := levels[a.changes[e.level-1].Value]
-		without, with = append(without, "priority", severityKey), append(with, "priority:"+l.priority+";", "metadata:"+severityKey+" "+l.severity+";")
+		without = append(without, "priority", severityKey)
+		with = append(with, "priority:"+l.priority+";", "metadata:"+severityKey+" "+l.severity+";")
 	}
 	if e.threshold != 0 {
-		without, with = append(without, "threshold", "detection_filter"), append(with, "threshold:"+a.changes[e.threshold-1].Value+";")
+		without = append(without, "threshold", "detection_filter")
+		with = append(with, "threshold:"+a.changes[e.threshold-1].Value+";")
 	}
 	if with == nil {
 		return r.Text
@@ -297,7 +302,8 @@ func (a *applier) finalText(e *entry) string {
 }
 
 func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []signature.Source {
-	texts, copied := make([]strings.Builder, len(sources)), make([]int, len(sources))
+	texts := make([]strings.Builder, len(sources))
+	copied := make([]int, len(sources))
 	for _, e := range a.all {
 		var deciding []int
 		for _, n := range append([]int{e.switched, e.level, e.threshold}, e.modifies...) {
@@ -342,7 +348,8 @@ func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 			if c.selects.sigma == nil || !c.selects.sigma(r.Rule) {
 				continue
 			}
-			if outcomes[i].Matched++; c.Action == Level {
+			outcomes[i].Matched++
+			if c.Action == Level {
 				r.Level = c.Value
 			} else {
 				switched = i

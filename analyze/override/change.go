@@ -78,14 +78,16 @@ func parseLines(text string, parse func(string) (Change, error)) (changes []Chan
 	number, patterns := 0, 0
 	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
 		number++
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
 			continue
 		}
 		c, err := parse(line)
 		if err != nil {
 			problems = append(problems, Problem{number, err.Error()})
 		} else {
-			if c.Line = number; c.selects.matches != nil || c.selects.sigma != nil {
+			c.Line = number
+			if c.selects.matches != nil || c.selects.sigma != nil {
 				patterns++
 			}
 			changes = append(changes, c)
@@ -128,7 +130,8 @@ func New(words []string, note string) (c Change, err error) {
 		c.Selector = strings.Join(words[1:], " ")
 	case Level:
 		word := strings.ToLower(strings.Join(rest, " "))
-		if c.Value = cmp.Or(chineseLevels[word], word); levels[c.Value].priority == "" {
+		c.Value = cmp.Or(chineseLevels[word], word)
+		if levels[c.Value].priority == "" {
 			return c, fmt.Errorf("the level is %.40q: want critical, high, medium or low", word)
 		}
 	case Threshold:
@@ -145,7 +148,8 @@ func New(words []string, note string) (c Change, err error) {
 	if err != nil {
 		return c, err
 	}
-	if c.selects, c.Selector, err = parseSelector(c.Selector); err != nil {
+	c.selects, c.Selector, err = parseSelector(c.Selector)
+	if err != nil {
 		return c, err
 	}
 	if c.selects.sigma != nil && (c.Action == Threshold || c.Action == Modify) {
@@ -184,7 +188,8 @@ func (c *Change) compileModify() (err error) {
 		return errors.New("the pattern is empty")
 	}
 	// Existing files write $HOME_NET with one to three backslashes.
-	if c.pattern, err = regexp.Compile(escapedDollar.ReplaceAllLiteralString(c.Value, `\$`)); err != nil {
+	c.pattern, err = regexp.Compile(escapedDollar.ReplaceAllLiteralString(c.Value, `\$`))
+	if err != nil {
 		return fmt.Errorf("the pattern (RE2 syntax): %w", err)
 	}
 	c.template = templatePart.ReplaceAllStringFunc(c.With, func(part string) string {

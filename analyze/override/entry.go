@@ -70,10 +70,13 @@ func parseEntries(source int, file, text string) (list []*entry) {
 		var joined string
 		for more := true; more; {
 			raw, _, _ := strings.Cut(text[at:], "\n")
-			e.end, at, e.lines = at+len(raw), min(at+len(raw)+1, len(text)), e.lines+1
+			e.end = at + len(raw)
+			at = min(at+len(raw)+1, len(text))
+			e.lines = e.lines + 1
 			part := strings.TrimRight(raw, " \t\r\f\v")
 			comment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
-			if more = !comment && strings.HasSuffix(part, `\`) && at < len(text) && len(joined) < 64<<10; more {
+			more = !comment && strings.HasSuffix(part, `\`) && at < len(text) && len(joined) < 64<<10
+			if more {
 				part = part[:len(part)-1]
 			}
 			joined += part
@@ -86,7 +89,8 @@ func parseEntries(source int, file, text string) (list []*entry) {
 		if !strings.HasSuffix(joined, ")") {
 			continue
 		}
-		if e.rule = parseRule(strings.TrimLeft(joined, "# \t")); e.rule != nil && e.readIDs() {
+		e.rule = parseRule(strings.TrimLeft(joined, "# \t"))
+		if e.rule != nil && e.readIDs() {
 			e.file, e.enabledInSource = file, joined[0] != '#'
 			e.on = e.enabledInSource
 			list = append(list, &e)
@@ -96,7 +100,8 @@ func parseEntries(source int, file, text string) (list []*entry) {
 }
 
 func (e *entry) readIDs() (ok bool) {
-	if e.gid, ok = parseUint32(e.option("gid")); !ok {
+	e.gid, ok = parseUint32(e.option("gid"))
+	if !ok {
 		e.gid = 1
 	}
 	e.rev, _ = parseUint32(e.option("rev"))
@@ -114,7 +119,9 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 		if len(words) < 2 {
 			continue
 		}
-		verb, names, space := words[0], words[1], strings.Replace(o.Name, "hostbits", "xbits", 1)
+		verb := words[0]
+		names := words[1]
+		space := strings.Replace(o.Name, "hostbits", "xbits", 1)
 		if o.Name == "flowint" {
 			verb, names = names, verb
 		}
@@ -138,7 +145,8 @@ func rewrite(r *rule.Rule, action string, without []string, with ...string) stri
 		if o.Name == "metadata" && slices.Contains(without, severityKey) {
 			items := strings.Split(rule.Unquote(o.Value), ",")
 			items = slices.DeleteFunc(items, func(item string) bool { return strings.HasPrefix(strings.TrimSpace(item), severityKey+" ") })
-			if o.Value = strings.TrimSpace(strings.Join(items, ",")); o.Value == "" {
+			o.Value = strings.TrimSpace(strings.Join(items, ","))
+			if o.Value == "" {
 				continue
 			}
 		}

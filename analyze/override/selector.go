@@ -56,7 +56,8 @@ func parseSelector(text string) (s selector, stored string, err error) {
 	case by == "group" && value != "":
 		s.matches, err = fileMatcher(value, groupNames)
 	case (by == "classtype" || by == "class") && value != "":
-		s.matches, stored = func(e *entry) bool { return strings.EqualFold(e.option("classtype"), value) }, "classtype:"+value
+		s.matches = func(e *entry) bool { return strings.EqualFold(e.option("classtype"), value) }
+		stored = "classtype:" + value
 	case by == "metadata" && len(strings.Fields(value)) >= 2:
 		s.matches = metadataMatcher(value)
 	case strings.HasSuffix(text, ".rules") && value == "":
@@ -97,7 +98,8 @@ func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 		if isRange && ok {
 			var end idRange
 			end, ok = parseID(to)
-			r.last, ok = end.first, ok && end.first >= r.first && r.rev == 0
+			r.last = end.first
+			ok = ok && end.first >= r.first && r.rev == 0
 		}
 		if !ok {
 			return nil, "", false
@@ -119,7 +121,8 @@ func parseID(text string) (r idRange, ok bool) {
 		return r, false
 	}
 	for i, part := range parts {
-		if *[]*uint32{&r.gid, &r.first, &r.rev}[i], ok = parseUint32(part); !ok {
+		*[]*uint32{&r.gid, &r.first, &r.rev}[i], ok = parseUint32(part)
+		if !ok {
 			return r, false
 		}
 	}
@@ -210,7 +213,8 @@ func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
 		"group":    sigmaGroups,
 	}[by]
 	if !known {
-		names, value = func(r *sigmarule.Rule) []string { return []string{r.ID, r.Name, r.Title} }, text
+		names = func(r *sigmarule.Rule) []string { return []string{r.ID, r.Name, r.Title} }
+		value = text
 	}
 	if value == "" {
 		return nil, errors.New("sigma:" + by + " needs a value, such as sigma:product:windows")
@@ -228,7 +232,8 @@ func sigmaGroups(r *sigmarule.Rule) []string {
 	if _, inner, ok := strings.Cut(file, ": "); ok { // the path follows the name of its document
 		file = inner
 	}
-	names, parts := groupNames(file), strings.Split(path.Dir(file), "/")
+	names := groupNames(file)
+	parts := strings.Split(path.Dir(file), "/")
 	for i := range parts {
 		for j := i + 1; j <= len(parts); j++ {
 			names = append(names, strings.Join(parts[i:j], "/"))

@@ -57,7 +57,8 @@ type Counter struct {
 func (c *Counter) Write(p []byte) (int, error) {
 	for piece := range slices.Chunk(p, chunkSize) {
 		// One chunk stays buffered, so that the last chunk is never too short for its columns to be evaluated.
-		if c.pending = append(c.pending, piece...); len(c.pending) >= 2*chunkSize {
+		c.pending = append(c.pending, piece...)
+		if len(c.pending) >= 2*chunkSize {
 			c.search(splitPoint(c.pending[:len(c.pending)-chunkSize]))
 		}
 	}
@@ -94,7 +95,8 @@ func (c *Counter) add(hits []Hit) {
 		if c.seen[h.Value] {
 			continue
 		}
-		if c.tally[h.Kind]++; len(c.seen) < seenMax {
+		c.tally[h.Kind]++
+		if len(c.seen) < seenMax {
 			c.seen[h.Value] = true
 		}
 	}

@@ -133,7 +133,9 @@ func (f *finder) scanLine(text []byte, done, start int, n number) {
 		default:
 			label = labelKind(labelIn(text[done:n.from]))
 		}
-		key.label, done, last = label, n.to, kind
+		key.label = label
+		done = n.to
+		last = kind
 		f.addNumber(key, n, kind, weak)
 	}
 }
@@ -144,7 +146,8 @@ func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
 	}
 	c := f.columns[key]
 	if c == nil {
-		if c = new(column); f.columns == nil {
+		c = new(column)
+		if f.columns == nil {
 			f.columns = map[columnKey]*column{}
 		}
 		f.columns[key] = c
@@ -161,7 +164,8 @@ func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
 // seekHeading searches the last lines of above for a heading that names the cells of the current line.
 func (f *finder) seekHeading(above []byte) {
 	for range headingGap {
-		if above = bytes.TrimRight(above, "\r\n"); len(above) == 0 {
+		above = bytes.TrimRight(above, "\r\n")
+		if len(above) == 0 {
 			return
 		}
 		start := 1 + bytes.LastIndexByte(above, '\n')
@@ -181,7 +185,8 @@ func headingOf(line []byte, cells int) (heading []Kind) {
 	}
 	for i, to := range ends {
 		cell := bytes.TrimSpace(line[from:to])
-		if from = to; len(cell) > labelMax {
+		from = to
+		if len(cell) > labelMax {
 			continue
 		}
 		if label := labelKind(cell); label != "" {
@@ -198,13 +203,16 @@ func headingOf(line []byte, cells int) (heading []Kind) {
 // quotes; and without those, at spaces that do not group digits.
 func cellEnds(ends []int, line []byte) []int {
 	line = bytes.TrimRight(line, " \r")
-	tabs, marks, quoted := bytes.IndexByte(line, '\t') >= 0, bytes.ContainsAny(line, ",|"), false
+	tabs := bytes.IndexByte(line, '\t') >= 0
+	marks := bytes.ContainsAny(line, ",|")
+	quoted := false
 	for i, c := range line {
 		switch {
 		case c == '"':
 			quoted = !quoted
 		case c == '\t', !tabs && !quoted && (c == ',' || c == '|'), c == ' ' && !tabs && !marks && i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i):
-			if ends = append(ends, i); len(ends) == cellsMax {
+			ends = append(ends, i)
+			if len(ends) == cellsMax {
 				return ends[:0]
 			}
 		}

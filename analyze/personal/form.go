@@ -62,7 +62,8 @@ func luhn(n []byte) bool {
 	for i := range n {
 		d := int(n[len(n)-1-i] - '0')
 		if i%2 == 1 {
-			if d *= 2; d > 9 {
+			d *= 2
+			if d > 9 {
 				d -= 9
 			}
 		}

@@ -59,7 +59,8 @@ func AppendWords(dst, name []byte) []byte {
 		c := name[i]
 		if i > 0 && name[i-1] >= utf8.RuneSelf && (c == ' ' || c == "\u3000"[0] || c == "\u00a0"[0]) {
 			if rest := bytes.TrimLeftFunc(name[i:], unicode.IsSpace); len(rest) < len(name)-i {
-				if i = len(name) - len(rest) - 1; len(rest) > 0 && rest[0] >= utf8.RuneSelf {
+				i = len(name) - len(rest) - 1
+				if len(rest) > 0 && rest[0] >= utf8.RuneSelf {
 					dst, i = append(dst, rest[0]), i+1
 				}
 				continue

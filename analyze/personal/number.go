@@ -37,7 +37,8 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		case size == 7 && from >= 2 && text[from-2] == 'E' && isLetter(text[from-1]):
 			from -= 2
 		default:
-			if to = endOfGroups(text, from, to); to == 0 {
+			to = endOfGroups(text, from, to)
+			if to == 0 {
 				continue
 			}
 		}

@@ -63,7 +63,8 @@ func Encoding(text []byte) encoding.Encoding {
 	balance := 0
 	for utf8.FullRune(text) {
 		r, size := utf8.DecodeRune(text)
-		if text = text[size:]; size >= 3 {
+		text = text[size:]
+		if size >= 3 {
 			balance++
 		} else if r == utf8.RuneError {
 			balance -= 2 // three bytes of GB 18030 often happen to be valid UTF-8
@@ -90,7 +91,8 @@ func unescape(text []byte) []byte {
 		if err != nil || isDigit(after[0]) { // in D:\13912345678 nothing is octal
 			r, tail = '\\', escape[1:]
 		}
-		out, text = utf8.AppendRune(append(out, before...), r), text[len(before)+len(escape)-len(tail):]
+		out = utf8.AppendRune(append(out, before...), r)
+		text = text[len(before)+len(escape)-len(tail):]
 	}
 }
 
@@ -116,7 +118,8 @@ func flatten(markup []byte) []byte {
 		switch tag := atom.Lookup(name); tag {
 		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font: // word processors put them in the middle of numbers
 		case atom.Tr, atom.Table:
-			if out, inCell = cells.endRow(out), false; tag == atom.Table {
+			out, inCell = cells.endRow(out), false
+			if tag == atom.Table {
 				cells = table{}
 			}
 		case atom.Td, atom.Th:

@@ -21,7 +21,8 @@ func (t *table) cell(out []byte, z *html.Tokenizer, more bool) []byte {
 	rows, columns := 1, 1
 	for more {
 		var key, value []byte
-		switch key, value, more = z.TagAttr(); string(key) {
+		key, value, more = z.TagAttr()
+		switch string(key) {
 		case "rowspan":
 			rows, _ = strconv.Atoi(string(value)) // an invalid value merges nothing
 		case "colspan":
@@ -41,7 +42,9 @@ func (t *table) cell(out []byte, z *html.Tokenizer, more bool) []byte {
 func (t *table) endRow(out []byte) []byte {
 	if t.next > 0 {
 		out = t.skipMerged(out)
-		t.row, t.next, t.tabs = t.row+1, 0, 0
+		t.row = t.row + 1
+		t.next = 0
+		t.tabs = 0
 	}
 	return append(out, '\n')
 }

@@ -80,7 +80,8 @@ type Rating struct {
 func (f Factors) Rate() Rating {
 	grade := func(n int) int { return min(max(n, 1), 5) }
 	r := Rating{Value: grade(max(f.Confidentiality, f.Integrity, f.Availability)), Threat: grade(f.Threat), Weakness: grade(f.Weakness - f.Controls)}
-	r.Likelihood, r.Loss = method.Likelihood.at(r.Threat, r.Weakness), method.Loss.at(r.Value, r.Weakness)
+	r.Likelihood = method.Likelihood.at(r.Threat, r.Weakness)
+	r.Loss = method.Loss.at(r.Value, r.Weakness)
 	r.Risk = method.Risk.at(r.Loss.Grade, r.Likelihood.Grade)
 	return r
 }

@@ -179,7 +179,9 @@ func (c Census) Posture() Posture {
 		}
 		if points > 0 {
 			score := math.Round(100 * (points - lost) / points)
-			p.Parts[i].Score, sum, scored = new(int(score)), sum+score, scored+1
+			p.Parts[i].Score = new(int(score))
+			sum = sum + score
+			scored = scored + 1
 		}
 	}
 	if scored > 0 {

@@ -57,7 +57,8 @@ func (as *activeStep) trackFor(t *keyState, s *eventView) *keyState {
 	case !s.isLog() || !s.at.Before(t.seen):
 		t.seen = s.at
 	case t.seen.Sub(s.at) > as.step.lateMax():
-		if as.backdated.Add(1); t.older == nil {
+		as.backdated.Add(1)
+		if t.older == nil {
 			t.older = &keyState{gauge: gauges[as.table.gauge].make()}
 		}
 		t = t.older

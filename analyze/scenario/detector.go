@@ -99,7 +99,8 @@ func (as *activeStep) observe(s *eventView) *completion {
 	}
 	before := &completion{}
 	if as.previous != nil {
-		if before = as.previous.findCompletion(key, s.at, as.scenario.within); before == nil {
+		before = as.previous.findCompletion(key, s.at, as.scenario.within)
+		if before == nil {
 			return nil
 		}
 	}
@@ -107,7 +108,8 @@ func (as *activeStep) observe(s *eventView) *completion {
 	defer as.mu.Unlock()
 	t := as.find(key, s.at)
 	t.count += sigma.Repeats(s.Event)
-	if t = as.trackFor(t, s); s.Sequence != 0 {
+	t = as.trackFor(t, s)
+	if s.Sequence != 0 {
 		t.events = append(newest(t.events, as.step.maxEvidence()-1), s.Sequence)
 	}
 	reason := t.gauge.add(as.step, s)
@@ -148,9 +150,16 @@ func (st *step) key(s *eventView) (key string) {
 
 func (as *activeStep) alert(s *eventView, completed *completion) *alert.Alert {
 	sc, a := as.scenario, sigma.Quote(s.Event)
-	a.Detector, a.Rule, a.Msg, a.Class, a.Grade, a.Severity = Name, sc.Name, sc.Title, Name, sc.Level, max(int(sc.Level)-1, 1)
+	a.Detector = Name
+	a.Rule = sc.Name
+	a.Msg = sc.Title
+	a.Class = Name
+	a.Grade = sc.Level
+	a.Severity = max(int(sc.Level)-1, 1)
 	a.Time, a.First, a.Last, a.Entity, a.Events = s.at, s.at, s.at, as.step.entity(s), slices.Clone(completed.events)
-	a.Metadata, a.Target, a.Outcome = map[string][]string{}, sc.Target, sc.Outcome
+	a.Metadata = map[string][]string{}
+	a.Target = sc.Target
+	a.Outcome = sc.Outcome
 	label := func(name, value string) {
 		if value != "" {
 			a.Metadata[name] = append(a.Metadata[name], value)

@@ -117,7 +117,8 @@ func (v *eventView) place() string {
 	if !v.outside(a) {
 		return "inside"
 	}
-	country, region := v.Text(event.SourceGeoCountryName), v.Text(event.SourceGeoRegionName)
+	country := v.Text(event.SourceGeoCountryName)
+	region := v.Text(event.SourceGeoRegionName)
 	if v.site.Places != nil {
 		if p, ok := v.site.Places.Find(a); ok {
 			country, region = p.Country, p.Region

@@ -76,7 +76,9 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 		*b = bucket{since: s.at, leaked: s.at}
 	case passed > 0:
 		drops := int(passed / st.leak)
-		b.level, b.leaked, b.values = b.level-drops, b.leaked.Add(passed.Truncate(st.leak)), b.values[min(drops, len(b.values)):]
+		b.level = b.level - drops
+		b.leaked = b.leaked.Add(passed.Truncate(st.leak))
+		b.values = b.values[min(drops, len(b.values)):]
 	case passed < -lateMax:
 		b.since, b.leaked = s.at, s.at
 	}
@@ -90,7 +92,8 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 		}
 		b.values = append(b.values, sum)
 	}
-	if b.level, b.events = b.level+drops, b.events+drops; b.level < st.count {
+	b.level, b.events = b.level+drops, b.events+drops
+	if b.level < st.count {
 		return nil
 	}
 	b.level = 0

@@ -47,7 +47,8 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 		r := reader{&form.Reader{ListMax: listMax}, selections}
 		s := r.scenario(doc.Body)
 		r.Need(!slices.ContainsFunc(list, func(other *Scenario) bool { return other.Name == s.Name }), doc.Body, "%q is there twice", s.Name)
-		if r.Need(len(list) < Max, doc.Body, "there are more than %d scenarios", Max); r.Err != nil {
+		r.Need(len(list) < Max, doc.Body, "there are more than %d scenarios", Max)
+		if r.Err != nil {
 			refused = append(refused, &rule.Error{File: file, Line: r.Err.Line, Column: r.Err.Column, Reason: r.Err.Reason})
 			continue
 		}
@@ -83,7 +84,8 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 		"steps":  func(n ast.Node) { s.steps = form.List(r.Reader, n, r.step) },
 	}, "scenario", "title", "by", "steps")
 	for i, st := range s.steps {
-		if st.last = i == len(s.steps)-1; st.by == nil {
+		st.last = i == len(s.steps)-1
+		if st.by == nil {
 			st.by = by
 		}
 		r.Need(len(st.by) == len(by), doc, "by of step %d must have as many fields as that of the scenario", i+1)

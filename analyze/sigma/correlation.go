@@ -52,7 +52,9 @@ func (s *Set) resolveCorrelations() []*rule.Error {
 			return bad[r] != ""
 		})
 		for i, r := range s.rules {
-			r.Number, r.feeds, r.Silent = i, nil, false
+			r.Number = i
+			r.feeds = nil
+			r.Silent = false
 		}
 	}
 }

@@ -93,7 +93,8 @@ func (c *Counter) count(j *Evaluator, taps []boundInput, times int, found func(F
 		w := c.windows[t.to]
 		h := correlate.Hit{Time: j.e.Time, Rule: t.part, Event: c.events, Sequence: j.e.Sequence}
 		var ok bool
-		if h.Group, ok = j.groupKey(t.group); !ok {
+		h.Group, ok = j.groupKey(t.group)
+		if !ok {
 			continue // an event without the field belongs to no group
 		}
 		switch t.to.Window.Type {

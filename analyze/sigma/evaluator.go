@@ -79,7 +79,8 @@ func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
 // begin sorts the event's fields into the slots of the matcher.
 func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 	ev.m, ev.e = m, e
-	if ev.generation++; ev.generation >= 1<<31 {
+	ev.generation++
+	if ev.generation >= 1<<31 {
 		clear(ev.known)
 		clear(ev.seen)
 		clear(ev.tried)
@@ -88,7 +89,8 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 	ev.known, ev.tried, ev.seen = grown(ev.known, len(m.atoms)), grown(ev.tried, len(m.atoms)), grown(ev.seen, len(m.rules))
 	ev.heads = zeroed(ev.heads, len(m.slots))
 	ev.values = zeroed(ev.values, len(e.Fields()))
-	ev.links, ev.lowercase = append(ev.links[:0], link{}), ev.lowercase[:0]
+	ev.links = append(ev.links[:0], link{})
+	ev.lowercase = ev.lowercase[:0]
 	ev.triggered = append(ev.triggered[:0], m.always...)
 	fields := e.Fields()
 	for i := range fields {

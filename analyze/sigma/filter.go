@@ -34,7 +34,8 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 		}
 	}
 	slices.Sort(wakes)
-	if wakes = slices.Compact(wakes); len(m.always) > 0 || len(wakes) == 0 {
+	wakes = slices.Compact(wakes)
+	if len(m.always) > 0 || len(wakes) == 0 {
 		return from, true
 	}
 	if filter := from + " (" + strings.Join(wakes, " or ") + ")"; len(filter) <= filterMax {

@@ -15,7 +15,8 @@ func glob(pieces []string, v []byte) bool {
 	if n < 0 {
 		return false
 	}
-	if v = v[n:]; last == 0 {
+	v = v[n:]
+	if last == 0 {
 		return len(v) == 0
 	}
 	for _, p := range pieces[1:last] {

@@ -54,7 +54,9 @@ func put(by *[keyMax + 1]map[string][]int32, key string, n int32) {
 // with the least common letters.
 func (in *index) addGram(l string, n int32) {
 	if in.grams == nil {
-		in.grams, in.bits, in.load = map[uint32][]int32{}, new([1 << gramBits / 64]uint64), map[uint32]int{}
+		in.grams = map[uint32][]int32{}
+		in.bits = new([1 << gramBits / 64]uint64)
+		in.load = map[uint32]int{}
 	}
 	best, score := uint32(0), math.MaxInt
 	for i := 0; i+4 <= len(l); i++ {

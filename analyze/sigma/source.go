@@ -168,7 +168,8 @@ func uintValue(e *event.Event, f *event.Field) uint64 {
 	}
 	n := uint64(0)
 	for _, c := range e.Raw(f) {
-		if c -= '0'; c > 9 || n > 1<<32 {
+		c -= '0'
+		if c > 9 || n > 1<<32 {
 			return 0
 		}
 		n = n*10 + uint64(c)
@@ -205,7 +206,10 @@ func (k sourceKey) origin() Origin {
 
 // clone returns a copy that does not share the event's memory.
 func (k sourceKey) clone() sourceKey {
-	k.product, k.category, k.service, k.kind = strings.Clone(k.product), strings.Clone(k.category), strings.Clone(k.service), strings.Clone(k.kind)
+	k.product = strings.Clone(k.product)
+	k.category = strings.Clone(k.category)
+	k.service = strings.Clone(k.service)
+	k.kind = strings.Clone(k.kind)
 	return k
 }
 

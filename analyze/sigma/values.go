@@ -10,15 +10,18 @@ import (
 func ParseValues(name, text string) (map[string][]string, error) {
 	all := map[string][]string{}
 	for i, line := range strings.Split(text, "\n") {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
 			continue
 		}
 		placeholder, list, ok := strings.Cut(line, "=")
-		if placeholder = strings.Trim(strings.TrimSpace(placeholder), "%"); !ok || placeholder == "" {
+		placeholder = strings.Trim(strings.TrimSpace(placeholder), "%")
+		if !ok || placeholder == "" {
 			return nil, fmt.Errorf("%s:%d: want NAME = value, value", name, i+1)
 		}
 		for v := range strings.SplitSeq(list, ",") {
-			if v = strings.TrimSpace(v); v != "" {
+			v = strings.TrimSpace(v)
+			if v != "" {
 				all[placeholder] = append(all[placeholder], v)
 			}
 		}

@@ -114,7 +114,8 @@ func addBuffer(m map[string]*buffer, name string, app flow.App, f *field.Buffer)
 	b := m[name]
 	if b == nil {
 		for _, other := range f.Names {
-			if b = m[other]; b != nil {
+			b = m[other]
+			if b != nil {
 				break
 			}
 		}

@@ -47,7 +47,8 @@ type configLine struct {
 func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 	var refusals []Refusal
 	for i, text := range joinedLines(strings.TrimPrefix(c.opt.Thresholds, "\ufeff")) {
-		if text = strings.TrimSpace(text); text == "" || text[0] == '#' {
+		text = strings.TrimSpace(text)
+		if text == "" || text[0] == '#' {
 			continue
 		}
 		line, err := c.parseConfigLine(text)

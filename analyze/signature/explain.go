@@ -159,7 +159,9 @@ func (e *Explainer) Stream(p *packet.Packet, f *flow.Flow, dir flow.Direction, c
 // Transaction implements capture's pipeline.Inspector.
 func (e *Explainer) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	v := txView{}
-	v.Tx, v.Dir, v.Now = tx, dir, p.Time
+	v.Tx = tx
+	v.Dir = dir
+	v.Now = p.Time
 	e.views = append(e.views, v)
 	e.worker.Transaction(p, f, dir, tx)
 }

@@ -57,11 +57,18 @@ func (t *ruleTrace) addCondition(what string, ok bool, detail string) bool {
 // trace tries the traced rule and its mirror on the packet, with its stream chunks and transactions.
 func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []*ruleTrace {
 	w := e.worker
-	w.p, w.f, w.dir, w.fs = p, f, dir, nil
+	w.p = p
+	w.f = f
+	w.dir = dir
+	w.fs = nil
 	if f != nil {
 		w.fs, _ = f.Ext.(*flowState)
 	}
-	defer func() { w.p, w.f, w.fs = nil, nil, nil }()
+	defer func() {
+		w.p = nil
+		w.f = nil
+		w.fs = nil
+	}()
 	var out []*ruleTrace
 	for _, target := range e.target {
 		s := target.sig
@@ -159,7 +166,10 @@ func textAt(list []string, i int, other string) string {
 func (t *ruleTrace) header() bool {
 	s, w := t.target.sig, t.w
 	p := w.p
-	src, dst, srcPort, dstPort := p.Src, p.Dst, p.SrcPort, p.DstPort
+	src := p.Src
+	dst := p.Dst
+	srcPort := p.SrcPort
+	dstPort := p.DstPort
 	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
@@ -197,7 +207,9 @@ func protoText(p *packet.Packet) string {
 
 // conditions checks the conditions other than byte keywords, in the engine's order.
 func (t *ruleTrace) conditions() bool {
-	s, w, p := t.target.sig, t.w, t.w.p
+	s := t.target.sig
+	w := t.w
+	p := t.w.p
 	if s.apps != 0 {
 		app := "not known yet"
 		if w.f != nil && w.f.App != flow.AppUnknown {

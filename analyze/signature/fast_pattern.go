@@ -41,7 +41,9 @@ func (b *builder) choosePattern() prefilterPattern {
 			length /= 2
 		}
 		if length > bestLength {
-			best, bestLength, chosen = prefilterPattern{pattern: pattern, part: part}, length, c
+			best = prefilterPattern{pattern: pattern, part: part}
+			bestLength = length
+			chosen = c
 		}
 	}
 	if b.out.payload != nil {

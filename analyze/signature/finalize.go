@@ -61,7 +61,9 @@ func (w *Worker) emitAlerts() {
 // applyLimits applies thresholds, filters and suppressions. A rate filter may change the action.
 func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	action = s.Action
-	now, src, dst := w.p.Time, w.p.Src, w.p.Dst
+	now := w.p.Time
+	src := w.p.Src
+	dst := w.p.Dst
 	var id uint64
 	if w.f != nil {
 		id = w.f.ID
@@ -176,7 +178,8 @@ func protoName(p *packet.Packet) string {
 func (w *Worker) fillRoles(a *alert.Alert, m *match) {
 	a.Target, a.Home, a.Outcome = alert.ParseSide(m.sig.Target), m.sig.Home, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
 	if w.f != nil {
-		if a.Client = alert.SideSource; w.dir == flow.ToClient {
+		a.Client = alert.SideSource
+		if w.dir == flow.ToClient {
 			a.Client = alert.SideDestination
 		}
 	}

@@ -47,7 +47,8 @@ func optFrame(b *builder, o rule.Option) error {
 			continue
 		}
 		if b.out.apps != 0 {
-			if flows &= b.out.apps; flows == 0 {
+			flows &= b.out.apps
+			if flows == 0 {
 				return errorAt(0, "frame %q is not one of %s", name, own)
 			}
 		}

@@ -49,7 +49,8 @@ func (b *builder) header() *Refusal {
 	s.Home = homeSide(src.Src.Text, src.Dst.Text)
 	var err error
 	word := src.Src
-	if s.src, err = b.c.addresses.set(word.Text); err == nil {
+	s.src, err = b.c.addresses.set(word.Text)
+	if err == nil {
 		word = src.Dst
 		s.dst, err = b.c.addresses.set(word.Text)
 	}

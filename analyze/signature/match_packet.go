@@ -109,7 +109,10 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 	if p.Pseudo && (s.realPacket || s.phase == phasePacket && s.payload == nil && !s.addressLike) {
 		return false // a pseudo packet exists only to flush streams and transactions
 	}
-	src, dst, srcPort, dstPort := p.Src, p.Dst, p.SrcPort, p.DstPort
+	src := p.Src
+	dst := p.Dst
+	srcPort := p.SrcPort
+	dstPort := p.DstPort
 	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}

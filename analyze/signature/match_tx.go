@@ -50,7 +50,8 @@ type scanProgress struct {
 // thousand, so the search resumes from the last one.
 func (s *txSide) progressOf(buffer, value int) *scanProgress {
 	for range s.progress {
-		if s.latest++; s.latest >= len(s.progress) {
+		s.latest++
+		if s.latest >= len(s.progress) {
 			s.latest = 0
 		}
 		if g := &s.progress[s.latest]; g.buffer == buffer && g.value == value {
@@ -102,9 +103,11 @@ func (w *Worker) evaluateTx(t *txView) {
 		return
 	}
 	name := t.Tx.Protocol()
-	if t.app = w.f.App; t.app.String() != name {
+	t.app = w.f.App
+	if t.app.String() != name {
 		var ok bool
-		if t.app, ok = flow.ParseApp(name); !ok || t.app >= appsMax {
+		t.app, ok = flow.ParseApp(name)
+		if !ok || t.app >= appsMax {
 			return
 		}
 	}

@@ -45,7 +45,8 @@ func optASN1(b *builder, o rule.Option) error {
 			if err != nil {
 				return err
 			}
-			spec.offset, spec.relative = int(n.Plain), name == "relative_offset"
+			spec.offset = int(n.Plain)
+			spec.relative = name == "relative_offset"
 		default:
 			return errorAt(0, "%q is not bitstring_overflow, double_overflow, oversize_length, absolute_offset or relative_offset", name)
 		}
@@ -132,7 +133,8 @@ func (c *asn1Check) element(data []byte, depth int) (rest []byte, hit, ok bool) 
 			return body[2:], hit, true
 		}
 		var found bool
-		if body, found, ok = c.element(body, depth-1); !ok {
+		body, found, ok = c.element(body, depth-1)
+		if !ok {
 			return nil, false, false
 		}
 		hit = hit || found && enter
@@ -192,7 +194,8 @@ func berIdentifier(data []byte) (head int, tag uint32, constructed, universal bo
 		return 0, 0, false, false
 	}
 	constructed, universal = data[0]&0x20 != 0, data[0]&0xc0 == 0
-	if tag = uint32(data[0] & 0x1f); tag != 0x1f {
+	tag = uint32(data[0] & 0x1f)
+	if tag != 0x1f {
 		return 1, tag, constructed, universal
 	}
 	tag = 0

@@ -45,7 +45,8 @@ func optIsDataAt(b *builder, o rule.Option) error {
 		}
 	}
 	var err error
-	if d.Offset, err = b.number(parts[0], 0, 65535); err != nil {
+	d.Offset, err = b.number(parts[0], 0, 65535)
+	if err != nil {
 		return err
 	}
 	if c := b.previousContent(); c != nil && d.Negated && d.Relative && d.Offset == inspect.Plain(1) {
@@ -146,17 +147,21 @@ func optByteTest(b *builder, o rule.Option) error {
 	op, negated := strings.CutPrefix(parts[1], "!")
 	t.Negated = negated
 	var ok bool
-	if t.Op, ok = byteOperators[strings.TrimSpace(op)]; !ok {
+	t.Op, ok = byteOperators[strings.TrimSpace(op)]
+	if !ok {
 		return errorAt(len(parts[0])+1, "operator %q is not known", parts[1])
 	}
 	var err error
-	if t.Source.Bytes, err = b.number(parts[0], 0, 23); err != nil {
+	t.Source.Bytes, err = b.number(parts[0], 0, 23)
+	if err != nil {
 		return err
 	}
-	if t.Value, err = b.unsigned(parts[2]); err != nil {
+	t.Value, err = b.unsigned(parts[2])
+	if err != nil {
 		return err
 	}
-	if t.Source.Offset, err = b.number(parts[3], -1<<31, 1<<31); err != nil {
+	t.Source.Offset, err = b.number(parts[3], -1<<31, 1<<31)
+	if err != nil {
 		return err
 	}
 	for _, word := range parts[4:] {
@@ -183,7 +188,8 @@ func (b *builder) unsigned(text string) (inspect.Number, error) {
 	n, err := strconv.ParseUint(text, 0, 64)
 	if err != nil {
 		// A leading zero is decimal to rule writers unless it reads as octal.
-		if n, err = strconv.ParseUint(text, 10, 64); err != nil {
+		n, err = strconv.ParseUint(text, 10, 64)
+		if err != nil {
 			return inspect.Number{}, errorAt(0, "%q is neither a number nor a variable set before", text)
 		}
 	}
@@ -197,10 +203,12 @@ func optByteJump(b *builder, o rule.Option) error {
 	}
 	j := &inspect.ByteJump{Multiplier: 1, PostOffset: inspect.Plain(0)}
 	var err error
-	if j.Source.Bytes, err = b.number(parts[0], 0, 23); err != nil {
+	j.Source.Bytes, err = b.number(parts[0], 0, 23)
+	if err != nil {
 		return err
 	}
-	if j.Source.Offset, err = b.number(parts[1], -65535, 65535); err != nil {
+	j.Source.Offset, err = b.number(parts[1], -65535, 65535)
+	if err != nil {
 		return err
 	}
 	for _, word := range parts[2:] {
@@ -214,11 +222,13 @@ func optByteJump(b *builder, o rule.Option) error {
 		case "from_end":
 			j.FromEnd = true
 		case "multiplier":
-			if j.Multiplier, err = parseUint(value, 65535); err != nil {
+			j.Multiplier, err = parseUint(value, 65535)
+			if err != nil {
 				return err
 			}
 		case "post_offset":
-			if j.PostOffset, err = b.number(value, -65535, 65535); err != nil {
+			j.PostOffset, err = b.number(value, -65535, 65535)
+			if err != nil {
 				return err
 			}
 		default:
@@ -247,13 +257,16 @@ func optByteExtract(b *builder, o rule.Option) error {
 	}
 	e := &inspect.ByteExtract{Multiplier: 1}
 	var err error
-	if e.Source.Bytes, err = b.number(parts[0], 1, 23); err != nil {
+	e.Source.Bytes, err = b.number(parts[0], 1, 23)
+	if err != nil {
 		return err
 	}
-	if e.Source.Offset, err = b.number(parts[1], -65535, 65535); err != nil {
+	e.Source.Offset, err = b.number(parts[1], -65535, 65535)
+	if err != nil {
 		return err
 	}
-	if e.Into, err = b.newVariable(parts[2]); err != nil {
+	e.Into, err = b.newVariable(parts[2])
+	if err != nil {
 		return err
 	}
 	var mask uint64
@@ -261,11 +274,13 @@ func optByteExtract(b *builder, o rule.Option) error {
 		name, value, _ := strings.Cut(word, " ")
 		switch name {
 		case "multiplier":
-			if e.Multiplier, err = parseUint(strings.TrimSpace(value), 65535); err != nil {
+			e.Multiplier, err = parseUint(strings.TrimSpace(value), 65535)
+			if err != nil {
 				return err
 			}
 		case "align":
-			if e.Align, err = parseUint(strings.TrimSpace(value), 4); err != nil || e.Align != 2 && e.Align != 4 {
+			e.Align, err = parseUint(strings.TrimSpace(value), 4)
+			if err != nil || e.Align != 2 && e.Align != 4 {
 				return errorAt(0, "align is 2 or 4")
 			}
 		default:
@@ -306,7 +321,8 @@ func optByteMath(b *builder, o rule.Option) error {
 			m.Source.Offset, err = b.number(value, -65535, 65535)
 		case "oper":
 			var ok bool
-			if m.Op, ok = mathOperators[value]; !ok {
+			m.Op, ok = mathOperators[value]
+			if !ok {
 				err = errorAt(0, "operator %q is not known", value)
 			}
 		case "rvalue":
@@ -315,7 +331,8 @@ func optByteMath(b *builder, o rule.Option) error {
 			result = value
 		default:
 			var known bool
-			if known, err = parseSourceOption(&m.Source, &m.Mask, word); err == nil && !known {
+			known, err = parseSourceOption(&m.Source, &m.Mask, word)
+			if err == nil && !known {
 				err = errorAt(0, "%q is not known", word)
 			}
 		}
@@ -329,7 +346,8 @@ func optByteMath(b *builder, o rule.Option) error {
 		}
 	}
 	var err error
-	if m.Into, err = b.newVariable(result); err != nil {
+	m.Into, err = b.newVariable(result)
+	if err != nil {
 		return err
 	}
 	if err := b.checkWidth(&m.Source); err != nil {

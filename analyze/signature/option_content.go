@@ -189,7 +189,8 @@ func optDepth(b *builder, o rule.Option) error {
 	if c.HasDepth || c.StartsWith {
 		return errorAt(0, "content has a depth already")
 	}
-	if c.Depth, err = b.number(o.Value, 0, streamBytesMax); err != nil {
+	c.Depth, err = b.number(o.Value, 0, streamBytesMax)
+	if err != nil {
 		return err
 	}
 	c.HasDepth = true
@@ -213,7 +214,8 @@ func optOffset(b *builder, o rule.Option) error {
 	if c.HasOffset || c.StartsWith {
 		return errorAt(0, "content has an offset already")
 	}
-	if c.Offset, err = b.number(o.Value, 0, streamBytesMax); err != nil {
+	c.Offset, err = b.number(o.Value, 0, streamBytesMax)
+	if err != nil {
 		return err
 	}
 	c.HasOffset = true
@@ -244,7 +246,8 @@ func optWithin(b *builder, o rule.Option) error {
 	if c.HasWithin {
 		return errorAt(0, "content has a within already")
 	}
-	if c.Within, err = b.number(o.Value, -relativeMax, relativeMax); err != nil {
+	c.Within, err = b.number(o.Value, -relativeMax, relativeMax)
+	if err != nil {
 		return err
 	}
 	if c.Within.Var == inspect.NoVar && c.Within.Plain < int64(len(c.Pattern)) {
@@ -262,7 +265,9 @@ func optStartsWith(b *builder, _ rule.Option) error {
 	if c.HasDepth || c.HasOffset || c.Relative() {
 		return errorAt(0, "startswith excludes depth, offset, distance and within")
 	}
-	c.StartsWith, c.HasDepth, c.HasOffset = true, true, true
+	c.StartsWith = true
+	c.HasDepth = true
+	c.HasOffset = true
 	c.Depth, c.Offset = inspect.Plain(int64(len(c.Pattern))), inspect.Plain(0)
 	return nil
 }
@@ -281,7 +286,8 @@ func optFastPattern(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	b.fastPattern, b.fastPatternRange = c, [2]int{0, len(c.Pattern)}
+	b.fastPattern = c
+	b.fastPatternRange = [2]int{0, len(c.Pattern)}
 	if !o.HasValue || o.Value == "only" {
 		return nil
 	}
@@ -305,7 +311,9 @@ func optFastPattern(b *builder, o rule.Option) error {
 }
 
 func optPktData(b *builder, _ rule.Option) error {
-	b.cur, b.sticky, b.inBase64Data = b.lists[0], false, false
+	b.cur = b.lists[0]
+	b.sticky = false
+	b.inBase64Data = false
 	return nil
 }
 

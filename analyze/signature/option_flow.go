@@ -124,7 +124,8 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 			if w.f == nil {
 				return false
 			}
-			up, down := cond.Match(get(&w.f.Count[0])), cond.Match(get(&w.f.Count[1]))
+			up := cond.Match(get(&w.f.Count[0]))
+			down := cond.Match(get(&w.f.Count[1]))
 			switch side {
 			case "toserver":
 				return up

@@ -175,7 +175,9 @@ func (b *builder) buildPlaceholder() (*sig, *Refusal) {
 		}
 	}
 	s := b.out
-	s.Action, s.phase, s.protos = Alert, phasePacket, protoTCP
+	s.Action = Alert
+	s.phase = phasePacket
+	s.protos = protoTCP
 	s.src, s.dst, s.srcPort, s.dstPort = address.Any(), address.Any(), address.AnyPort(), address.AnyPort()
 	b.neverMatch()
 	return s, nil

@@ -82,7 +82,8 @@ func optFlowbits(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	if name = strings.TrimSpace(name); name == "" {
+	name = strings.TrimSpace(name)
+	if name == "" {
 		return errorAt(0, "flowbits:%s needs a name", word)
 	}
 	b.recordBitUse(&b.c.sortKeyOf(b.out).flowbits, command)
@@ -324,7 +325,9 @@ func optIPRep(b *builder, o rule.Option) error {
 	if len(parts) < 3 || len(parts) > 4 {
 		return errorAt(0, "want iprep:any|src|dst|both,category,operator,score")
 	}
-	side, category, op := parts[0], parts[1], parts[2]
+	side := parts[0]
+	category := parts[1]
+	op := parts[2]
 	if !rep.Known(category) {
 		return errorAt(len(parts[0])+1, "category %q is in no category file", category)
 	}
@@ -335,7 +338,8 @@ func optIPRep(b *builder, o rule.Option) error {
 		if len(parts) != 4 {
 			return errorAt(0, "operator %s needs a score", op)
 		}
-		if want, err = parseUint(parts[3], 127); err != nil {
+		want, err = parseUint(parts[3], 127)
+		if err != nil {
 			return err
 		}
 	case "isset", "isnotset":

@@ -60,17 +60,20 @@ func parseThreshold(words []string, needType bool) (spec track.Spec, err error) 
 			}
 			spec.By = by
 		case "count":
-			if n, err = parseUint(value, 1<<32-1); err != nil || n == 0 {
+			n, err = parseUint(value, 1<<32-1)
+			if err != nil || n == 0 {
 				return spec, errorAt(0, "count %q is no number above 0", value)
 			}
 			spec.Count = uint32(n)
 		case "seconds":
-			if n, err = parseUint(value, 1<<31); err != nil || n == 0 {
+			n, err = parseUint(value, 1<<31)
+			if err != nil || n == 0 {
 				return spec, errorAt(0, "seconds %q is no number above 0", value)
 			}
 			spec.Window = time.Duration(n) * time.Second
 		case "multiplier":
-			if n, err = parseUint(value, 1<<31); err != nil || n < 2 {
+			n, err = parseUint(value, 1<<31)
+			if err != nil || n < 2 {
 				return spec, errorAt(0, "multiplier %q is no number above 1", value)
 			}
 			spec.Multiplier = uint32(n)

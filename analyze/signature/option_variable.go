@@ -45,14 +45,16 @@ func (w *Worker) variables(scope string) *variables {
 // contains the content.
 func optVariable(b *builder, o rule.Option) error {
 	name, text, ok := strings.Cut(o.Value, ",")
-	if name = strings.TrimSpace(name); !ok || name == "" {
+	name = strings.TrimSpace(name)
+	if !ok || name == "" {
 		return errorAt(0, "want %s:name,content", o.Name)
 	}
 	want, _, err := parseContent(`"` + strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(text), `"`), `"`) + `"`)
 	if err != nil {
 		return errorAt(len(name)+1, "%v", err)
 	}
-	scope, num := strings.TrimSuffix(o.Name, "var"), b.c.names.number(o.Name, name)
+	scope := strings.TrimSuffix(o.Name, "var")
+	num := b.c.names.number(o.Name, name)
 	b.c.sortKeyOf(b.out).variables |= bitReads
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		if scope == "flow" && (w.fs == nil || w.fs.rare == nil) {

@@ -186,7 +186,8 @@ func (b *builder) classify() (keyword string, err error) {
 	s.protocolDetectionOnly = b.appProto && s.payload == nil && len(s.headers) == 0 && b.isProtocolOnly()
 	if s.payload == nil && len(s.headers) == 0 && !b.needsPerPacketCheck && b.isAddressOnly() {
 		// As in Suricata, rules with negated addresses are evaluated on every packet.
-		if s.addressLike = s.src.Negated() || s.dst.Negated(); !s.addressLike {
+		s.addressLike = s.src.Negated() || s.dst.Negated()
+		if !s.addressLike {
 			s.phase = phaseAddress
 			return "", nil
 		}

@@ -76,7 +76,8 @@ func optElephant(b *builder, o rule.Option) error {
 		if w.f == nil {
 			return false
 		}
-		up, down := w.isElephant(flow.ToServer), w.isElephant(flow.ToClient)
+		up := w.isElephant(flow.ToServer)
+		down := w.isElephant(flow.ToClient)
 		return test(up, down)
 	})
 	return nil

@@ -165,14 +165,17 @@ func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 		return s.fullTable
 	}
 	if t.classes == nil {
-		t.classes, t.members = map[classKey]*prefilter.Table{}, map[membersKey]*prefilter.Table{}
+		t.classes = map[classKey]*prefilter.Table{}
+		t.members = map[membersKey]*prefilter.Table{}
 	}
 	return t.make(s, k)
 }
 
 // make builds the table of a class. The caller holds mu.
 func (t *tables) make(s *slot, k classKey) *prefilter.Table {
-	app, dst, src := flow.App(k>>32), s.dst.port(uint16(k>>16)), s.src.port(uint16(k))
+	app := flow.App(k >> 32)
+	dst := s.dst.port(uint16(k >> 16))
+	src := s.src.port(uint16(k))
 	in, n := make([]byte, (len(s.entries)+7)/8), 0
 	for i := range s.entries {
 		x := s.entries[i].sig

@@ -151,7 +151,8 @@ func (w *Worker) reportTagged() {
 		if tags == nil {
 			continue
 		}
-		if tags = w.applyTags(tags); len(tags) > 0 {
+		tags = w.applyTags(tags)
+		if len(tags) > 0 {
 			h.hosts[addr] = tags
 		} else {
 			delete(h.hosts, addr)

@@ -134,14 +134,18 @@ func NewWorker(set *Set, shared *Shared, emit func(*alert.Alert)) *Worker {
 // Swap makes the worker use another set from the next packet on. The bits and variables of flows and hosts are kept.
 func (w *Worker) Swap(set *Set) {
 	w.set = set
-	w.hits, w.metadataCache = make([]uint64, len(set.sigs)), map[uint32]map[string][]string{}
+	w.hits = make([]uint64, len(set.sigs))
+	w.metadataCache = map[uint32]map[string][]string{}
 	if w.costs != nil {
 		w.costs = make([]Cost, len(set.sigs))
 	}
-	w.found, w.txFound = prefilter.Hits{Tried: w.found.Tried}, prefilter.Hits{Tried: w.txFound.Tried}
+	w.found = prefilter.Hits{Tried: w.found.Tried}
+	w.txFound = prefilter.Hits{Tried: w.txFound.Tried}
 	w.tables = map[classKey]*prefilter.Table{}
 	clear(w.recent[:])
-	w.chunks, w.views, w.bytes = w.chunks[:0], w.views[:0], w.bytes[:0]
+	w.chunks = w.chunks[:0]
+	w.views = w.views[:0]
+	w.bytes = w.bytes[:0]
 }
 
 // Gate makes the worker call wait before it uses state shared with other workers: threshold counts and host bits. wait
@@ -160,7 +164,8 @@ func (w *Worker) waitTurn() {
 func (w *Worker) Stats() Stats {
 	s := w.stats
 	s.Steps = s.Candidates + w.scratch.Spent + w.scratch.Regex.Spent + w.found.Tried + w.txFound.Tried
-	s.GivenUp, s.Exceeds = w.scratch.Regex.GivenUp, w.scratch.Exceeds
+	s.GivenUp = w.scratch.Regex.GivenUp
+	s.Exceeds = w.scratch.Exceeds
 	return s
 }
 
@@ -194,7 +199,9 @@ func (w *Worker) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction,
 
 // FlowEnd forgets the flow.
 func (w *Worker) FlowEnd(f *flow.Flow) {
-	w.chunks, w.views, w.bytes = w.chunks[:0], w.views[:0], w.bytes[:0]
+	w.chunks = w.chunks[:0]
+	w.views = w.views[:0]
+	w.bytes = w.bytes[:0]
 	f.Ext = nil
 }
 
@@ -202,7 +209,10 @@ func (w *Worker) FlowEnd(f *flow.Flow) {
 // a flow.
 func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	w.stats.Packets++
-	w.p, w.f, w.dir, w.fs = p, f, dir, nil
+	w.p = p
+	w.f = f
+	w.dir = dir
+	w.fs = nil
 	if f != nil {
 		w.fs, _ = f.Ext.(*flowState)
 	}
@@ -219,8 +229,12 @@ func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if w.tagged != nil {
 		w.reportTagged()
 	}
-	w.chunks, w.views, w.bytes = w.chunks[:0], w.views[:0], w.bytes[:0]
-	w.p, w.f, w.fs = nil, nil, nil
+	w.chunks = w.chunks[:0]
+	w.views = w.views[:0]
+	w.bytes = w.bytes[:0]
+	w.p = nil
+	w.f = nil
+	w.fs = nil
 }
 
 // buffer stores a program's input in the worker and returns a pointer to it, which avoids an allocation.

@@ -129,7 +129,9 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (b subtree) {
 	}
 	slices.SortStableFunc(inner, func(a, b subtree) int { return cmp.Or(b.score-a.score, b.unread-a.unread) })
 	if len(inner) > 0 {
-		b.traits, b.score, b.family = inner[0].traits, inner[0].score, inner[0].family
+		b.traits = inner[0].traits
+		b.score = inner[0].score
+		b.family = inner[0].family
 	}
 	part.Reasons = k.reasons(p)
 	if slices.Contains([]string{"pe", "elf", "macro", "text", "shortcut"}, p.Kind) { // containers resemble each other regardless of their content
@@ -144,7 +146,8 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (b subtree) {
 			b.traits, b.score = append(b.traits, r.Trait), b.score+r.Weight
 		}
 	}
-	if part.Unread = p.Unread; p.Unread != "" {
+	part.Unread = p.Unread
+	if p.Unread != "" {
 		b.unread++
 	}
 	b.parts = []Part{part}

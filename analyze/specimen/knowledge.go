@@ -78,7 +78,8 @@ func (k *Knowledge) Size() int { return len(k.Traits) + len(k.members) + len(k.H
 
 func (k *Knowledge) add(more *Knowledge) error {
 	for i, t := range more.Traits {
-		if k.Traits = slices.DeleteFunc(k.Traits, func(old Trait) bool { return old.ID == t.ID }); t.Weight == 0 && len(t.Words)+len(t.Facts) == 0 {
+		k.Traits = slices.DeleteFunc(k.Traits, func(old Trait) bool { return old.ID == t.ID })
+		if t.Weight == 0 && len(t.Words)+len(t.Facts) == 0 {
 			continue
 		}
 		if err := t.compile(); err != nil {
@@ -88,7 +89,8 @@ func (k *Knowledge) add(more *Knowledge) error {
 	}
 	words := 0
 	for _, t := range k.Traits {
-		if words += len(slices.Concat(t.Words...)); words > wordsMax {
+		words += len(slices.Concat(t.Words...))
+		if words > wordsMax {
 			return fmt.Errorf("traits have at most %d words in all: long lists are for indicators or YARA", wordsMax)
 		}
 	}
@@ -102,7 +104,8 @@ func (k *Knowledge) add(more *Knowledge) error {
 		}
 	}
 	for _, sum := range more.Harmless {
-		if sum = strings.ToLower(sum); len(sum) != 64 || strings.Trim(sum, "0123456789abcdef") != "" {
+		sum = strings.ToLower(sum)
+		if len(sum) != 64 || strings.Trim(sum, "0123456789abcdef") != "" {
 			return fmt.Errorf("harmless: %.80q is no SHA-256", sum)
 		}
 		k.Harmless = append(k.Harmless, sum)
@@ -164,7 +167,8 @@ func normalizeScript(text []byte) []byte {
 				continue
 			}
 		}
-		if quoted = false; c >= 'A' && c <= 'Z' {
+		quoted = false
+		if c >= 'A' && c <= 'Z' {
 			c += 'a' - 'A'
 		}
 		out = append(out, c)

@@ -83,7 +83,8 @@ func (v *Vulnerability) summarize(findings []Finding) {
 		if !slices.Contains(v.Tools, f.Tool) {
 			v.Tools = append(v.Tools, f.Tool)
 		}
-		v.Severity, v.Exploit = max(v.Severity, f.Severity), v.Exploit || f.Exploit
+		v.Severity = max(v.Severity, f.Severity)
+		v.Exploit = v.Exploit || f.Exploit
 	}
 	slices.Sort(v.Tools)
 }

@@ -59,13 +59,15 @@ func sanitize(s string, n int) string {
 			out = append(out, '…')
 			break
 		}
-		if digits++; r < '0' || r > '9' {
+		digits++
+		if r < '0' || r > '9' {
 			digits = 0
 		}
 		if r == unicode.ReplacementChar || !unicode.IsPrint(r) {
 			r = '·'
 		}
-		if out = append(out, r); digits >= 11 {
+		out = append(out, r)
+		if digits >= 11 {
 			for i := len(out) - digits + 3; i < len(out); i++ {
 				out[i] = '*'
 			}
@@ -141,9 +143,11 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 	case status == 0:
 		zh, en = append(zh, "未见响应"), append(en, "No response was seen")
 	case v.reason.EN == "":
-		zh, en = append(zh, fmt.Sprintf("状态码 %d，未见得手迹象", status)), append(en, fmt.Sprintf("Status %d, with no sign that it worked", status))
+		zh = append(zh, fmt.Sprintf("状态码 %d，未见得手迹象", status))
+		en = append(en, fmt.Sprintf("Status %d, with no sign that it worked", status))
 	default:
-		zh, en = append(zh, fmt.Sprintf("状态码 %d，%s", status, v.reason.ZH)), append(en, fmt.Sprintf("Status %d: %s", status, v.reason.EN))
+		zh = append(zh, fmt.Sprintf("状态码 %d，%s", status, v.reason.ZH))
+		en = append(en, fmt.Sprintf("Status %d: %s", status, v.reason.EN))
 	}
 	return &alert.Alert{
 		ID: alert.NewID(at), Time: at, First: at, Last: at, Count: 1, Detector: Name, Rule: d.id, Msg: d.title.EN, Class: "Web Application Attack", Action: "allowed",

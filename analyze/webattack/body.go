@@ -18,7 +18,8 @@ func (s *scanner) scanBody(body, contentType string) {
 	case isUTF16(body) || strings.HasPrefix(body, gzipMagic):
 		s.scanValue(body)
 	case isBinary(body, 256):
-		if s.scanBinary(body); form {
+		s.scanBinary(body)
+		if form {
 			s.scanPairs(body)
 		}
 	case s.scanXMLBody(body) || s.scanDocument(body):
@@ -66,7 +67,9 @@ func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string
 	name, secret := s.name, s.secret
 	s.layers, s.secret = append(s.layers, l), secret || s.part != partFile && isSecretName(name)
 	ok := walk(s, text)
-	s.layers, s.name, s.secret = s.layers[:len(s.layers)-1], name, secret
+	s.layers = s.layers[:len(s.layers)-1]
+	s.name = name
+	s.secret = secret
 	return ok
 }
 
@@ -80,7 +83,8 @@ func (s *scanner) scanJSON(text string) bool {
 		switch c := text[i]; {
 		case c == '"' || c == '\'':
 			end := stringEnd(text, i)
-			raw, next := text[i+1:end], trimStart(text[min(end+1, len(text)):])
+			raw := text[i+1 : end]
+			next := trimStart(text[min(end+1, len(text)):])
 			if comment, is := strings.CutPrefix(next, "/*"); is {
 				_, after, _ := strings.Cut(comment[:min(len(comment), 256)], "*/")
 				next = trimStart(after)
@@ -93,8 +97,10 @@ func (s *scanner) scanJSON(text string) bool {
 				s.arena = decodeString(s.arena, raw)
 				raw = unsafeString(s.arena[mark:])
 			}
-			if i = end; strings.HasPrefix(next, ":") {
-				if s.name = ""; !isPlainName(raw) {
+			i = end
+			if strings.HasPrefix(next, ":") {
+				s.name = ""
+				if !isPlainName(raw) {
 					s.scanValue(raw)
 				}
 				s.name = raw // the decoded key stays on the arena
@@ -172,10 +178,12 @@ func (s *scanner) scanXML(text string) bool {
 				return true
 			}
 			quote := text[i : i+1]
-			if text = text[i+1:]; quote == ">" {
+			text = text[i+1:]
+			if quote == ">" {
 				break
 			}
-			if content, text, _ = strings.Cut(text, quote); !declaration {
+			content, text, _ = strings.Cut(text, quote)
+			if !declaration {
 				s.scanXMLText(content)
 			}
 		}
@@ -200,7 +208,8 @@ func (s *scanner) scanMultipart(body string) bool {
 		body = body[strings.Index(body, "\n--")+1:]
 	}
 	boundary, rest, _ := strings.Cut(body, "\n")
-	if boundary = strings.TrimRight(boundary, "\r \t"); len(boundary) < 3 || len(boundary) > 300 || !strings.HasPrefix(boundary, "--") {
+	boundary = strings.TrimRight(boundary, "\r \t")
+	if len(boundary) < 3 || len(boundary) > 300 || !strings.HasPrefix(boundary, "--") {
 		return false
 	}
 	mark := len(s.arena)
@@ -211,16 +220,19 @@ func (s *scanner) scanMultipart(body string) bool {
 		_, rest, _ = strings.Cut(rest, "\n")
 		for content != "" {
 			var line string
-			if line, content, _ = strings.Cut(content, "\n"); line == "" || line == "\r" {
+			line, content, _ = strings.Cut(content, "\n")
+			if line == "" || line == "\r" {
 				break
 			}
 			name, file = parseDisposition(line, name, file)
 		}
 		content = strings.TrimSuffix(content, "\r")
-		if s.part, s.name = partBody, ""; !isPlainName(name) {
+		s.part, s.name = partBody, ""
+		if !isPlainName(name) {
 			s.scanValue(name)
 		}
-		if s.name = name; file != "" {
+		s.name = name
+		if file != "" {
 			s.scanFile(file, content)
 		} else if isBinary(content, 256) {
 			s.scanBinary(content)
@@ -241,15 +253,18 @@ func parseDisposition(line, name, file string) (string, string) {
 			return name, file
 		}
 		end := ";"
-		if rest = strings.TrimLeft(rest, " \t"); rest != "" && (rest[0] == '"' || rest[0] == '\'') {
+		rest = strings.TrimLeft(rest, " \t")
+		if rest != "" && (rest[0] == '"' || rest[0] == '\'') {
 			end, rest = rest[:1], rest[1:]
 		}
 		var value string
 		rest = strings.TrimSuffix(rest, "\r")
-		if value, line, _ = strings.Cut(rest, end); end != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // a quote inside the name
+		value, line, _ = strings.Cut(rest, end)
+		if end != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // a quote inside the name
 			value, line = strings.TrimSuffix(rest, end), ""
 		}
-		switch key = strings.TrimSpace(key[strings.LastIndexAny(key, ";:")+1:]); {
+		key = strings.TrimSpace(key[strings.LastIndexAny(key, ";:")+1:])
+		switch {
 		case strings.EqualFold(key, "name"):
 			name = value
 		case hasPrefixFold(key, "filename"):

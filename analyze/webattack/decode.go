@@ -97,7 +97,8 @@ func unescape(dst []byte, s string, all bool) []byte {
 		} else if r = parseHex(s, i+2, 2); next == 'x' && r >= 0 {
 			dst, i = append(dst, byte(r)), i+3
 		} else if !all && next-'0' < 2 && i+3 < len(s) && s[i+2]-'0' < 8 && s[i+3]-'0' < 8 {
-			dst, i = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0')), i+3
+			dst = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0'))
+			i = i + 3
 		} else if k := strings.IndexByte(`nrtbf"'\/`, next); all && k >= 0 {
 			dst, i = append(dst, "\n\r\t\b\f\"'\\/"[k]), i+1
 		} else {
@@ -147,7 +148,8 @@ func decodeEntities(dst []byte, s string) []byte {
 			dst = append(dst, '&')
 			continue
 		}
-		if dst, i = utf8.AppendRune(dst, rune(r)), end-1; end < len(s) && s[end] == ';' {
+		dst, i = utf8.AppendRune(dst, rune(r)), end-1
+		if end < len(s) && s[end] == ';' {
 			i++
 		}
 	}
@@ -266,7 +268,9 @@ const sniffLen = 9 // decoded bytes that decide whether a token is decoded furth
 
 // decodeBase64 appends nothing unless all of s is the Base64 encoding of text, a serialized object or gzip data.
 func decodeBase64(dst []byte, s string) []byte {
-	begin, bits, bitCount := len(dst), 0, 0
+	begin := len(dst)
+	bits := 0
+	bitCount := 0
 	s = strings.TrimRight(s, "=\r\n")
 	for i := range len(s) {
 		v := base64Values[s[i]]
@@ -276,9 +280,11 @@ func decodeBase64(dst []byte, s string) []byte {
 			}
 			return dst[:begin]
 		}
-		if bits, bitCount = bits<<6&0xffff|int(v), bitCount+6; bitCount >= 8 {
+		bits, bitCount = bits<<6&0xffff|int(v), bitCount+6
+		if bitCount >= 8 {
 			bitCount -= 8
-			if dst = append(dst, byte(bits>>bitCount)); len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
+			dst = append(dst, byte(bits>>bitCount))
+			if len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
 				return dst[:begin]
 			}
 		}
@@ -292,7 +298,8 @@ func decodeHex(dst []byte, s string) []byte {
 	s = strings.TrimPrefix(s, "0x")
 	for i := 0; i < len(s); i += 2 {
 		r := parseHex(s, i, 2)
-		if dst = append(dst, byte(r)); r < 0 || len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
+		dst = append(dst, byte(r))
+		if r < 0 || len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
 			return dst[:begin]
 		}
 	}
@@ -315,7 +322,8 @@ type gzipDecoder struct {
 }
 
 func (d *gzipDecoder) decode(dst []byte, s string) []byte {
-	if d.src.Reset(s); d.reader.Reset(&d.src) != nil {
+	d.src.Reset(s)
+	if d.reader.Reset(&d.src) != nil {
 		return dst
 	}
 	dst = slices.Grow(dst, decompressedMax)

@@ -44,7 +44,8 @@ func (l *logEvaluator) Event(e *event.Event) {
 	}
 	uri := stringField(e, event.URLOriginal)
 	if uri == "" {
-		if uri = cmp.Or(stringField(e, event.URLFull), stringField(e, event.URLPath)); uri == "" {
+		uri = cmp.Or(stringField(e, event.URLFull), stringField(e, event.URLPath))
+		if uri == "" {
 			return
 		}
 	}

@@ -25,7 +25,8 @@ func (s *scanner) scanRequest(t *http.Transaction) []finding {
 	s.scanTarget(unsafeString(r.RawURI))
 	var contentType, coding []byte
 	for i := range r.Headers {
-		name, value := unsafeString(r.Headers[i].Name), r.Headers[i].Value
+		name := unsafeString(r.Headers[i].Name)
+		value := r.Headers[i].Value
 		switch {
 		case strings.EqualFold(name, "content-type"):
 			contentType = value
@@ -94,7 +95,8 @@ func (s *scanner) scanPairs(list string) {
 		var pair string
 		pair, list, _ = strings.Cut(list, "&")
 		name, value, has := strings.Cut(pair, "=")
-		if s.name = ""; !has || !isPlainName(name) {
+		s.name = ""
+		if !has || !isPlainName(name) {
 			s.secret = isSecretName(name)
 			s.scanURLEncoded(pair)
 			if open := strings.LastIndexByte(name, '['); open >= 0 { // PHP uses the bracketed part as an array key, which frameworks put into queries
@@ -159,7 +161,8 @@ func (s *scanner) scanCookies(list string) {
 		var cookie string
 		cookie, list, _ = strings.Cut(list, "; ")
 		name, value, has := strings.Cut(cookie, "=")
-		if s.name = name; !has || !isPlainName(name) {
+		s.name = name
+		if !has || !isPlainName(name) {
 			s.name, value = "", cookie
 		}
 		if len(value) > 2 && value[0] == '"' && value[len(value)-1] == '"' {
@@ -184,7 +187,8 @@ func (s *scanner) scanReferrer(url string) {
 
 func (s *scanner) scanCredentials(value string) {
 	scheme, token, _ := strings.Cut(value, " ")
-	if s.scanValue(value); strings.EqualFold(scheme, "basic") {
+	s.scanValue(value)
+	if strings.EqualFold(scheme, "basic") {
 		s.decodeLayer(layerBase64, decodeBase64, token, func(s *scanner, decoded string) {
 			user, password, _ := strings.Cut(decoded, ":")
 			s.scanValue(decoded)

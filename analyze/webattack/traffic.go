@@ -109,7 +109,8 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 		return
 	}
 	id := exchangeID{f.ID, t.TxID + 1}
-	a, slot := in.find(id), &in.scanned[(id.flow*31+id.tx)%uint64(len(in.scanned))]
+	a := in.find(id)
+	slot := &in.scanned[(id.flow*31+id.tx)%uint64(len(in.scanned))]
 	if a == nil && dir == flow.ToServer && *slot != id && (!ahead || in.waitingCount < in.maxWaiting) {
 		*slot = id
 		if found := in.scanRequest(t); len(found) > 0 {
@@ -174,7 +175,8 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 	if a.status == 0 {
 		a.status, a.latency = r.Status, now.Sub(a.at)
 	}
-	done, contentType := t.Complete(flow.ToClient), r.Get("content-type")
+	done := t.Complete(flow.ToClient)
+	contentType := r.Get("content-type")
 	from := min(max(0, a.bytesScanned-rescanOverlap), len(r.Body.Data))
 	if done && len(r.Body.Data) < 8<<10 {
 		from = 0
@@ -250,10 +252,18 @@ func (in *inspector) report(a *attack) {
 func (in *inspector) raise(a *attack) {
 	for i := range a.findings {
 		if out := a.findings[i].newAlert(a.at, a.request, a.status, a.verdicts[i]); out != nil {
-			out.Proto, out.AppProto, out.Src, out.Dst = "TCP", a.app, a.client, a.server
-			out.FlowID, out.TxID, out.HasTx, out.PacketNumber = a.flow, a.tx-1, true, a.packet
+			out.Proto = "TCP"
+			out.AppProto = a.app
+			out.Src = a.client
+			out.Dst = a.server
+			out.FlowID = a.flow
+			out.TxID = a.tx - 1
+			out.HasTx = true
+			out.PacketNumber = a.packet
 			in.emit(out)
 		}
 	}
-	a.reported, a.findings, a.verdicts = true, nil, nil
+	a.reported = true
+	a.findings = nil
+	a.verdicts = nil
 }

@@ -86,13 +86,18 @@ type scanner struct {
 
 func newScanner(d *Detector) *scanner { return &scanner{detector: d, seed: maphash.MakeSeed()} }
 
-func (s *scanner) begin() { s.found, s.want, s.budget = nil, s.detector.enabled, scanBudget }
+func (s *scanner) begin() {
+	s.found = nil
+	s.want = s.detector.enabled
+	s.budget = scanBudget
+}
 
 func (s *scanner) end() []finding {
 	if s.budget < 0 {
 		s.detector.partlyScanned.Add(1)
 	}
-	if s.name = ""; cap(s.arena) > arenaRetainedMax {
+	s.name = ""
+	if cap(s.arena) > arenaRetainedMax {
 		s.arena = nil
 	}
 	return s.found
@@ -237,7 +242,8 @@ func (s *scanner) scanCached(text string, scan func(*scanner, string)) {
 		return
 	}
 	hits := s.hits
-	if scan(s, text); s.hits == hits && s.budget >= 0 {
+	scan(s, text)
+	if s.hits == hits && s.budget >= 0 {
 		*slot = key
 	}
 }

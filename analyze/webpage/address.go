@@ -11,7 +11,9 @@ func Resolve(base *url.URL, address string) (*url.URL, error) {
 	address = removeRunes(strings.TrimFunc(address, func(r rune) bool { return r <= ' ' }), func(r rune) bool { return r < ' ' || r == 0x7f })
 	address, _, _ = strings.Cut(address, "#")
 	path, _, _ := strings.Cut(address, "?")
-	query, scheme, origin := address[len(path):], base.Scheme, ""
+	query := address[len(path):]
+	scheme := base.Scheme
+	origin := ""
 	path = strings.ReplaceAll(path, `\`, "/")
 	if name, rest, ok := strings.Cut(path, ":"); ok && (strings.EqualFold(name, "http") || strings.EqualFold(name, "https")) {
 		scheme, path = strings.ToLower(name), rest
@@ -19,7 +21,8 @@ func Resolve(base *url.URL, address string) (*url.URL, error) {
 	if scheme != base.Scheme || strings.HasPrefix(path, "//") {
 		path = strings.TrimLeft(path, "/")
 		host, _, _ := strings.Cut(path, "/")
-		path, host = path[len(host):], host[strings.LastIndex(host, "@")+1:]
+		path = path[len(host):]
+		host = host[strings.LastIndex(host, "@")+1:]
 		if plain, err := url.PathUnescape(host); err == nil {
 			host = plain
 		}

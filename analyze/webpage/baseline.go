@@ -29,7 +29,8 @@ func (p *Page) Outline() *Outline {
 	remaining := textBytesMax
 	for _, line := range p.Lines {
 		o.Lines = append(o.Lines, strings.ToValidUTF8(line[:min(len(line), remaining)], ""))
-		if remaining -= len(line); remaining <= 0 {
+		remaining -= len(line)
+		if remaining <= 0 {
 			break
 		}
 	}
@@ -92,7 +93,8 @@ func (b *Baseline) learn(s Sign) {
 // Accept records s as harmless. If s is a sign of defacement, the next version of the page becomes the new baseline
 // outline.
 func (b *Baseline) Accept(s Sign) {
-	if b.learn(s); s.Kind == Defaced {
+	b.learn(s)
+	if s.Kind == Defaced {
 		b.Outline = nil
 	}
 }
@@ -120,7 +122,8 @@ func detectReplacement(previous, current *Outline) (Sign, bool) {
 		return NewSign(Defaced, Odd, reason, reasonZH, current.Title), true
 	}
 	c := Compare(previous, current)
-	removed, added := Missing(previous.Lines, current.Lines), Missing(current.Lines, previous.Lines)
+	removed := Missing(previous.Lines, current.Lines)
+	added := Missing(current.Lines, previous.Lines)
 	removedLetters, removedHan := countLetters(removed)
 	addedLetters, addedHan := countLetters(added)
 	titleChange := percentMissing(shingles([]string{previous.Title}), shingles([]string{current.Title}))

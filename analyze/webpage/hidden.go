@@ -61,7 +61,8 @@ func isDropdown(n *html.Node) bool {
 	}
 	label, siblings := "", 0
 	for c := n.PrevSibling; c != nil && siblings < 8; c, siblings = c.PrevSibling, siblings+1 {
-		if label += textOf(c); c.Type == html.TextNode {
+		label += textOf(c)
+		if c.Type == html.TextNode {
 			label += Clip(collapseSpaces(c.Data))
 		}
 	}

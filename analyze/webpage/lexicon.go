@@ -62,7 +62,8 @@ func (l Lexicon) Check() error {
 		return fmt.Errorf("a lexicon has at most %d entries", maxEntries)
 	}
 	for _, w := range words {
-		if w = strings.TrimSpace(w); len(w) < minEntryBytes {
+		w = strings.TrimSpace(w)
+		if len(w) < minEntryBytes {
 			return fmt.Errorf("%q would match nearly every page: write at least %d letters or two characters", w, minEntryBytes)
 		}
 	}
@@ -83,7 +84,8 @@ func (l Lexicon) With(more Lexicon) Lexicon {
 	l.Trusted = append(slices.Clip(l.Trusted), mapStrings(more.Trusted, strings.ToLower)...)
 	l.Code = slices.Clip(l.Code)
 	for _, p := range more.Code {
-		p.Any, p.Near = mapStrings(p.Any, normalizeCode), mapStrings(p.Near, normalizeCode)
+		p.Any = mapStrings(p.Any, normalizeCode)
+		p.Near = mapStrings(p.Near, normalizeCode)
 		l.Code = append(l.Code, p)
 	}
 	return l
@@ -115,7 +117,8 @@ func normalizeText(s string) string {
 		if i := strings.IndexRune(digits, r); i >= 0 {
 			r = rune(letters[i])
 		}
-		if inWord = letter; letter || standalone {
+		inWord = letter
+		if letter || standalone {
 			out.WriteRune(unicode.ToLower(r))
 			spaced = false
 		}
@@ -161,7 +164,8 @@ func (p Pattern) find(code string) (excerpt string, found bool) {
 			if i < 0 {
 				break
 			}
-			if at += i; len(p.Near) == 0 || containsAny(code[max(0, at-near):min(len(code), at+near)], p.Near...) {
+			at += i
+			if len(p.Near) == 0 || containsAny(code[max(0, at-near):min(len(code), at+near)], p.Near...) {
 				return code[at:min(len(code), at+excerptBytes)], true
 			}
 		}

@@ -102,7 +102,8 @@ func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, err
 	if !rendered {
 		r.appearance = parseStyleSheet(root).appearance
 	}
-	if r.walkChildren(root, parentContext{}); r.attributeBytes > attributeBytesMax || m.exceeded {
+	r.walkChildren(root, parentContext{})
+	if r.attributeBytes > attributeBytesMax || m.exceeded {
 		return nil, errTooComplex
 	}
 	r.endLine()
@@ -117,7 +118,9 @@ func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, err
 // elements.
 func isWithinTreeLimits(source string) bool {
 	const formatting, elementsMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
-	tokens, open, distinct := html.NewTokenizer(strings.NewReader(source)), map[string]int{}, map[string]bool{}
+	tokens := html.NewTokenizer(strings.NewReader(source))
+	open := map[string]int{}
+	distinct := map[string]bool{}
 	for tags, unclosed, elements := 0, 0, 0; tags <= tagsMax && elements <= elementsMax; {
 		kind := tokens.Next()
 		tokens.NextIsNotRawText() // inside SVG, no element holds raw text
@@ -126,7 +129,9 @@ func isWithinTreeLimits(source string) bool {
 			return true
 		case html.TextToken:
 		default:
-			tags, elements = tags+1, elements+min(unclosed, 3*len(distinct)) // a parser reopens at most three identical tags
+			// a parser reopens at most three identical tags
+			tags = tags + 1
+			elements = elements + min(unclosed, 3*len(distinct))
 			if name, _ := tokens.TagName(); !strings.Contains(formatting, " "+string(name)+" ") {
 				continue
 			} else if kind != html.EndTagToken {
@@ -193,7 +198,8 @@ func (e *extractor) walkElement(n *html.Node, in parentContext) {
 	case how == covering:
 		e.Covers = append(e.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
 	case in.menu <= 0 || how == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" || n.DataAtom == atom.Iframe:
-		if in.hidden = how; how != "" {
+		in.hidden = how
+		if how != "" {
 			defer e.endBlock(n, len(e.Refs))
 		}
 	}
@@ -317,7 +323,8 @@ func textOf(n *html.Node) string {
 	var text strings.Builder
 	nodes := 50
 	for d := range n.Descendants() {
-		if nodes--; nodes < 0 {
+		nodes--
+		if nodes < 0 {
 			break
 		}
 		if d.Type == html.TextNode {

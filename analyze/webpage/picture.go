@@ -30,7 +30,8 @@ func GridOf(file []byte) Grid {
 	for cell := range grid {
 		sum := 0
 		for i := range samples * samples {
-			x, y := cell%side*samples+i%samples, cell/side*samples+i/samples
+			x := cell%side*samples + i%samples
+			y := cell/side*samples + i/samples
 			grey, _, _, _ := color.GrayModel.Convert(img.At(x*size.Width/(side*samples), y*size.Height/(side*samples))).RGBA()
 			sum += int(grey >> 8)
 		}

@@ -45,7 +45,8 @@ func (b *Baseline) StandIn(l Lexicon, home *url.URL, p *Page) (notice string, ok
 		return "", false
 	}
 	lines := slices.Concat(Missing([]string{current.Title}, []string{previous.Title}), Missing(current.Lines, previous.Lines))
-	text, words := strings.ToLower(strings.Join(lines, "\n")), benignWords()
+	text := strings.ToLower(strings.Join(lines, "\n"))
+	words := benignWords()
 	if size, _ := countLetters(lines); size > lettersMax || !containsAny(text, words.Closed...) || containsAny(text, words.Taunts...) {
 		return "", false
 	}
@@ -81,7 +82,8 @@ func endsClause(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r
 // isNoticeClause reports whether clause was on the page before, or consists mostly of the website's name and words
 // typical of notices.
 func (l benignLists) isNoticeClause(clause, before, name string) bool {
-	if clause = strings.TrimSpace(clause); strings.Contains(before, clause) {
+	clause = strings.TrimSpace(clause)
+	if strings.Contains(before, clause) {
 		return true
 	}
 	known := make([]bool, len(clause))
@@ -103,7 +105,10 @@ func (l benignLists) isNoticeClause(clause, before, name string) bool {
 			}
 		}
 	}
-	all, unknown, run, longest := 0, 0, 0, 0
+	all := 0
+	unknown := 0
+	run := 0
+	longest := 0
 	for at, r := range clause {
 		if !unicode.IsLetter(r) {
 			continue
@@ -112,7 +117,8 @@ func (l benignLists) isNoticeClause(clause, before, name string) bool {
 		if isHan(r) {
 			weight = 3
 		}
-		if all, run = all+weight, run+weight; known[at] {
+		all, run = all+weight, run+weight
+		if known[at] {
 			run = 0
 		} else {
 			unknown, longest = unknown+weight, max(longest, run)

@@ -170,7 +170,8 @@ func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 	}
 	const contextBytes, maxHosts = 28, 1000
 	for _, at := range hostInCode.FindAllStringIndex(code, maxHosts) {
-		before, to := code[max(0, at[0]-contextBytes):at[0]], &url.URL{Host: code[at[0]+len("//") : at[1]]}
+		before := code[max(0, at[0]-contextBytes):at[0]]
+		to := &url.URL{Host: code[at[0]+len("//") : at[1]]}
 		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(", "fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
 		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.Foreign(home, to) {
 			signs = append(signs, NewSign(Injected, Common, "a script turns to another domain", "脚本访问外站", to.Host))

@@ -88,7 +88,8 @@ func (ss styleSheet) add(rule string) {
 	const maxSelectors = 5000
 	selectors, declarations, _ := strings.Cut(rule, "{")
 	for _, selector := range strings.SplitN(selectors, ",", 8) {
-		if selector = strings.TrimSpace(selector); len(ss) < maxSelectors && !strings.ContainsAny(selector, " :>[") {
+		selector = strings.TrimSpace(selector)
+		if len(ss) < maxSelectors && !strings.ContainsAny(selector, " :>[") {
 			if ss[selector] == nil {
 				ss[selector] = style{}
 			}
@@ -112,7 +113,8 @@ func (ss styleSheet) appearance(n *html.Node) string {
 		maps.Copy(s, ss[n.Data+"."+class])
 	}
 	maps.Copy(s, ss["#"+attr(n, "id")])
-	if s.read(attr(n, "style")); len(s) == 0 {
+	s.read(attr(n, "style"))
+	if len(s) == 0 {
 		return ""
 	}
 	below := func(limit float64, names ...string) bool {

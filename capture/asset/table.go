@@ -64,7 +64,8 @@ func Parse(file, text string) (*Table, error) {
 			}
 			word := line[at:end]
 			if !network.IsValid() {
-				if network = parsePrefix(word); !network.IsValid() {
+				network = parsePrefix(word)
+				if !network.IsValid() {
 					return nil, errorAt(at, "%q is no network; write such as 10.20.0.0/16 or 10.20.6.11", word)
 				}
 				at = end
@@ -85,7 +86,8 @@ func Parse(file, text string) (*Table, error) {
 		if _, again := t.assets[network]; again {
 			return nil, errorAt(0, "%s stands in a line before", network)
 		}
-		if t.assets[network] = a; len(t.assets) > assetsMax {
+		t.assets[network] = a
+		if len(t.assets) > assetsMax {
 			return nil, errorAt(0, "more than %d lines", assetsMax)
 		}
 	}
@@ -162,7 +164,8 @@ func Tag(e *event.Event, d Directory, s *Seen) {
 		a, known := e.Address(f), false
 		if d != nil {
 			var info Asset
-			if info, known = d.Find(a); known {
+			info, known = d.Find(a)
+			if known {
 				e.Str(end.name, info.Name)
 				e.Str(end.unit, info.Unit)
 				e.Str(end.owner, info.Owner)

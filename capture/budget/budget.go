@@ -197,7 +197,9 @@ func (a *Account) unlink() {
 		return
 	}
 	a.prev.next, a.next.prev = a.next, a.prev
-	a.next, a.prev, a.class = nil, nil, 0
+	a.next = nil
+	a.prev = nil
+	a.class = 0
 }
 
 // Settle brings the worker back within its share. It must be called between packets, when no held data is in use.

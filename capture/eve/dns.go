@@ -100,7 +100,8 @@ func appendRecords(b []byte, key string, list []dns.Record) []byte {
 			continue
 		}
 		for rest := r.Raw; ; {
-			if n++; n > 1 {
+			n++
+			if n > 1 {
 				b = append(b, ',')
 			}
 			b = append(b, `{"rrname":`...)

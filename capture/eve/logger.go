@@ -90,7 +90,8 @@ func (l *Logger) Flush() error {
 // endRecord finishes a line, and writes the buffer if it is full.
 func (l *Logger) endRecord() {
 	l.buf = append(l.buf, '}', '\n')
-	if l.lines++; len(l.buf) >= bufferBytes {
+	l.lines++
+	if len(l.buf) >= bufferBytes {
 		l.out.write(l.buf, l.lines)
 		l.buf, l.lines = l.buf[:0], 0
 	}

@@ -45,7 +45,8 @@ func (n *nester) path(f *event.Field, protocol, kind string) string {
 	at := &list[f.Name()]
 	if !at.resolved {
 		name, ok := f.Name().String(), false
-		if at.path, ok = pathOverrides[kind][name]; !ok {
+		at.path, ok = pathOverrides[kind][name]
+		if !ok {
 			at.path = defaultPath(name, protocol, kind)
 		}
 		at.resolved = true
@@ -162,7 +163,8 @@ func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
 			}
 			x.done = true
 			if row < len(x.list) {
-				b, more = n.appendValue(appendKey(b, x.path[len(prefix):]), &x.list[row]), true
+				b = n.appendValue(appendKey(b, x.path[len(prefix):]), &x.list[row])
+				more = true
 			}
 		}
 		if !more {

@@ -148,7 +148,8 @@ func (l *Logger) appendFiles(b []byte, tx proto.Transaction) []byte {
 	n := 0
 	for _, d := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		for _, x := range c.Files(d) {
-			if n++; n == 1 {
+			n++
+			if n == 1 {
 				b = append(b, `,"files":[`...)
 			} else {
 				b = append(b, ',')

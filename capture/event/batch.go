@@ -16,7 +16,9 @@ type entry struct {
 // Reset empties b, keeping its storage.
 func (b *Batch) Reset() {
 	clear(b.heads)
-	b.heads, b.fields, b.text = b.heads[:0], b.fields[:0], b.text[:0]
+	b.heads = b.heads[:0]
+	b.fields = b.fields[:0]
+	b.text = b.text[:0]
 }
 
 // Len returns the number of events in b.
@@ -47,5 +49,6 @@ func (b *Batch) Event(i int, e *Event) {
 	}
 	at := &b.heads[i]
 	e.Head = at.Head
-	e.fields, e.text = b.fields[fields:at.fieldsEnd:at.fieldsEnd], b.text[text:at.textEnd:at.textEnd]
+	e.fields = b.fields[fields:at.fieldsEnd:at.fieldsEnd]
+	e.text = b.text[text:at.textEnd:at.textEnd]
 }

@@ -36,7 +36,9 @@ func (r *Reader) Object(e *Event, b []byte) error {
 	if err != nil {
 		return fmt.Errorf("read JSON event: it begins with %s, not with an object", v.Type())
 	}
-	r.path, r.rest, r.fieldsLeft = r.path[:0], r.rest[:0], fieldsMax
+	r.path = r.path[:0]
+	r.rest = r.rest[:0]
+	r.fieldsLeft = fieldsMax
 	r.readObject(e, o, 1)
 	if len(r.rest) > 0 {
 		e.Bytes(EventRest, append(r.rest, '}'))
@@ -155,7 +157,8 @@ func (r *Reader) addToRest(v *fastjson.Value) {
 		r.rest = append(r.rest, ',')
 	}
 	r.rest = append(strconv.AppendQuote(r.rest, unsafeString(r.path)), ':')
-	if r.rest = v.MarshalTo(r.rest); len(r.rest) >= TextMax {
+	r.rest = v.MarshalTo(r.rest)
+	if len(r.rest) >= TextMax {
 		r.rest = r.rest[:before]
 	}
 }

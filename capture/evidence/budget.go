@@ -93,7 +93,8 @@ func (s *Store) admit(j *job) bool {
 	cost := s.budget.cost(blocksOf(size))
 	at, exists := s.find(j.id)
 	if exists {
-		if cost -= s.budget.cost(s.files[at].blocks); cost <= 0 {
+		cost -= s.budget.cost(s.files[at].blocks)
+		if cost <= 0 {
 			return true
 		}
 	}

@@ -25,11 +25,13 @@ func (s *Store) write(j *job, flush bool) error {
 	} else {
 		out := &countingWriter{f: f}
 		var w io.WriteCloser
-		if w, err = s.cfg.Vault.Create(out, name); err == nil {
+		w, err = s.cfg.Vault.Create(out, name)
+		if err == nil {
 			_, err = w.Write(j.data)
 			err = errors.Join(err, w.Close())
 		}
-		if size = out.size; err == nil && flush {
+		size = out.size
+		if err == nil && flush {
 			err = f.Sync()
 		}
 	}

@@ -28,7 +28,8 @@ func (q *quota) add(o origin, cost int64) {
 		if h.hash == 0 {
 			continue
 		}
-		if q.held[h] += cost; q.held[h] <= 0 {
+		q.held[h] += cost
+		if q.held[h] <= 0 {
 			delete(q.held, h)
 		}
 	}

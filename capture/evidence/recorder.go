@@ -243,9 +243,11 @@ func (r *Recorder) join(q *Request) string {
 // evidence.
 func (r *Recorder) admit(q *Request) (long, ok bool) {
 	o := q.origin()
-	if long = r.longQuota.admits(o, 1); !long {
+	long = r.longQuota.admits(o, 1)
+	if !long {
 		if !q.Time.Before(r.shortUntil) || r.shortQuota.held == nil {
-			r.shortQuota, r.shortUntil = newQuota(int64(r.limits.Short)), q.Time.Add(r.limits.After)
+			r.shortQuota = newQuota(int64(r.limits.Short))
+			r.shortUntil = q.Time.Add(r.limits.After)
 		}
 		if ok = o.level == Critical || r.shortQuota.admits(o, 1); ok {
 			r.shortQuota.add(o, 1)
@@ -274,7 +276,8 @@ func (r *Recorder) startCut(q *Request) *cut {
 	}
 	if !c.full {
 		r.open[q.FlowID] = append(r.open[q.FlowID], c)
-		if r.count++; r.count == 1 || c.end.Before(r.nextDeadline) {
+		r.count++
+		if r.count == 1 || c.end.Before(r.nextDeadline) {
 			r.nextDeadline = c.end
 		}
 	}
@@ -284,7 +287,8 @@ func (r *Recorder) startCut(q *Request) *cut {
 // commitDraft turns a draft into a real cut and returns its file name.
 func (r *Recorder) commitDraft(c *cut, q *Request, long bool) string {
 	r.stats.cuts.Add(1)
-	switch c.draft = false; {
+	c.draft = false
+	switch {
 	case c.full: // already removed from r.open
 		r.finish(c)
 	case !long:
@@ -294,7 +298,8 @@ func (r *Recorder) commitDraft(c *cut, q *Request, long bool) string {
 		c.long = true
 		r.longQuota.add(c.file.origin, 1)
 		if q.Early {
-			if c.earlyWriteAt = q.Time.Add(earlyWriteDelay); c.earlyWriteAt.Before(r.nextDeadline) {
+			c.earlyWriteAt = q.Time.Add(earlyWriteDelay)
+			if c.earlyWriteAt.Before(r.nextDeadline) {
 				r.nextDeadline = c.earlyWriteAt
 			}
 		}
@@ -345,7 +350,8 @@ func (r *Recorder) expire(now time.Time) {
 	r.nextDeadline = time.Time{}
 	for id, list := range r.open {
 		for _, c := range list {
-			if c.full = !now.Before(c.end); c.full {
+			c.full = !now.Before(c.end)
+			if c.full {
 				continue
 			}
 			if !c.earlyWriteAt.IsZero() && !now.Before(c.earlyWriteAt) {

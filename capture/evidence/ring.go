@@ -111,7 +111,8 @@ func (r *ring) recentFrames(flow uint64, since time.Time, packets, bytes int) []
 		}
 		slot := at & 1
 		if e.flow[slot] == flow {
-			if bytes -= int(e.size); len(out) == packets || bytes < 0 {
+			bytes -= int(e.size)
+			if len(out) == packets || bytes < 0 {
 				break
 			}
 			out = append(out, e.seq)

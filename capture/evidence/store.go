@@ -85,7 +85,8 @@ func Name(id [16]byte) string {
 // parseName returns the alert id in a file name, and whether the name is that of an evidence file of this store.
 func (s *Store) parseName(name string) (id [16]byte, valid bool) {
 	if s.cfg.Vault != nil {
-		if name, valid = strings.CutSuffix(name, encryptedSuffix); !valid {
+		name, valid = strings.CutSuffix(name, encryptedSuffix)
+		if !valid {
 			return id, false
 		}
 	}
@@ -153,7 +154,8 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 		cfg.QueueBytes = 64 << 20
 	}
 	hooks := *cmp.Or(cfg.Hooks, &Hooks{})
-	if cfg.Hooks = &hooks; hooks.Now == nil {
+	cfg.Hooks = &hooks
+	if hooks.Now == nil {
 		hooks.Now = time.Now
 	}
 	if hooks.ExpiryNow == nil {
@@ -168,7 +170,8 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 	if err := s.scan(); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
-	if s.recomputeBudget(); cfg.Hooks.Decisions == nil {
+	s.recomputeBudget()
+	if cfg.Hooks.Decisions == nil {
 		s.trim()
 	}
 	go s.run()
@@ -215,7 +218,10 @@ func (s *Store) Stats() Stats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := s.stats
-	st.Files, st.Bytes, st.FilesMax, st.BytesMax = uint64(len(s.files)), uint64(s.bytes), uint64(s.cfg.FilesMax), uint64(s.cfg.BytesMax)
+	st.Files = uint64(len(s.files))
+	st.Bytes = uint64(s.bytes)
+	st.FilesMax = uint64(s.cfg.FilesMax)
+	st.BytesMax = uint64(s.cfg.BytesMax)
 	for i, at := range s.removedUpTo {
 		if at != 0 {
 			st.Levels[i].RemovedUpTo = time.Unix(0, at)
@@ -380,7 +386,8 @@ func (s *Store) Open(name string) (io.ReadCloser, error) {
 	f, err := os.Open(s.filePath(name))
 	if errors.Is(err, fs.ErrNotExist) {
 		missingErr := s.missingError(id)
-		if f, err = os.Open(s.filePath(name)); errors.Is(err, fs.ErrNotExist) { // it may have been written meanwhile
+		f, err = os.Open(s.filePath(name))
+		if errors.Is(err, fs.ErrNotExist) { // it may have been written meanwhile
 			return nil, missingErr
 		}
 	}

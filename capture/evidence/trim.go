@@ -37,7 +37,8 @@ func (s *Store) refreshDecisions() error {
 	if err != nil {
 		return err
 	}
-	if s.decisions = d; len(d.Incidents) == 0 {
+	s.decisions = d
+	if len(d.Incidents) == 0 {
 		return nil
 	}
 	incidents := hashSet(d.Incidents)
@@ -57,7 +58,8 @@ func (s *Store) refreshDecisions() error {
 // excess returns the amount by which the store exceeds its limits. If reserve is set, it uses the lower limits for
 // unprotected files.
 func (s *Store) excess(reserve bool) (files int, bytes int64) {
-	files, bytes = len(s.files)-s.cfg.FilesMax, s.bytes-s.cfg.BytesMax
+	files = len(s.files) - s.cfg.FilesMax
+	bytes = s.bytes - s.cfg.BytesMax
 	if reserve && s.cfg.Hooks.Decisions != nil {
 		return files + s.cfg.FilesMax/reserveParts, bytes + s.cfg.BytesMax/reserveParts
 	}
@@ -77,7 +79,8 @@ func (s *Store) trim() {
 	}
 	now, r := s.cfg.Hooks.Now(), s.recomputeBudget().arrange()
 	files, bytes := s.excess(true)
-	files, bytes = files+s.cfg.FilesMax/slackParts, bytes+s.cfg.BytesMax/slackParts
+	files = files + s.cfg.FilesMax/slackParts
+	bytes = bytes + s.cfg.BytesMax/slackParts
 	overFiles, overBytes := s.excess(false)
 	deleted, failures := map[[16]byte]bool{}, 0
 	for _, i := range r.order {
@@ -92,12 +95,15 @@ func (s *Store) trim() {
 		f := &s.files[i]
 		if err := os.Remove(s.filePath(Name(f.id))); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			s.recordError(err) // the file stays listed and is retried
-			if failures++; failures == removeErrorsMax {
+			failures++
+			if failures == removeErrorsMax {
 				break
 			}
 			continue
 		}
-		files, bytes, deleted[f.id] = files-1, bytes-f.bytes(), true
+		files = files - 1
+		bytes = bytes - f.bytes()
+		deleted[f.id] = true
 		overFiles, overBytes = overFiles-1, overBytes-f.bytes()
 		s.recordEviction(f, r.roles[i], r.ranks[i] == r.levelIndex(i)*ranksPerLevel+rankFlood, now)
 	}

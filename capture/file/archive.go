@@ -161,7 +161,8 @@ func identifyZip(b []byte) (Type, bool) {
 	if t, ok := identifyZipDocument(w, names); ok {
 		return t, true
 	}
-	version, method := w.u8(4), map[int]string{0: "store", 6: "implode", 8: "deflate", 9: "deflate64", 12: "bzip2", 14: "lzma", 93: "zstd", 95: "xz", 99: "AES encrypted"}[w.le16(8)]
+	version := w.u8(4)
+	method := map[int]string{0: "store", 6: "implode", 8: "deflate", 9: "deflate64", 12: "bzip2", 14: "lzma", 93: "zstd", 95: "xz", 99: "AES encrypted"}[w.le16(8)]
 	text := fmt.Sprintf("Zip archive data, at least v%d.%d to extract", version/10, version%10)
 	if method != "" {
 		text += ", compression method=" + method

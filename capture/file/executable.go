@@ -188,9 +188,13 @@ func hasInterpreter(w window, big bool) bool {
 	if big {
 		u16, u32 = w.be16, w.be32
 	}
-	at, size, count := int(u32(28)), u16(42), u16(44)
+	at := int(u32(28))
+	size := u16(42)
+	count := u16(44)
 	if w.u8(4) == 2 {
-		at, size, count = int(u32(32)), u16(54), u16(56)
+		at = int(u32(32))
+		size = u16(54)
+		count = u16(56)
 		if big {
 			at = int(u32(36))
 		}

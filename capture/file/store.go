@@ -282,7 +282,8 @@ func (s *Store) save(q *pendingFile) {
 	h.Write(q.tail)
 	name := hex.EncodeToString(h.Sum(nil))
 	defer func() {
-		if q.sighting.Digest = name; s.cfg.Kept != nil && s.entries[name] != nil {
+		q.sighting.Digest = name
+		if s.cfg.Kept != nil && s.entries[name] != nil {
 			s.cfg.Kept(q.sighting)
 		}
 	}()
@@ -361,7 +362,8 @@ func (s *Store) writeAtomic(path string, fill func(io.Writer) error) (int64, err
 		err = fill(f)
 	} else {
 		var w io.WriteCloser
-		if w, err = s.cfg.Vault.Create(f, filepath.Base(path)); err == nil {
+		w, err = s.cfg.Vault.Create(f, filepath.Base(path))
+		if err == nil {
 			err = errors.Join(fill(w), w.Close())
 		}
 		path = s.diskPath(path)

@@ -212,7 +212,10 @@ func narrowUTF16(b []byte, low int) []byte {
 
 // describeLines describes line lengths and ends as file(1) does.
 func describeLines(b []byte) string {
-	longest, crlf, lf, cr := 0, 0, 0, 0
+	longest := 0
+	crlf := 0
+	lf := 0
+	cr := 0
 	for rest := b; len(rest) > 0; {
 		i := bytes.IndexByte(rest, '\n')
 		line := rest

@@ -27,12 +27,14 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 	b.slot = 0
 	if y.op == "" {
 		c.val = y.k
-		if c.load, err = b.compileArith(x); err != nil {
+		c.load, err = b.compileArith(x)
+		if err != nil {
 			return nil, err
 		}
 	} else {
 		c.compareX = true
-		if c.load, err = b.compileOperands(x, y); err != nil {
+		c.load, err = b.compileOperands(x, y)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -62,7 +64,8 @@ func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
 	}
 	c := *a
 	var err error
-	if c.l, err = b.foldConstants(a.l, needs); err != nil {
+	c.l, err = b.foldConstants(a.l, needs)
+	if err != nil {
 		return nil, err
 	}
 	if a.op == "neg" {
@@ -71,7 +74,8 @@ func (b *builder) foldConstants(a *arith, needs *[]*cond) (*arith, error) {
 		}
 		return &c, nil
 	}
-	if c.r, err = b.foldConstants(a.r, needs); err != nil {
+	c.r, err = b.foldConstants(a.r, needs)
+	if err != nil {
 		return nil, err
 	}
 	if c.r.op == "" && c.r.k == 0 && (a.op == "/" || a.op == "%") {

@@ -75,7 +75,8 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 	root := always()
 	if e.root != nil {
 		var err error
-		if root, err = b.build(e.root); err != nil {
+		root, err = b.build(e.root)
+		if err != nil {
 			return nil, err
 		}
 	}

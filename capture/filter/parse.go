@@ -108,7 +108,8 @@ func Parse(text string) (*Expr, error) {
 	if p.peek().kind == tokEnd {
 		return e, nil
 	}
-	if e.root, err = p.parseExpression(); err != nil {
+	e.root, err = p.parseExpression()
+	if err != nil {
 		return nil, err
 	}
 	if t := p.peek(); t.kind != tokEnd {
@@ -152,7 +153,8 @@ func (p *parser) parseConnective() (nodeKind, bool) {
 }
 
 func (p *parser) enterNested() error {
-	if p.depth++; p.depth > nestingMax {
+	p.depth++
+	if p.depth > nestingMax {
 		return p.fail(p.peek(), fmt.Sprintf("nested deeper than %d", nestingMax))
 	}
 	return nil
@@ -172,7 +174,8 @@ func (p *parser) parseExpression() (*node, error) {
 			return left, nil
 		}
 		var right *node
-		if right, err = p.parseTerm(); err == nil {
+		right, err = p.parseTerm()
+		if err == nil {
 			left = &node{kind: kind, at: at, l: left, r: right}
 		}
 	}
@@ -256,7 +259,8 @@ func (p *parser) parseBinary(level int) (*arith, error) {
 		}
 		p.pos++
 		var right *arith
-		if right, err = p.parseBinary(level + 1); err == nil {
+		right, err = p.parseBinary(level + 1)
+		if err == nil {
 			left = &arith{at: t.at, op: t.text, l: left, r: right}
 		}
 	}

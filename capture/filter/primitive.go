@@ -26,7 +26,8 @@ func (p *parser) parsePrimitive() (*node, error) {
 		if t.kind == tokOp {
 			return nil, p.fail(t, fmt.Sprintf("%q stands where a test should", t.text))
 		}
-		if q = p.last; q == (qualifiers{}) {
+		q = p.last
+		if q == (qualifiers{}) {
 			q.kind = "host" // a bare value, with no earlier qualifiers to carry over
 		}
 		return p.parseValue(q)
@@ -180,16 +181,20 @@ func (p *parser) parseValue(q qualifiers) (*node, error) {
 }
 
 func (v *value) parsePorts(isRange bool) string {
-	lo, hi, cut := v.text, v.text, false
+	lo := v.text
+	hi := v.text
+	cut := false
 	if isRange {
-		if lo, hi, cut = strings.Cut(v.text, "-"); !cut {
+		lo, hi, cut = strings.Cut(v.text, "-")
+		if !cut {
 			hi = lo
 		}
 	}
 	for i, text := range []string{lo, hi} {
 		n, ok := parseNumber(text, 65535)
 		if !ok {
-			if n, ok = services[text]; !ok {
+			n, ok = services[text]
+			if !ok {
 				return fmt.Sprintf("%q is no port (0 to 65535) and no service known here", text)
 			}
 		}
@@ -205,9 +210,13 @@ func (v *value) parsePorts(isRange bool) string {
 }
 
 func (v *value) parseProtocol(of string) string {
-	table, limit, what := ipProtocols, uint64(255), "an IP protocol"
+	table := ipProtocols
+	limit := uint64(255)
+	what := "an IP protocol"
 	if of == "ether" || of == "link" {
-		table, limit, what = etherTypes, 0xffff, "an Ethernet type"
+		table = etherTypes
+		limit = 0xffff
+		what = "an Ethernet type"
 	}
 	if n, ok := parseNumber(v.text, limit); ok {
 		v.lo = n

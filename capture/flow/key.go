@@ -32,7 +32,11 @@ func (k *Key) set(p *packet.Packet) (swapped, ok bool) {
 	case packet.KindTCP, packet.KindUDP:
 	case packet.KindICMP, packet.KindICMPv6:
 		if q, quoted := quotedPorts(p); quoted {
-			src, dst, sport, dport, proto = q.src, q.dst, q.sport, q.dport, q.proto
+			src = q.src
+			dst = q.dst
+			sport = q.sport
+			dport = q.dport
+			proto = q.proto
 		} else {
 			sport, dport = icmpPorts(p)
 		}

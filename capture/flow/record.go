@@ -121,7 +121,9 @@ const communityIDLen = 2 + 28
 // AppendCommunityID appends the flow's Community ID to b.
 func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 	src, dst := f.Client, f.Server
-	sport, dport, ports := src.Port(), dst.Port(), true
+	sport := src.Port()
+	dport := dst.Port()
+	ports := true
 	oneWay := false
 	switch f.Kind {
 	case packet.KindTCP, packet.KindUDP:

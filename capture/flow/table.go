@@ -139,7 +139,8 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 			t.finish(f, EndTimeout)
 			f = nil
 		case f.TCP != nil && p.Kind == packet.KindTCP:
-			if opening, renewed = f.TCP.Renewal(p, dir); renewed {
+			opening, renewed = f.TCP.Renewal(p, dir)
+			if renewed {
 				t.stats.Reused++
 				t.finish(f, EndReused)
 				f = nil
@@ -151,7 +152,8 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, fresh bool) {
 			return nil, ToServer, false
 		}
 		f = t.create(key, hash, swapped, p)
-		if f.link.spilled = spilled; spilled {
+		f.link.spilled = spilled
+		if spilled {
 			t.spilled++
 		}
 		f.Opening = opening
@@ -205,7 +207,8 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	*f = Flow{ID: t.nextID, Key: key, Kind: p.Kind, Proto: p.Proto, VLAN: p.VLAN, VLANs: p.VLANs, VNI: p.VNI, First: p.Time, Last: p.Time}
 	t.nextID++
 	f.link.clientIsB, f.link.hash = swapped, hash
-	src, dst := netip.AddrPortFrom(p.Src, p.SrcPort), netip.AddrPortFrom(p.Dst, p.DstPort)
+	src := netip.AddrPortFrom(p.Src, p.SrcPort)
+	dst := netip.AddrPortFrom(p.Dst, p.DstPort)
 	f.Client, f.Server = src, dst
 	group := 3
 	switch p.Kind {

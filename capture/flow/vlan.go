@@ -45,10 +45,13 @@ func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spille
 	if answered != nil {
 		return answered, hash, false
 	}
-	if f = unanswered; f != nil && join {
+	f = unanswered
+	if f != nil && join {
 		t.stats.VLANMismatch++
 		if t.cfg.VLAN != VLANStrict {
-			f.link.asymmetricVLAN, f.link.otherVLANFromB, f.link.otherVLAN = true, swapped, key.vlan
+			f.link.asymmetricVLAN = true
+			f.link.otherVLANFromB = swapped
+			f.link.otherVLAN = key.vlan
 			return f, hash, false
 		}
 	}

@@ -12,7 +12,9 @@ func WireText[T string | []byte](dst []byte, s T) []byte { return appendString(d
 
 func appendString[T string | []byte](dst []byte, s T, validateAll bool) []byte {
 	dst = append(dst, '"')
-	from, invalid, validated := 0, false, !validateAll
+	from := 0
+	invalid := false
+	validated := !validateAll
 	for i := 0; i < len(s); {
 		c := s[i]
 		if c >= 0x20 && c < utf8.RuneSelf && c != '"' && c != '\\' {

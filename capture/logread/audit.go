@@ -30,7 +30,8 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	defer m.joinMu.Unlock()
 	if last {
 		if p := m.find(key); p != nil {
-			if m.remove(p); p.args != nil {
+			m.remove(p)
+			if p.args != nil {
 				p.fillProcessStart(e)
 			}
 		}

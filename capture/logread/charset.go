@@ -64,7 +64,8 @@ func (r *Reader) decode(raw []byte) []byte {
 	}
 	if name != logs.UTF8 && r.transcode(raw, name) {
 		r.converted = true
-		if r.envelope.Str(event.LogCharset, name); len(r.decoded) > event.TextMax {
+		r.envelope.Str(event.LogCharset, name)
+		if len(r.decoded) > event.TextMax {
 			storeRaw(raw, &r.envelope)
 		}
 		if !valid && name == logs.GB18030 {
@@ -117,8 +118,10 @@ func isTruncatedUTF8(b []byte) bool {
 // withRepeats undoes an agent's conversion of a line, so that it can be decoded again: it returns the original bytes if
 // the input is configured with a different encoding than the agent guessed. Otherwise it returns text.
 func (r *Reader) withRepeats(text []byte) []byte {
-	guessed, encodedRaw := r.envelope.Text(event.LogCharset), r.envelope.Text(event.Raw)
-	if r.converted = guessed != "" || encodedRaw != ""; !r.converted || r.from.Encoding == "" || r.from.Encoding == guessed {
+	guessed := r.envelope.Text(event.LogCharset)
+	encodedRaw := r.envelope.Text(event.Raw)
+	r.converted = guessed != "" || encodedRaw != ""
+	if !r.converted || r.from.Encoding == "" || r.from.Encoding == guessed {
 		return text
 	}
 	var raw []byte
@@ -177,7 +180,8 @@ func (c *charset) transcode(raw []byte, name string) bool {
 		set = simplifiedchinese.GB18030
 	}
 	var ok bool
-	if c.decoded, ok = transformBytes(c.decoded, raw, set.NewDecoder()); !ok || bytes.ContainsRune(c.decoded, utf8.RuneError) {
+	c.decoded, ok = transformBytes(c.decoded, raw, set.NewDecoder())
+	if !ok || bytes.ContainsRune(c.decoded, utf8.RuneError) {
 		return false
 	}
 	c.reencoded, ok = transformBytes(c.reencoded, c.decoded, set.NewEncoder())

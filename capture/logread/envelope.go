@@ -163,7 +163,8 @@ func copyList(dst *event.Event, name event.Name, src *event.Event, items []event
 	texts := make([]string, len(items))
 	for i := range items {
 		f := &items[i]
-		if texts[i] = string(src.AppendValue(nil, f)); f.Type() == event.TypeInt {
+		texts[i] = string(src.AppendValue(nil, f))
+		if f.Type() == event.TypeInt {
 			numbers = append(numbers, int64(f.Number()))
 		} else if f.Type() == event.TypeIP {
 			addresses = append(addresses, src.Address(f))

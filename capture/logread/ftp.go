@@ -18,7 +18,9 @@ func (r *Reader) parseFTPCommand(l *layout, e *event.Event) {
 		}
 		return ""
 	}
-	verb, argument, reply := strings.ToLower(column("cs-method")), column("cs-uri-stem"), column("sc-status")
+	verb := strings.ToLower(column("cs-method"))
+	argument := column("cs-uri-stem")
+	reply := column("sc-status")
 	category := "network"
 	switch verb {
 	case "pass":

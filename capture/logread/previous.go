@@ -61,7 +61,8 @@ func (r *Reader) hostKey() uint64 {
 		parts[1], parts[2], parts[3] = rawField(&r.envelope, event.HostName), rawField(&r.envelope, event.Sender), rawField(&r.envelope, event.LogFilePath)
 	}
 	for _, part := range parts {
-		if key *= 31; len(part) > 0 {
+		key *= 31
+		if len(part) > 0 {
 			key += maphash.Bytes(previousSeed, part)
 		}
 	}
@@ -81,7 +82,8 @@ func (r *Reader) expandLastRepeated(line []byte) ([]byte, uint64) {
 		r.memory.previous.set(r.hostKey(), line)
 		return line, 0
 	}
-	if r.previous = r.memory.previous.appendTo(r.previous[:0], r.hostKey()); len(r.previous) == 0 {
+	r.previous = r.memory.previous.appendTo(r.previous[:0], r.hostKey())
+	if len(r.previous) == 0 {
 		return line, 0
 	}
 	h.Read(r.previous, r.now, r.zone())

@@ -65,8 +65,15 @@ func (r *Reader) Trace() *Trace { return &r.trace }
 func (r *Reader) AssumedZone() *time.Location { return r.assumedZone }
 
 func (r *Reader) begin(from *logs.Sender, now time.Time) {
-	r.from, r.now, r.assumedZone, r.converted, r.wrapped, r.isWindowsEvent = from, now, nil, false, false, false
-	r.isPosted, r.dated, r.envelopeZone = false, false, nil
+	r.from = from
+	r.now = now
+	r.assumedZone = nil
+	r.converted = false
+	r.wrapped = false
+	r.isWindowsEvent = false
+	r.isPosted = false
+	r.dated = false
+	r.envelopeZone = nil
 	r.envelope.Reset("", time.Time{})
 	if r.Explain {
 		r.trace = Trace{}
@@ -95,9 +102,12 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 	r.wrapped, r.envelope.Time = true, e.Time
 	line, rest := e.Raw(f), 0
 	if doc, at := postedDocument(e); doc != nil {
-		line, rest, r.isPosted = doc, at, true
+		line = doc
+		rest = at
+		r.isPosted = true
 	}
-	if overlay(&r.envelope, e, rest, event.EventOriginal); from.Kind == kindHTTP && len(r.envelope.Fields()) > 0 {
+	overlay(&r.envelope, e, rest, event.EventOriginal)
+	if from.Kind == kindHTTP && len(r.envelope.Fields()) > 0 {
 		normalizeOrigin(&r.envelope)
 	}
 	r.first = append(r.first[:0], line...) // e is about to be emptied
@@ -111,14 +121,16 @@ func (r *Reader) Forward(from *logs.Sender, raw []byte, now time.Time, e *event.
 	e.Class = event.ClassLog
 	e.Bytes(event.EventOriginal, raw)
 	r.begin(from, now)
-	if r.header.Read(r.convert(e), now, r.zone()); !r.header.Time.IsZero() {
+	r.header.Read(r.convert(e), now, r.zone())
+	if !r.header.Time.IsZero() {
 		e.Time = r.header.Time.UnixNano()
 	}
 }
 
 // Convert converts the line of an event that arrived as fields to UTF-8, without parsing it.
 func (r *Reader) Convert(from *logs.Sender, e *event.Event) {
-	if r.begin(from, time.Time{}); e.Find(event.EventOriginal) != nil {
+	r.begin(from, time.Time{})
+	if e.Find(event.EventOriginal) != nil {
 		r.convert(e)
 	}
 }
@@ -155,9 +167,12 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 		r.trace = Trace{Line: line}
 	}
 	if lastRepeatCount > 0 { // the repetitions take the time of the notice
-		count, e.Time, r.assumedZone = lastRepeatCount, 0, nil
+		count = lastRepeatCount
+		e.Time = 0
+		r.assumedZone = nil
 		if !at.IsZero() {
-			if e.Time = at.UnixNano(); !zoned {
+			e.Time = at.UnixNano()
+			if !zoned {
 				r.assumedZone = r.zone()
 			}
 		}
@@ -166,7 +181,8 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 		e.Remove(event.EventCount)
 		e.Uint(event.EventCount, count)
 	}
-	if r.addEnvelope(e); e.Kind == kindAudit && lastRepeatCount == 0 {
+	r.addEnvelope(e)
+	if e.Kind == kindAudit && lastRepeatCount == 0 {
 		r.joinAuditRecord(line, e)
 	}
 	return result
@@ -220,7 +236,8 @@ func (r *Reader) expandRepeated(line []byte) ([]byte, uint64) {
 			*part = r.withoutRepeat[from : from+len(*part)]
 		}
 	}
-	h.Line, h.Body = r.withoutRepeat[min(at, len(line)-len(h.Line)):], r.withoutRepeat[min(at, len(line)-len(h.Body)):]
+	h.Line = r.withoutRepeat[min(at, len(line)-len(h.Line)):]
+	h.Body = r.withoutRepeat[min(at, len(line)-len(h.Body)):]
 	h.Message = r.withoutRepeat[at:]
 	return r.withoutRepeat, count
 }

@@ -137,7 +137,8 @@ func (r *Reader) matchLayout(l *layout, line []byte) bool {
 		separator = '\t'
 	}
 	line = bytes.TrimRight(line, " \r\n")
-	if r.values = splitColumns(r.values[:0], line, separator, false); len(r.values) != len(l.names) { // IIS quotes nothing: a client's quotes must not move columns
+	r.values = splitColumns(r.values[:0], line, separator, false)
+	if len(r.values) != len(l.names) { // IIS quotes nothing: a client's quotes must not move columns
 		r.values = splitColumns(r.values[:0], line, separator, true)
 	}
 	if len(r.values) != len(l.names) {
@@ -168,7 +169,8 @@ func splitColumns(values [][]byte, line []byte, separator byte, quotes bool) [][
 		if len(v) > 1 && v[0] == '"' && v[len(v)-1] == '"' {
 			v = v[1 : len(v)-1]
 		}
-		if values = append(values, v); end == len(line) {
+		values = append(values, v)
+		if end == len(line) {
 			break
 		}
 		line = line[end+1:]
@@ -282,14 +284,16 @@ func (l *layout) addWebFields(e *event.Event) {
 	} else if path == nil {
 		var query []byte
 		path, query, _ = bytes.Cut(url, []byte("?"))
-		if e.Bytes(event.URLPath, path); e.Find(event.URLQuery) == nil {
+		e.Bytes(event.URLPath, path)
+		if e.Find(event.URLQuery) == nil {
 			e.Bytes(event.URLQuery, query)
 		}
 	}
 	if dot := bytes.LastIndexAny(path, "./"); dot >= 0 && path[dot] == '.' {
 		e.Bytes(event.URLExtension, path[dot+1:])
 	}
-	if e.Str(event.LogsourceCategory, "webserver"); l.kind == kindIIS {
+	e.Str(event.LogsourceCategory, "webserver")
+	if l.kind == kindIIS {
 		e.Str(event.LogsourceProduct, "windows")
 		e.Str(event.LogsourceService, "iis")
 	}

@@ -65,13 +65,15 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 			if err != nil {
 				break
 			}
-			if inner, more, ok = r.unwrapDocument(line, v, e); !ok {
+			inner, more, ok = r.unwrapDocument(line, v, e)
+			if !ok {
 				return r.parseRecord(line, e)
 			}
 		}
 		r.wrapped, r.isPosted = true, false
 		r.inner[depth] = append(r.inner[depth][:0], inner...)
-		if line, ok = r.join(r.inner[depth], more); !ok {
+		line, ok = r.join(r.inner[depth], more)
+		if !ok {
 			return Held
 		}
 		line = r.decode(line)
@@ -93,7 +95,9 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	if n < 0 || len(line) < n+9 {
 		return nil, false, false
 	}
-	name, tag, text := line[n+1:n+7], line[n+8], line[n+9:]
+	name := line[n+1 : n+7]
+	tag := line[n+8]
+	text = line[n+9:]
 	if string(name) != "stdout" && string(name) != "stderr" || line[n+7] != ' ' || tag != 'F' && tag != 'P' || len(text) > 0 && text[0] != ' ' {
 		return nil, false, false
 	}
@@ -101,7 +105,9 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	if size == 0 {
 		return nil, false, false
 	}
-	r.envelope.Time, r.envelopeZone, r.dated = at.UnixNano(), nil, true
+	r.envelope.Time = at.UnixNano()
+	r.envelopeZone = nil
+	r.dated = true
 	removeField(&r.envelope, "stream")
 	r.envelope.Bytes(r.envelope.Name("stream"), name)
 	return text[min(1, len(text)):], tag == 'P', true
@@ -112,7 +118,8 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
 	l := &r.layer
 	l.Reset("", time.Time{})
-	if r.isWindowsEvent = windows.IsObject(v); r.isWindowsEvent {
+	r.isWindowsEvent = windows.IsObject(v)
+	if r.isWindowsEvent {
 		if v.Exists("winlog") {
 			r.loadMembers(doc)
 		} else if at, err := time.Parse(time.RFC3339Nano, string(v.GetStringBytes("@timestamp"))); err == nil {
@@ -122,7 +129,8 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	}
 	if v.Exists("MESSAGE") && hasAny(v, journalMarkers) {
 		logs.JournalEntry(l, v)
-		if line = rawField(l, event.EventOriginal); line != nil {
+		line = rawField(l, event.EventOriginal)
+		if line != nil {
 			r.mergeIntoEnvelope(v)
 			return line, false, true
 		}
@@ -140,7 +148,8 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	if !r.isWrapper(doc, v, line, e) {
 		return nil, false, false
 	}
-	if removeField(l, name); bytes.Equal(rawField(l, event.Message), line) { // Logstash sends it twice
+	removeField(l, name)
+	if bytes.Equal(rawField(l, event.Message), line) { // Logstash sends it twice
 		l.Remove(event.Message)
 	}
 	normalizeEnvelope(l)
@@ -172,7 +181,9 @@ func (r *Reader) mergeIntoEnvelope(v *fastjson.Value) {
 		l.Time, zone = r.documentTime(v)
 	}
 	if l.Time != 0 {
-		r.envelope.Time, r.envelopeZone, r.dated = l.Time, zone, true
+		r.envelope.Time = l.Time
+		r.envelopeZone = zone
+		r.dated = true
 	}
 	if r.from.Kind == kindAgent { // an agent may not claim another host's name
 		l.Remove(event.HostName)
@@ -208,21 +219,25 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 		return true
 	}
 	h := &r.header
-	if h.Read(line, r.now, r.zone()); h.Priority >= 0 || !h.Time.IsZero() && h.Host != nil && h.Program != nil {
+	h.Read(line, r.now, r.zone())
+	if h.Priority >= 0 || !h.Time.IsZero() && h.Host != nil && h.Program != nil {
 		return true
 	}
-	if r.applyPacksToDocument(doc, r.from.Pack, e); r.packs.Known() && r.packs.Structured() {
+	r.applyPacksToDocument(doc, r.from.Pack, e)
+	if r.packs.Known() && r.packs.Structured() {
 		return false
 	}
 	if isOnlyEnvelope(v) {
 		return true
 	}
 	r.resetEvent(e, nil)
-	if h.Read(line, r.now, r.zone()); h.Program == nil && hasAny(v, programNames) {
+	h.Read(line, r.now, r.zone())
+	if h.Program == nil && hasAny(v, programNames) {
 		line = append(append(programOf(v), ": "...), line...)
 		h.Read(line, r.now, r.zone())
 	}
-	if r.applyPacks(line, r.from.Pack, e); r.packs.Known() {
+	r.applyPacks(line, r.from.Pack, e)
+	if r.packs.Known() {
 		return true
 	}
 	return r.isPosted && !r.hasRecordFields(v, e)

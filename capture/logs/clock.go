@@ -52,7 +52,8 @@ func (s *Sender) Dated(at, now time.Time, assumed *time.Location) {
 		return
 	}
 	c.score.Store(min(score+1, maxOffsetScore))
-	if c.hours, c.zoned, c.last = hours, assumed == nil, now; assumed != nil {
+	c.hours, c.zoned, c.last = hours, assumed == nil, now
+	if assumed != nil {
 		_, c.offset = at.In(assumed).Zone()
 	}
 }

@@ -49,7 +49,8 @@ func (w *memberWalker) object(o *fastjson.Object, depth int) {
 }
 
 func (w *memberWalker) member(v *fastjson.Value, depth int) {
-	if w.count++; w.count > membersMax || len(w.path) > pathMax {
+	w.count++
+	if w.count > membersMax || len(w.path) > pathMax {
 		return
 	}
 	switch v.Type() {

@@ -16,7 +16,8 @@ func (s *timeScanner) otherNumericTime(d *date) bool {
 		if !s.skipAny("/- ") {
 			return false
 		}
-		if d.month = monthOf(s.b[s.at:]); d.month == 0 {
+		d.month = monthOf(s.b[s.at:])
+		if d.month == 0 {
 			return false
 		}
 		s.at += 3
@@ -59,14 +60,18 @@ func (s *timeScanner) shortYear(d *date, now time.Time) bool {
 	if !hasSep && s.at != 6 || !s.skip(' ') {
 		return false
 	}
-	if s.spaces(); !s.clock(d) {
+	s.spaces()
+	if !s.clock(d) {
 		return false
 	}
 	var best time.Time
 	try := func(year, month, day int) {
 		t := time.Date(2000+year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
 		if int(t.Month()) == month && t.Day() == day && t.After(best) && t.Before(now.Add(24*time.Hour)) {
-			best, d.year, d.month, d.day = t, t.Year(), month, day
+			best = t
+			d.year = t.Year()
+			d.month = month
+			d.day = day
 		}
 	}
 	if wide {
@@ -86,7 +91,8 @@ func (s *timeScanner) compactClock(d *date) bool {
 		s.at = from
 		return false
 	}
-	if d.hour, d.minute, d.second = n/10000, n/100%100, n%100; s.skip('.') {
+	d.hour, d.minute, d.second = n/10000, n/100%100, n%100
+	if s.skip('.') {
 		d.nano = s.fraction()
 	}
 	return true

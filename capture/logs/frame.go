@@ -49,7 +49,8 @@ func (f *Frames) Waiting() int { return f.r.Buffered() }
 func (f *Frames) Next() (line []byte, cut bool, err error) {
 	for {
 		if f.Framing == Unknown {
-			if f.Framing, err = f.detectFraming(); err != nil {
+			f.Framing, err = f.detectFraming()
+			if err != nil {
 				return nil, false, err
 			}
 		}
@@ -80,7 +81,8 @@ func (f *Frames) detectFraming() (Framing, error) {
 		switch c := b[n-1]; {
 		case c >= '0' && c <= '9' && n <= maxLengthDigits:
 		case c == ' ' && n > 1:
-			if b, err = f.r.Peek(n + 1); err == nil && b[n] == '<' {
+			b, err = f.r.Peek(n + 1)
+			if err == nil && b[n] == '<' {
 				return Counted, nil
 			}
 			return Lines, nil
@@ -194,7 +196,8 @@ func messageEnd(b []byte, from int) int {
 	end, limit := 0, len(b)
 	if feed := bytes.IndexByte(b[from:], '\n'); feed >= 0 {
 		end = from + feed + 1
-		if limit = end; b[0] == '<' && end < len(b) && b[end] != '<' { // perhaps a stack trace
+		limit = end
+		if b[0] == '<' && end < len(b) && b[end] != '<' { // perhaps a stack trace
 			limit = len(b)
 			if next := bytes.Index(b[end:], []byte("\n<")); next >= 0 {
 				limit = end + next
@@ -206,7 +209,8 @@ func messageEnd(b []byte, from int) int {
 		if nul < 0 {
 			return end
 		}
-		if at += nul + 1; at == len(b) || b[at] == '<' && (at+1 == len(b) || b[at+1] >= '0' && b[at+1] <= '9') {
+		at += nul + 1
+		if at == len(b) || b[at] == '<' && (at+1 == len(b) || b[at+1] >= '0' && b[at+1] <= '9') {
 			return at
 		}
 	}

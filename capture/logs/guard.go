@@ -59,7 +59,8 @@ func (l *limitListener) release(addr netip.Addr) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.total--
-	if l.open[addr]--; l.open[addr] == 0 {
+	l.open[addr]--
+	if l.open[addr] == 0 {
 		delete(l.open, addr)
 	}
 }

@@ -49,7 +49,8 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 			}
 			word := rest[at : at+n]
 			at += n + 2
-			if dated = h.parseDate(rest[at:], now, zone); dated >= 0 {
+			dated = h.parseDate(rest[at:], now, zone)
+			if dated >= 0 {
 				if !allDigits(word) {
 					h.Host = word
 				}
@@ -58,7 +59,8 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 		}
 	}
 	if dated < 0 {
-		if h.parseInlineTime(rest, now, zone); !h.Inline && h.Priority < 0 {
+		h.parseInlineTime(rest, now, zone)
+		if !h.Inline && h.Priority < 0 {
 			h.parsePrefixedTime(rest, now, zone)
 		}
 		h.Body = rest

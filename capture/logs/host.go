@@ -27,7 +27,9 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	} else if s.skipWord(",", "\t", "，", "[", "【", "：") < 0 && (h.Priority >= 0 || !s.skipAny("|;")) {
 		return
 	}
-	h.Time, h.Zoned, h.Inline = t, zoned, true
+	h.Time = t
+	h.Zoned = zoned
+	h.Inline = true
 	h.Level = levelIn(b[s.at:])
 }
 
@@ -36,7 +38,10 @@ func (h *Header) TakeHost() {
 	if !h.Doubtful {
 		return
 	}
-	h.Doubtful, h.Level, h.Program, h.PID = false, nil, nil, nil
+	h.Doubtful = false
+	h.Level = nil
+	h.Program = nil
+	h.PID = nil
 	h.Body = h.parseHost(h.Body)
 	h.Message = h.parseProgram(h.Body)
 }
@@ -129,7 +134,8 @@ func isLevel(word []byte) bool {
 		return false
 	}
 	for i, c := range word {
-		if small[i] = c; c-'A' < 26 {
+		small[i] = c
+		if c-'A' < 26 {
 			small[i] = c | 0x20
 		}
 	}
@@ -167,7 +173,8 @@ func levelIn(b []byte) []byte {
 		if last := rest[end-1]; isLevel(word) && (n == 0 || bracket || last < 'a' || last > 'z') {
 			return word
 		}
-		if b = rest[end:]; word[0] != '-' {
+		b = rest[end:]
+		if word[0] != '-' {
 			n++
 		}
 	}

@@ -34,7 +34,8 @@ func readChinese(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 	half := s.skipWord("上午", "凌晨", "早上", "下午", "晚上", "中午")
 	s.spaces()
 	if before := s.at; !s.clock(&d) {
-		if s.at = before; !s.chineseClock(&d) {
+		s.at = before
+		if !s.chineseClock(&d) {
 			return time.Time{}, false, 0
 		}
 	}
@@ -70,7 +71,8 @@ func (d *date) convertFrom12Hour(afternoon bool) {
 	if d.hour > 12 {
 		return
 	}
-	if d.hour %= 12; afternoon {
+	d.hour %= 12
+	if afternoon {
 		d.hour += 12
 	}
 }
@@ -101,7 +103,8 @@ func (s *timeScanner) chineseWeekday() {
 
 // chineseMonth reads "11月" and "十一月".
 func (s *timeScanner) chineseMonth(d *date) bool {
-	if d.month = s.number(2); d.month >= 0 {
+	d.month = s.number(2)
+	if d.month >= 0 {
 		s.skip(' ')
 		return s.skipWord("月") == 0
 	}
@@ -123,7 +126,8 @@ func (s *timeScanner) chineseDate(d *date) bool {
 		s.spaces()
 		from = s.at
 	}
-	if s.at = from; s.chineseMonth(d) {
+	s.at = from
+	if s.chineseMonth(d) {
 		s.spaces()
 		d.day = s.number(2)
 		if bytes.HasPrefix(s.b[s.at:], []byte(" 日")) {
@@ -133,7 +137,8 @@ func (s *timeScanner) chineseDate(d *date) bool {
 		return d.day > 0
 	}
 	s.at = from
-	if d.day = s.number(2); d.year != 0 || !s.skipAny("/- ") || !s.chineseMonth(d) || !s.skipAny("/- ") {
+	d.day = s.number(2)
+	if d.year != 0 || !s.skipAny("/- ") || !s.chineseMonth(d) || !s.skipAny("/- ") {
 		return false
 	}
 	d.year = s.number(4)
@@ -142,10 +147,12 @@ func (s *timeScanner) chineseDate(d *date) bool {
 
 // chineseClock reads "10时01分02秒" and "10：01：02".
 func (s *timeScanner) chineseClock(d *date) bool {
-	if d.hour = s.number(2); d.hour < 0 || s.skipWord("时", "点", "：") < 0 {
+	d.hour = s.number(2)
+	if d.hour < 0 || s.skipWord("时", "点", "：") < 0 {
 		return false
 	}
-	if d.minute = s.number(2); d.minute < 0 || s.skipWord("分", "：") < 0 {
+	d.minute = s.number(2)
+	if d.minute < 0 || s.skipWord("分", "：") < 0 {
 		return false
 	}
 	d.second = s.number(2)

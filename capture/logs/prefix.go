@@ -25,13 +25,17 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 				if level == nil {
 					level = levelIn(b[s.at+n:])
 				}
-				h.Time, h.Zoned, h.Inline, h.Level = t, zoned, true, level
+				h.Time = t
+				h.Zoned = zoned
+				h.Inline = true
+				h.Level = level
 				return
 			}
 		}
 		from := s.at
 		for s.at-from <= programMax && (isNameByte(s.peek()) || s.peek() > "【"[0] && s.at+3 <= len(b)) {
-			if s.at++; b[s.at-1] > "【"[0] { // a Chinese character
+			s.at++
+			if b[s.at-1] > "【"[0] { // a Chinese character
 				s.at += 2
 			}
 		}

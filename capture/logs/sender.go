@@ -90,7 +90,8 @@ func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
 	}
 	f.Count++
 	if f.At.IsZero() || now.Sub(f.At) >= time.Hour {
-		f.At, f.Sample = now, string(sample[:min(len(sample), SampleMax)])
+		f.At = now
+		f.Sample = string(sample[:min(len(sample), SampleMax)])
 	}
 }
 
@@ -178,7 +179,11 @@ func (s *Sender) Back() bool { return s.evicted.Load() && s.evicted.CompareAndSw
 
 // Add adds another sender's counters to s.
 func (s *SenderStatus) Add(o SenderStatus) {
-	s.Lines, s.Bytes, s.Shed, s.Cut, s.Unread = s.Lines+o.Lines, s.Bytes+o.Bytes, s.Shed+o.Shed, s.Cut+o.Cut, s.Unread+o.Unread
+	s.Lines = s.Lines + o.Lines
+	s.Bytes = s.Bytes + o.Bytes
+	s.Shed = s.Shed + o.Shed
+	s.Cut = s.Cut + o.Cut
+	s.Unread = s.Unread + o.Unread
 	if o.Last.After(s.Last) {
 		s.Last = o.Last
 	}

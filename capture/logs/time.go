@@ -12,7 +12,8 @@ import (
 // 10:13:06" with a year before, after or absent, Unix time, and the forms of Chinese locales. It returns the time,
 // whether it specifies its zone, and its length in bytes, which is 0 if there is none.
 func ReadTime(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
-	if at, zoned, size = readEnglish(b, now, zone); size > 0 {
+	at, zoned, size = readEnglish(b, now, zone)
+	if size > 0 {
 		return at, zoned, size
 	}
 	return readChinese(b, now, zone)
@@ -31,14 +32,16 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		d.year = s.number(4)
 		if s.at < 4 || s.peek() >= '0' && s.peek() <= '9' {
 			s.at = 0
-			if d = (date{}); !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
+			d = (date{})
+			if !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
 				return time.Time{}, false, 0
 			}
 		} else if d.year < 1970 || d.year > 2262 || !s.numericMonthDay(&d) && (!s.skip(' ') || !s.namedMonthDay(&d)) || !s.separator() || !s.clock(&d) {
 			return time.Time{}, false, 0
 		}
 	} else {
-		if s.weekday(); s.at > 0 && s.peek()-'0' < 10 && s.otherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
+		s.weekday()
+		if s.at > 0 && s.peek()-'0' < 10 && s.otherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
 			return s.finish(&d, now, zone)
 		}
 		if !s.namedMonthDay(&d) {
@@ -46,7 +49,8 @@ func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zo
 		}
 		s.skip(',')
 		before := s.at
-		if s.spaces(); s.year(&d) {
+		s.spaces()
+		if s.year(&d) {
 			s.spaces()
 		} else {
 			s.at = before
@@ -188,7 +192,8 @@ func (s *timeScanner) separator() bool {
 
 // clock parses a time of day such as "10:13:06", with an optional fraction.
 func (s *timeScanner) clock(d *date) bool {
-	if d.hour = s.number(2); d.hour < 0 {
+	d.hour = s.number(2)
+	if d.hour < 0 {
 		return false
 	}
 	c := s.peek()
@@ -196,10 +201,12 @@ func (s *timeScanner) clock(d *date) bool {
 		return false
 	}
 	s.at++
-	if d.minute = s.number(2); d.minute < 0 || !s.skip(c) {
+	d.minute = s.number(2)
+	if d.minute < 0 || !s.skip(c) {
 		return false
 	}
-	if d.second = s.number(2); d.second < 0 {
+	d.second = s.number(2)
+	if d.second < 0 {
 		return false
 	}
 	if f := s.peek(); (f == '.' || f == ',' || f == ':') && s.at+1 < len(s.b) && s.b[s.at+1] >= '0' && s.b[s.at+1] <= '9' {
@@ -255,7 +262,8 @@ func (s *timeScanner) weekday() {
 
 // namedMonthDay reads "Dec  7" and "December 7".
 func (s *timeScanner) namedMonthDay(d *date) bool {
-	if d.month = monthOf(s.b[s.at:]); d.month == 0 {
+	d.month = monthOf(s.b[s.at:])
+	if d.month == 0 {
 		return false
 	}
 	for c := s.peek() | 0x20; c >= 'a' && c <= 'z'; c = s.peek() | 0x20 {
@@ -275,7 +283,9 @@ func monthOf(b []byte) int {
 		return 0
 	}
 	const names = "janfebmaraprmayjunjulaugsepoctnovdec"
-	x, y, z := b[0]|0x20, b[1]|0x20, b[2]|0x20
+	x := b[0] | 0x20
+	y := b[1] | 0x20
+	z := b[2] | 0x20
 	for i := 0; i < len(names); i += 3 {
 		if names[i] == x && names[i+1] == y && names[i+2] == z {
 			return i/3 + 1
@@ -307,7 +317,8 @@ func (s *timeScanner) zone() (offset int, ok bool) {
 			s.skip(':')
 			m := max(s.number(2), 0)
 			s.skip('Z') // "+08:00Z" is seen
-			if offset = (h*60 + m) * 60; c == '-' {
+			offset = (h*60 + m) * 60
+			if c == '-' {
 				offset = -offset
 			}
 			return offset, m < 60

@@ -169,7 +169,8 @@ func (ps *parseState) unescapeCEF(v span, escapes string, delimiter []byte) span
 	}
 	for i := 0; i < len(text); i++ {
 		if text[i] == '\\' {
-			if i++; !escaped(i) {
+			i++
+			if !escaped(i) {
 				escapes = "=|"
 				if bytes.Contains(text[1:], []byte(`\\`)) { // the sender does escape backslashes, and other characters needlessly
 					escapes = `=|\`
@@ -183,7 +184,8 @@ func (ps *parseState) unescapeCEF(v span, escapes string, delimiter []byte) span
 		c := text[i]
 		if c == '\\' && escaped(i+1) {
 			i++
-			switch c = text[i]; c {
+			c = text[i]
+			switch c {
 			case 'n':
 				c = '\n'
 			case 'r':

@@ -245,7 +245,8 @@ func parseIntPrefix(v []byte) (n int64, rest []byte, ok bool) {
 	}
 	from := i
 	for ; i < len(v) && v[i]-'0' < 10; i++ {
-		if n = n*10 + int64(v[i]-'0'); n < 0 {
+		n = n*10 + int64(v[i]-'0')
+		if n < 0 {
 			return 0, nil, false
 		}
 	}
@@ -267,7 +268,8 @@ func decimalPrefix(v []byte) []byte {
 
 // byteMultiplier returns the number of bytes in a size unit such as "KB".
 func byteMultiplier(unit []byte) int64 {
-	if unit = trim(unit); len(unit) == 0 {
+	unit = trim(unit)
+	if len(unit) == 0 {
 		return 1
 	}
 	switch unit[0] | 0x20 {

@@ -67,7 +67,8 @@ func levelLetter(line, body []byte) []byte {
 // splitRequestLine handles a URL field that holds a request line such as "GET /a HTTP/1.1". It splits the line into
 // fields and returns the URL.
 func (ps *parseState) splitRequestLine(url []byte) []byte {
-	first, last := bytes.IndexByte(url, ' '), bytes.LastIndex(url, []byte(" HTTP/"))
+	first := bytes.IndexByte(url, ' ')
+	last := bytes.LastIndex(url, []byte(" HTTP/"))
 	if first < 3 || first >= last || len(bytes.TrimLeft(url[:first], "ABCDEFGHIJKLMNOPQRSTUVWXYZ")) > 0 {
 		return url
 	}

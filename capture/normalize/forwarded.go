@@ -23,7 +23,8 @@ func (s *forwardedStep) run(w *parseState, from span) bool {
 	}
 	for rest := w.slots[s.tail]; !rest.empty(); {
 		var g logToken
-		if g, rest = nextToken(w, rest); g.addresses > 0 && (!g.port || g.quoted && !g.private) {
+		g, rest = nextToken(w, rest)
+		if g.addresses > 0 && (!g.port || g.quoted && !g.private) {
 			w.setSlot(s.forwarded, g.span)
 		}
 	}
@@ -94,7 +95,8 @@ func nextToken(w *parseState, from span) (g logToken, rest span) {
 		i += n + 1
 	}
 	end, next := i, 0
-	if g.quoted = i < len(text) && (text[i] == '"' || text[i] == '('); g.quoted {
+	g.quoted = i < len(text) && (text[i] == '"' || text[i] == '(')
+	if g.quoted {
 		closing := byte('"')
 		if text[i] == '(' {
 			closing = ')'
@@ -109,7 +111,8 @@ func nextToken(w *parseState, from span) (g logToken, rest span) {
 		}
 		next = end
 	}
-	g.span, rest = span{from.from + int32(i), from.from + int32(end)}, span{from.from + int32(next), from.to}
+	g.span = span{from.from + int32(i), from.from + int32(end)}
+	rest = span{from.from + int32(next), from.to}
 	for wanted && i < end {
 		stop := end
 		if n := bytes.IndexByte(text[i:end], ','); n >= 0 {
@@ -120,7 +123,8 @@ func nextToken(w *parseState, from span) (g logToken, rest span) {
 		if bytes.ContainsAny(item, ".:") && !bytes.ContainsAny(item, " /") {
 			if a, ok := parseAddr(item); ok {
 				g.port = g.port || g.addresses == 0 && (bytes.Count(item, []byte(":")) == 1 || bytes.Contains(item, []byte("]:")))
-				g.last, g.private = span{from.from + int32(i), from.from + int32(stop)}, a.IsPrivate() || a.IsLoopback()
+				g.last = span{from.from + int32(i), from.from + int32(stop)}
+				g.private = a.IsPrivate() || a.IsLoopback()
 				g.addresses++
 			}
 		}

@@ -137,7 +137,8 @@ func endsWithAccount(text []byte) bool {
 		if end == begin {
 			return false
 		}
-		if text = text[end:]; len(bytes.Trim(text, ` '"])】”）」`)) == 0 {
+		text = text[end:]
+		if len(bytes.Trim(text, ` '"])】”）」`)) == 0 {
 			return true
 		}
 	}
@@ -146,7 +147,8 @@ func endsWithAccount(text []byte) bool {
 // isUnlockMessage reports whether the phrase describes an earlier lockout in a message that unlocks the account.
 // "请联系管理员解锁" (ask an administrator to unlock) does not count as an unlock.
 func isUnlockMessage(text string, at int, phrase string) bool {
-	before, rest := text[max(0, at-lockContextBytes):at], text[at:min(len(text), at+lockContextBytes)]
+	before := text[max(0, at-lockContextBytes):at]
+	rest := text[at:min(len(text), at+lockContextBytes)]
 	if !strings.Contains(phrase, "锁定") && (!strings.HasSuffix(phrase, "错误") || !strings.Contains(rest, "锁定")) {
 		return false
 	}

@@ -21,7 +21,8 @@ func (m *fieldMapping) writeList(w *parseState, name event.Name, v []byte) bool 
 		} else {
 			v = nil
 		}
-		if one = bytes.Trim(one, " \t\"'[]"); len(one) == 0 || isPlaceholder(one) {
+		one = bytes.Trim(one, " \t\"'[]")
+		if len(one) == 0 || isPlaceholder(one) {
 			continue
 		}
 		if m.as == asIP {

@@ -43,7 +43,8 @@ func (j *jsonStep) source() int { return j.from }
 func (j *jsonStep) run(w *parseState, from span) bool {
 	s := jsonScan{jsonStep: j, w: w, text: w.text(from), base: from.from}
 	w.path = w.path[:0]
-	if s.at = bytes.IndexByte(s.text, '{'); s.at < 0 {
+	s.at = bytes.IndexByte(s.text, '{')
+	if s.at < 0 {
 		return false
 	}
 	s.parseObject(1)
@@ -127,7 +128,9 @@ func (s *jsonScan) parseValue(depth int) {
 func (s *jsonScan) parseArray(depth int) {
 	s.at++
 	s.skipSpace()
-	from, count, last := s.at, 0, span{}
+	from := s.at
+	count := 0
+	last := span{}
 	for {
 		s.skipSpace()
 		switch s.peek() {

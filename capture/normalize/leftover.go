@@ -29,8 +29,10 @@ func (ps *parseState) addLeftover(rest *passthroughRule, k pairKey, v span) {
 			return
 		}
 	}
-	if ps.addExtra(rest, k.name, v); len(ps.extras) > before {
-		ps.extras[before].slot, ps.extras[before].isLeftover = k.slot, true
+	ps.addExtra(rest, k.name, v)
+	if len(ps.extras) > before {
+		ps.extras[before].slot = k.slot
+		ps.extras[before].isLeftover = true
 	}
 }
 
@@ -52,7 +54,8 @@ func (ps *parseState) shouldSkipLeftover(o *extraMember) bool {
 	if ps.consumed[o.slot/64]>>(o.slot%64)&1 != 0 {
 		return true
 	}
-	if ps.leftovers++; ps.leftovers <= leftoverMax {
+	ps.leftovers++
+	if ps.leftovers <= leftoverMax {
 		return false
 	}
 	if ps.event.Find(event.EventTruncated) == nil {

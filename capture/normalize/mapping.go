@@ -70,7 +70,8 @@ func (c *compiler) compileMapping(m yamlMember, v yamlNode) (fieldMapping, bool)
 	typ := event.TypeText
 	if e.to == toField {
 		var ok bool
-		if e.name, ok = event.Lookup(m.key); ok {
+		e.name, ok = event.Lookup(m.key)
+		if ok {
 			typ, e.list = e.name.Type()
 		} else if !strings.Contains(m.key, ".") {
 			c.fail(m.keyNode.errorf("%q is no field: docs/fields.md has the names, and others need a dot", m.key))
@@ -139,7 +140,8 @@ func (c *compiler) compileModifiers(e *fieldMapping, v yamlNode, target string, 
 			}
 			name = words[i+1]
 		}
-		if e.table = c.tables[name]; e.table == nil {
+		e.table = c.tables[name]
+		if e.table == nil {
 			c.fail(v.errorf("%s: %q is neither a type nor a table of this pack", target, name))
 		} else if e.to == toSeverity {
 			for _, g := range e.table.texts[1:] {
@@ -260,7 +262,8 @@ func (m *fieldMapping) writeValue(w *parseState, v []byte) bool {
 	w.transformed = false
 	for _, t := range m.transforms {
 		from := &v[0]
-		if v = t(w, v); len(v) == 0 {
+		v = t(w, v)
+		if len(v) == 0 {
 			return false
 		}
 		w.transformed = w.transformed || from != &v[0]

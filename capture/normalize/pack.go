@@ -156,7 +156,8 @@ func (c *compiler) slot(n yamlNode, name string) int {
 func (c *compiler) target(n yamlNode, name string) int {
 	i, ok := c.targets[name]
 	if !ok {
-		if i = len(c.targets); i == targetsMax {
+		i = len(c.targets)
+		if i == targetsMax {
 			c.fail(n.errorf("a pack writes at most %d fields", targetsMax))
 			return 0
 		}
@@ -396,7 +397,8 @@ func (c *compiler) finish(n yamlNode) {
 	if len(p.patterns) == 0 && len(p.steps) == 0 {
 		c.fail(n.errorf("a pack needs a reader: read, pairs, json, xml, csv or regex"))
 	}
-	if _, p.device = c.targets["observer.vendor"]; p.device {
+	_, p.device = c.targets["observer.vendor"]
+	if p.device {
 		c.addSenderMapping(n, "observer.ip", slotHost, asIP)
 		c.addSenderMapping(n, "observer.hostname", slotHost, asName)
 	} else {

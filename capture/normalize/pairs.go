@@ -153,7 +153,8 @@ func (s *pairScan) firstKey() (pairKey, bool) {
 		if k, ok := s.makeKey(from, at, at+n, false); ok && (k.slot != 0 || bytes.IndexByte(k.name, ' ') < 0) {
 			return k, true
 		}
-		if from = bytes.LastIndexByte(s.text[:to], ' ') + 1; from < to {
+		from = bytes.LastIndexByte(s.text[:to], ' ') + 1
+		if from < to {
 			return s.makeKey(from, at, at+n, false)
 		}
 	}
@@ -380,7 +381,8 @@ func (s *pairScan) bracketedEnd(i int) int {
 		case c == ')' && depth > 0:
 			depth--
 		case c == ')':
-			if to = len(s.text); j+1 < to && s.text[j+1] == ' ' {
+			to = len(s.text)
+			if j+1 < to && s.text[j+1] == ' ' {
 				to = j
 			}
 		}

@@ -114,7 +114,8 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 		}
 		name, q.greedy = strings.CutSuffix(name, "*")
 		q.slot = c.slot(n, name)
-		if q.literal, more = literal(); q.literal == "" && more {
+		q.literal, more = literal()
+		if q.literal == "" && more {
 			c.fail(n.errorf("%q: two slots need something between them", source))
 		}
 		p.parts = append(p.parts, q)

@@ -72,7 +72,8 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 	h = w.header // may have changed to the device's header, if a relay's came first
 	r.last, w.assumedZone = p, nil
 	if !h.Time.IsZero() {
-		if e.Time = h.Time.UnixNano(); !h.Zoned {
+		e.Time = h.Time.UnixNano()
+		if !h.Zoned {
 			w.assumedZone = hints.zone()
 		}
 	}
@@ -117,7 +118,8 @@ func (r *Reader) Listen(x *Explanation) { r.work.listener = x }
 
 // setTime sets the event's time to one that a pack has parsed.
 func (ps *parseState) setTime(at time.Time, zoned bool) {
-	if ps.event.Time, ps.assumedZone = at.UnixNano(), nil; !zoned && at.Location() == ps.hints.zone() {
+	ps.event.Time, ps.assumedZone = at.UnixNano(), nil
+	if !zoned && at.Location() == ps.hints.zone() {
 		ps.assumedZone = at.Location()
 	}
 }
@@ -185,7 +187,8 @@ func (r *Reader) choosePack(s *Set) *pack {
 	message := w.suffixOffset(w.header.Message)
 	var named *pack
 	if w.hints.Pack != "" {
-		if named = s.packByName(w.hints.Pack); named != nil && w.tryPack(named, named.markerOffset(w.line, message)) {
+		named = s.packByName(w.hints.Pack)
+		if named != nil && w.tryPack(named, named.markerOffset(w.line, message)) {
 			return named
 		}
 	}
@@ -201,7 +204,8 @@ func (r *Reader) choosePack(s *Set) *pack {
 		}
 	}
 	for at := 0; ; at++ {
-		if r.found, at = s.markers.next(w.line, at, r.found); at < 0 {
+		r.found, at = s.markers.next(w.line, at, r.found)
+		if at < 0 {
 			break
 		}
 		for _, p := range r.found {
@@ -235,7 +239,8 @@ func (ps *parseState) tryPack(p *pack, marker int) bool {
 	outer := ps.header
 	if p.device && outer.Doubtful {
 		ps.headerWithHost = *outer
-		if ps.headerWithHost.TakeHost(); p.begin != atMarker || ps.suffixOffset(ps.headerWithHost.Body) <= marker {
+		ps.headerWithHost.TakeHost()
+		if p.begin != atMarker || ps.suffixOffset(ps.headerWithHost.Body) <= marker {
 			ps.header = &ps.headerWithHost
 		}
 	}
@@ -261,19 +266,23 @@ func (ps *parseState) parseRelayedHeader(marker int) {
 	}
 	before := ps.line[from:marker]
 	ps.relayedHeader.Read(before, ps.hints.now(), ps.hints.zone())
-	if ps.relayedHeader.TakeHost(); ps.relayedHeader.Time.IsZero() || ps.relayedHeader.Inline {
+	ps.relayedHeader.TakeHost()
+	if ps.relayedHeader.Time.IsZero() || ps.relayedHeader.Inline {
 		ps.relayedHeader = *ps.header
 	}
 	if last := trim(before); ps.relayedHeader.Program == nil && len(last) > 1 && last[len(last)-1] == ':' { // "host NAME: " without a time
 		ps.relayedHeader.Program = last[bytes.LastIndexByte(last, ' ')+1 : len(last)-1]
 	}
-	ps.relayedHeader.Body, ps.relayedHeader.Message = ps.header.Body, ps.header.Message
+	ps.relayedHeader.Body = ps.header.Body
+	ps.relayedHeader.Message = ps.header.Message
 	ps.header = &ps.relayedHeader
 }
 
 func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	clear(ps.slots[:len(p.slots)])
-	ps.scratch, ps.extras, ps.windows.filled = ps.scratch[:0], ps.extras[:0], false
+	ps.scratch = ps.scratch[:0]
+	ps.extras = ps.extras[:0]
+	ps.windows.filled = false
 	begin := marker
 	switch {
 	case p.begin == atHost:
@@ -286,7 +295,8 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	case p.begin == atMessage:
 		begin = ps.suffixOffset(h.Message)
 	case p.begin == atDate:
-		if begin = ps.suffixOffset(h.Message); begin+4 >= len(ps.line) || ps.line[begin]-'0' > 9 || ps.line[begin+4] != '-' && ps.line[begin+4] != '/' {
+		begin = ps.suffixOffset(h.Message)
+		if begin+4 >= len(ps.line) || ps.line[begin]-'0' > 9 || ps.line[begin+4] != '-' && ps.line[begin+4] != '/' {
 			begin = ps.suffixOffset(h.Line)
 		}
 	}
@@ -350,9 +360,12 @@ func (ps *parseState) hasSlots(need []int) bool {
 
 // writeFields writes the event's fields from the slots.
 func (ps *parseState) writeFields(p *pack) {
-	ps.written, ps.consumed, ps.leftovers = [targetsMax / 64]uint64{}, [slotsMax / 64]uint64{}, 0
+	ps.written = [targetsMax / 64]uint64{}
+	ps.consumed = [slotsMax / 64]uint64{}
+	ps.leftovers = 0
 	if ps.windows.filled {
-		if ps.copyWindowsFields(); ps.windows.event.Time != 0 {
+		ps.copyWindowsFields()
+		if ps.windows.event.Time != 0 {
 			ps.assumedZone = nil
 		}
 	}
@@ -360,7 +373,8 @@ func (ps *parseState) writeFields(p *pack) {
 		b := &p.branches[i]
 		var v []byte
 		for _, s := range b.slots {
-			if v = trim(ps.text(ps.slots[s])); len(v) > 0 {
+			v = trim(ps.text(ps.slots[s]))
+			if len(v) > 0 {
 				break
 			}
 		}

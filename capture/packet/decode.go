@@ -11,7 +11,10 @@ import (
 // Kind shows how far it got, and no fields of the layers inside the malformed one are set.
 func (p *Packet) Decode(at time.Time, data []byte, origLen int, link LinkType) Event {
 	*p = Packet{} // clear in place; a composite literal with values would be built in a temporary and copied
-	p.Time, p.Data, p.OrigLen, p.Link = at, data, origLen, link
+	p.Time = at
+	p.Data = data
+	p.OrigLen = origLen
+	p.Link = link
 	return p.decodeLink(data)
 }
 
@@ -86,7 +89,8 @@ func (p *Packet) decodeIPv4(b []byte) Event {
 	p.Dst = netip.AddrFrom4([4]byte(b[16:20]))
 	if header > 20 {
 		p.IPOptions = b[20:header]
-		if p.decodeIPv4Options(); p.Invalid != EventNone {
+		p.decodeIPv4Options()
+		if p.Invalid != EventNone {
 			return p.Invalid
 		}
 	}

@@ -157,7 +157,8 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		if len(b) < 16 {
 			return p.fail(EventDCETooSmall)
 		}
-		if p.shims++; p.shims > shimsMax {
+		p.shims++
+		if p.shims > shimsMax {
 			return p.fail(EventTunnelTooDeep)
 		}
 		return p.decodeEthernet(b[16:])
@@ -179,7 +180,8 @@ const shimsMax = 4
 
 // followEtherType continues decoding with the EtherType at offset off, unless shimsMax is exceeded.
 func (p *Packet) followEtherType(b []byte, off int, unknown Event) Event {
-	if p.shims++; p.shims > shimsMax {
+	p.shims++
+	if p.shims > shimsMax {
 		return p.fail(EventTunnelTooDeep)
 	}
 	e := p.decodeEtherType(binary.BigEndian.Uint16(b[off:]), b[off+2:])
@@ -387,7 +389,9 @@ func (p *Packet) decodeNSH(b []byte) Event {
 		p.Events.Add(EventNSHVersion)
 		return EventNone
 	}
-	n, kind, next := int(head&0x3f)*4, b[2]&0x0f, b[3]
+	n := int(head&0x3f) * 4
+	kind := b[2] & 0x0f
+	next := b[3]
 	switch {
 	case n >= len(b) || n < 8:
 		return p.fail(EventNSHLength)
@@ -409,7 +413,8 @@ func (p *Packet) decodeNSH(b []byte) Event {
 		p.EtherType = EtherTypeIPv6
 		return p.decodeIPv6(b)
 	case 3, 5:
-		if p.shims++; p.shims > shimsMax {
+		p.shims++
+		if p.shims > shimsMax {
 			return p.fail(EventTunnelTooDeep)
 		}
 		if next == 5 {
@@ -461,7 +466,8 @@ func (p *Packet) decodeMPLS(b []byte) Event {
 			p.EtherType = EtherTypeIPv6
 			return p.decodeIPv6(b)
 		case 0: // pseudo-wire control word, then Ethernet
-			if p.shims++; p.shims > shimsMax {
+			p.shims++
+			if p.shims > shimsMax {
 				return p.fail(EventTunnelTooDeep)
 			}
 			return p.decodeEthernet(b[4:])

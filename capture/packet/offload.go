@@ -16,7 +16,9 @@ func (p *Packet) UseFrameLength() {
 		return
 	}
 	b := p.Data[p.zeroLengthOffset-1:]
-	p.useFrameLen, p.Invalid, p.Events = true, EventNone, EventSet{}
+	p.useFrameLen = true
+	p.Invalid = EventNone
+	p.Events = EventSet{}
 	if b[0]>>4 == 4 {
 		p.decodeIPv4(b)
 	} else {

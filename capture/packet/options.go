@@ -161,7 +161,8 @@ func (o *TCPOptions) parseOption(kind byte, v []byte, p *Packet) bool {
 		if len(v) != 8 {
 			return false
 		}
-		if p.flagDuplicateOption(o.HasTimestamp); o.HasTimestamp {
+		p.flagDuplicateOption(o.HasTimestamp)
+		if o.HasTimestamp {
 			return true
 		}
 		o.HasTimestamp = true

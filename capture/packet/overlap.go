@@ -15,7 +15,10 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	for first > 0 && t.parts[first-1].start+t.longest > start {
 		first--
 	}
-	last, pos, coveredEnd := first, start, start // coveredEnd: end of the range covered by fragments that do not lose to this one
+	// coveredEnd: end of the range covered by fragments that do not lose to this one
+	last := first
+	pos := start
+	coveredEnd := start
 	for ; last < len(t.parts) && t.parts[last].start < end; last++ {
 		if q := &t.parts[last]; q.end > start {
 			if !Dies(q.ttl, ttl) && q.start <= coveredEnd {
@@ -30,7 +33,10 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	if end <= t.contiguous && end <= coveredEnd {
 		return // all of its bytes have already arrived in order
 	}
-	from, begin, seen := start, start, false // from: first offset not yet resolved; begin: final start of the new part
+	// from: first offset not yet resolved; begin: final start of the new part
+	from := start
+	begin := start
+	seen := false
 	for i := first; i < last; i++ {
 		q := &t.parts[i]
 		if q.end <= start {
@@ -87,7 +93,8 @@ func (t *fragTracker) insertPart(q fragPart) {
 
 // recomputeDeliverable updates deliverableContiguous and deliverableEnd after the highest TTL has changed.
 func (t *fragTracker) recomputeDeliverable() {
-	t.deliverableContiguous, t.deliverableEnd = t.contiguousEnd(0, 0, t.ttl), 0
+	t.deliverableContiguous = t.contiguousEnd(0, 0, t.ttl)
+	t.deliverableEnd = 0
 	for i := range t.parts {
 		if q := &t.parts[i]; !Dies(q.ttl, t.ttl) {
 			t.deliverableEnd = max(t.deliverableEnd, q.end)

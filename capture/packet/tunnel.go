@@ -95,7 +95,8 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 		p.Events.Add(EventGRETooSmall)
 		return false
 	}
-	flags, proto := binary.BigEndian.Uint16(b), binary.BigEndian.Uint16(b[2:])
+	flags := binary.BigEndian.Uint16(b)
+	proto := binary.BigEndian.Uint16(b[2:])
 	var n int
 	var e Event
 	switch flags & 7 {
@@ -133,7 +134,8 @@ func (p *Packet) decodeGRE(inner *Packet) bool {
 		return flags == 0 && p.tryEnterTunnel(inner, EtherTypeTEB, b)
 	case 0x22eb: // ERSPAN type III: 12 bytes, and 8 more if the last bit is set
 		if len(b) > 12 && b[0]>>4 == 2 {
-			if n = 12 + int(b[11]&1)*8; n < len(b) {
+			n = 12 + int(b[11]&1)*8
+			if n < len(b) {
 				return p.tryEnterTunnel(inner, EtherTypeTEB, b[n:])
 			}
 		}
@@ -168,7 +170,8 @@ func greV0HeaderLen(b []byte, flags uint16) (int, Event) {
 		return 0, EventGREHeaderTooBig
 	}
 	if flags&0x4000 != 0 {
-		if n = skipGRERoutes(b, n); n < 0 || n > len(b) {
+		n = skipGRERoutes(b, n)
+		if n < 0 || n > len(b) {
 			return 0, EventGREv0Route
 		}
 	}
@@ -294,7 +297,10 @@ func (p *Packet) decodeIPsecPayload(inner *Packet, next Proto, b []byte) bool {
 			return false
 		}
 		*inner = *p
-		inner.Depth, inner.Proto, inner.IPPayload, inner.Payload = p.Depth+1, next, b, nil
+		inner.Depth = p.Depth + 1
+		inner.Proto = next
+		inner.IPPayload = b
+		inner.Payload = nil
 		return inner.decodeTransport() == EventNone
 	}
 	return false

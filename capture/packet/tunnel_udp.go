@@ -98,7 +98,8 @@ func (p *Packet) decodeL2TP(inner *Packet) bool {
 		n += 4
 	}
 	if b[0]&0x02 != 0 { // offset size, then that much padding
-		if n += 2; n > len(b) {
+		n += 2
+		if n > len(b) {
 			return false
 		}
 		n += int(binary.BigEndian.Uint16(b[n-2:]))

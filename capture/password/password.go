@@ -32,7 +32,8 @@ func Mark(e *event.Event, user, password []byte) {
 
 // Weak reports whether a password is easy to guess.
 func Weak(user, password string) bool {
-	user, password = strings.ToLower(user), strings.ToLower(password)
+	user = strings.ToLower(user)
+	password = strings.ToLower(password)
 	stem := strings.Trim(password, "0123456789!@#$%*._-")
 	user, _, _ = strings.Cut(user, "@")
 	return len(password) < lengthMin || password == user || stem == user || slices.Contains(commonStems, stem) || strings.Contains(keyboardWalks, stem) ||

@@ -133,7 +133,8 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, l *flowState) {
 	pi.afterParserCall(l)
 	l.endFrames()
 	l.parser, f.AppBefore = nil, f.App
-	if l.restarts++; l.restarts > restartsMax {
+	l.restarts++
+	if l.restarts > restartsMax {
 		pi.stopApp(f, l)
 		return
 	}
@@ -278,7 +279,8 @@ func (pi *Pipeline) concludeDetection(f *flow.Flow, l *flowState) {
 			f.AppEvents |= flow.AppEventNoTLS
 		}
 		if f.App == flow.AppUnknown {
-			f.App, f.AppDir = flow.AppFailed, [2]flow.App{flow.AppFailed, flow.AppFailed}
+			f.App = flow.AppFailed
+			f.AppDir = [2]flow.App{flow.AppFailed, flow.AppFailed}
 		}
 		pi.stopApp(f, l)
 	}

@@ -56,7 +56,9 @@ func (pi *Pipeline) assignProtocol(f *flow.Flow, l *flowState, app flow.App, dat
 		if q.App != app {
 			continue
 		}
-		f.App, f.AppDir, f.AppDone = app, [2]flow.App{app, app}, [2]bool{true, true}
+		f.App = app
+		f.AppDir = [2]flow.App{app, app}
+		f.AppDone = [2]bool{true, true}
 		liftDepth(f, q)
 		pi.attachFramer(f, l)
 		switch {

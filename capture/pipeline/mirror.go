@@ -144,7 +144,8 @@ func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Dire
 
 // countSession updates MirrorStats for a TCP flow that ends.
 func (pi *Pipeline) countSession(f *flow.Flow) {
-	flags, both := f.TCPFlags[0]|f.TCPFlags[1], f.TCPFlags[0]&f.TCPFlags[1]
+	flags := f.TCPFlags[0] | f.TCPFlags[1]
+	both := f.TCPFlags[0] & f.TCPFlags[1]
 	if f.Count[0].Payload+f.Count[1].Payload == 0 || flags&packet.ACK == 0 {
 		return
 	}

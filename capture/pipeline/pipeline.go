@@ -85,7 +85,8 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 	}
 	cfg.Stream.Midstream = cfg.Midstream
 	cfg.Stream.AsyncOneway = cfg.AsyncOneside
-	cfg.Stream.Repairs, cfg.Flow.VLAN = cfg.Repairs.Repairs, cfg.Repairs.VLAN
+	cfg.Stream.Repairs = cfg.Repairs.Repairs
+	cfg.Flow.VLAN = cfg.Repairs.VLAN
 	cfg.Stream.Raw = len(insp) > 0
 	if cfg.Flow.FlowsMax <= 0 {
 		cfg.Flow.FlowsMax = flow.FlowsMax

@@ -43,7 +43,8 @@ func Open(path string) (*Table, error) {
 	defer f.Close()
 	var r io.Reader = bufio.NewReader(f)
 	if head, _ := r.(*bufio.Reader).Peek(2); bytes.Equal(head, []byte{0x1f, 0x8b}) {
-		if r, err = gzip.NewReader(r); err != nil {
+		r, err = gzip.NewReader(r)
+		if err != nil {
 			return nil, fmt.Errorf("unpack %s: %w", path, err)
 		}
 	}
@@ -145,7 +146,8 @@ func (t *Table) flatten(spans []span) {
 
 // Find returns the location of an address.
 func (t *Table) Find(a netip.Addr) (Place, bool) {
-	if a = a.Unmap(); t == nil || !a.Is4() {
+	a = a.Unmap()
+	if t == nil || !a.Is4() {
 		return Place{}, false
 	}
 	i, exact := slices.BinarySearch(t.starts, ipv4ToUint32(a))

@@ -80,7 +80,9 @@ func (fr *Framer) Want(app flow.App, names []string) {
 
 // Stream calls p with b, which begins at the given offset of its direction's stream.
 func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64, b []byte) (int, Verdict) {
-	fr.dir, fr.input, fr.streamOffset = dir, b, int64(offset)
+	fr.dir = dir
+	fr.input = b
+	fr.streamOffset = int64(offset)
 	for i := range fr.wanted {
 		if f := fr.wanted[i].open[dir]; f != nil && f.next < fr.streamOffset { // its end may have been lost in a gap
 			f.done = true
@@ -122,7 +124,8 @@ func (fr *Framer) fill(f *Frame, n int) {
 	reached := fr.streamOffset + int64(n)
 	from := max(f.next, fr.streamOffset)
 	if to := min(f.end, reached, from+int64(frameBytesMax-len(f.Data))); from < to {
-		f.Data, f.next = append(f.Data, fr.input[from-fr.streamOffset:to-fr.streamOffset]...), to
+		f.Data = append(f.Data, fr.input[from-fr.streamOffset:to-fr.streamOffset]...)
+		f.next = to
 		fr.account.Take(budget.Messages, int(to-from))
 		f.Touch(fr.dir)
 	}
@@ -173,7 +176,9 @@ func (fr *Framer) Open(name string, b []byte, from int) {
 func (fr *Framer) Close(name string, b []byte, to int) {
 	if w, end := fr.locate(name, b, to); w != nil && w.open[fr.dir] != nil {
 		f := w.open[fr.dir]
-		w.open[fr.dir], f.open, f.end = nil, false, end
+		w.open[fr.dir] = nil
+		f.open = false
+		f.end = end
 	}
 }
 

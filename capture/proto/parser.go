@@ -76,7 +76,9 @@ func (c *Context) Account() *budget.Account {
 // Begin starts a transaction: it gets the flow's next ID.
 func (c *Context) Begin(tx Transaction) {
 	s := tx.Base()
-	s.TxID, s.Begun, s.live = c.Flow.TxCount, c.Now, c.live
+	s.TxID = c.Flow.TxCount
+	s.Begun = c.Now
+	s.live = c.live
 	c.Flow.TxCount++
 	s.Hold(txBaseBytes)
 	c.live.add(tx)
@@ -140,5 +142,7 @@ func NewContext(f *flow.Flow, now time.Time, live *Live) Context {
 // Reset is NewContext in place, which spares each packet a copy.
 func (c *Context) Reset(f *flow.Flow, now time.Time, live *Live) {
 	*c = Context{}
-	c.Now, c.Flow, c.live = now, f, live
+	c.Now = now
+	c.Flow = f
+	c.live = live
 }

@@ -52,7 +52,9 @@ func (s *Sample) Traffic() (t Traffic) {
 			i, firsts, t.Runs = len(firsts), append(firsts, e), append(t.Runs, nil)
 		}
 		t.Runs[i] = append(t.Runs[i], e.frames...)
-		t.Kept, t.Seen, t.Span = t.Kept+uint64(len(e.frames)), t.Seen+e.seen, max(t.Span, e.to.Sub(firsts[i].from))
+		t.Kept = t.Kept + uint64(len(e.frames))
+		t.Seen = t.Seen + e.seen
+		t.Span = max(t.Span, e.to.Sub(firsts[i].from))
 	}
 	return t
 }
@@ -85,15 +87,18 @@ func (s *Sample) NewTap() *Tap { return &Tap{sample: s} }
 func (t *Tap) Frame(f *source.Frame) {
 	if left := t.excerptEnd - f.Time.Unix(); left <= 0 || left > int64(period/time.Second) { // the second case: the clock was set back
 		t.Flush()
-		t.current.from, t.excerptEnd = f.Time, f.Time.Add(excerptDuration).Unix()
+		t.current.from = f.Time
+		t.excerptEnd = f.Time.Add(excerptDuration).Unix()
 		if f.Time.Sub(t.allowanceStart).Abs() >= period {
 			t.allowance, t.allowanceStart = allowanceBytes, f.Time
 		}
 	}
-	if t.current.to = f.Time; len(f.Data) == 0 {
+	t.current.to = f.Time
+	if len(f.Data) == 0 {
 		return
 	}
-	if t.current.seen++; t.allowance <= 0 {
+	t.current.seen++
+	if t.allowance <= 0 {
 		return
 	}
 	if len(f.Data) > cap(t.block)-len(t.block) {
@@ -102,7 +107,9 @@ func (t *Tap) Frame(f *source.Frame) {
 	t.block = append(t.block, f.Data...)
 	copied, cost := *f, len(f.Data)+frameOverheadBytes
 	copied.Data = slices.Clip(t.block[len(t.block)-len(f.Data):])
-	t.current.frames, t.current.bytes, t.allowance = append(t.current.frames, copied), t.current.bytes+cost, t.allowance-cost
+	t.current.frames = append(t.current.frames, copied)
+	t.current.bytes = t.current.bytes + cost
+	t.allowance = t.allowance - cost
 }
 
 // Flush adds the current excerpt to the sample. The worker must call it before it exits.

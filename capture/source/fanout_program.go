@@ -31,7 +31,8 @@ func fragmentedTunnel(frame []byte, ethernet bool) (tunnelKey, bool) {
 	if len(ip) < 20 || ip[0]>>4 != 4 || be.Uint16(ip[6:])&0x3fff != 0x2000 {
 		return 0, false
 	}
-	key, udp := tunnelKey(be.Uint32(ip[12:])^be.Uint32(ip[16:])), ip[min(int(ip[0]&15)*4, len(ip)):]
+	key := tunnelKey(be.Uint32(ip[12:]) ^ be.Uint32(ip[16:]))
+	udp := ip[min(int(ip[0]&15)*4, len(ip)):]
 	if ip[9] == 17 {
 		return key, len(udp) >= 4 && slices.Contains([]uint16{4789, 8472, 6081, 2152}, be.Uint16(udp[2:]))
 	}

@@ -21,7 +21,8 @@ func (ff *frameFilter) matches(f *Frame) (bool, error) {
 		p, ok := ff.programs[f.Link]
 		if !ok {
 			var err error
-			if p, err = ff.expr.Compile(filter.Target{Link: f.Link}); err != nil {
+			p, err = ff.expr.Compile(filter.Target{Link: f.Link})
+			if err != nil {
 				return false, fmt.Errorf("filter on %s (%s): %w", f.Iface, f.Link, err)
 			}
 			if ff.programs == nil {

@@ -55,7 +55,8 @@ func (in *input) fill(n int) ([]byte, error) {
 		k, err := in.r.Read(in.buf[in.end:])
 		in.end += k
 		in.err = err
-		if idle++; k > 0 {
+		idle++
+		if k > 0 {
 			idle = 0
 		} else if idle > 100 {
 			in.err = io.ErrNoProgress

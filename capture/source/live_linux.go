@@ -84,7 +84,8 @@ func (l *live) Counters() Counters { return l.counts.load() }
 
 func (t *tap) open() {
 	t.once.Do(func() {
-		if t.err = t.openAll(); t.err != nil {
+		t.err = t.openAll()
+		if t.err != nil {
 			t.close()
 			t.err = fmt.Errorf("capturing %s: %w", t.iface, t.err)
 		}
@@ -108,7 +109,8 @@ func (t *tap) openAll() error {
 	if ifc.Flags&net.FlagUp == 0 {
 		return fmt.Errorf("the interface is down; run: ip link set %s up", t.iface)
 	}
-	if t.link, err = interfaceLink(t.iface); err != nil {
+	t.link, err = interfaceLink(t.iface)
+	if err != nil {
 		return err
 	}
 	program, err := t.opts.compileFilter(t.link)
@@ -127,7 +129,8 @@ func (t *tap) openAll() error {
 		t.code = append(skip, t.code...)
 	}
 	for i := range t.rings {
-		if t.rings[i], err = t.bind(i, ifc); err != nil {
+		t.rings[i], err = t.bind(i, ifc)
+		if err != nil {
 			if errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) {
 				return fmt.Errorf("%w: run as root, or give the program the capability: setcap cap_net_raw,cap_net_admin+ep FILE", ErrRights)
 			}
@@ -153,7 +156,8 @@ func (t *tap) bind(i int, ifc *net.Interface) (*ring, error) {
 		if i == 0 {
 			t.group = t.opts.FanoutGroup
 		}
-		if t.group, err = r.joinFanoutGroup(t.group, i == 0 && t.opts.FanoutGroup == 0); err == nil {
+		t.group, err = r.joinFanoutGroup(t.group, i == 0 && t.opts.FanoutGroup == 0)
+		if err == nil {
 			err = r.loadFanoutProgram(t.fragmented)
 		}
 		if err != nil {
@@ -196,10 +200,13 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 		ready, err := r.wait(pollInterval)
 		if errors.Is(err, errDown) {
 			l.counts.drops.Add(r.takeDrops())
-			if r, err = l.waitForInterface(ctx, r, func() error {
-				f.Time, f.Data, f.OrigLen = time.Now().UTC(), nil, 0
+			r, err = l.waitForInterface(ctx, r, func() error {
+				f.Time = time.Now().UTC()
+				f.Data = nil
+				f.OrigLen = 0
 				return emit(&f)
-			}); err == nil {
+			})
+			if err == nil {
 				continue
 			}
 		}
@@ -226,7 +233,9 @@ func (l *live) Run(ctx context.Context, emit func(*Frame) error) error {
 			lastTick = now
 		} else if now.Sub(lastTick) >= idleTickInterval {
 			lastTick = now
-			f.Time, f.Data, f.OrigLen = now.UTC(), nil, 0
+			f.Time = now.UTC()
+			f.Data = nil
+			f.OrigLen = 0
 			if err := emit(&f); err != nil {
 				return err
 			}

@@ -108,7 +108,8 @@ func (fi *files) merge(ctx context.Context, list []string, clock *pacer, emit fu
 		for len(waiting) > 0 && len(active) < openMax && (len(active) == 0 || !waiting[0].first.After(active[0].f.Time)) {
 			m := waiting[0]
 			waiting = waiting[1:]
-			if m.openedFile, err = open(m.path, &fi.counts, mergedReadAhead); err != nil {
+			m.openedFile, err = open(m.path, &fi.counts, mergedReadAhead)
+			if err != nil {
 				return err
 			}
 			if err := fi.push(&active, m); err != nil {

@@ -78,7 +78,8 @@ func (l *live) notify(reason error) {
 	if l.lastNotice == nil {
 		l.counts.outages.Add(1)
 	}
-	if l.lastNotice = reason; reason != nil {
+	l.lastNotice = reason
+	if reason != nil {
 		reason = fmt.Errorf("capturing %s: %w", l.tap.iface, reason)
 	}
 	if l.tap.opts.Notice != nil {

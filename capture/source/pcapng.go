@@ -219,7 +219,9 @@ func (r *ngReader) parsePacketBlock(kind uint32, b []byte, f *Frame) (bool, erro
 	if timed {
 		r.last = i.timeOf(stamp)
 	}
-	f.Time, f.Data, f.Link = r.last, b[:n], i.link
+	f.Time = r.last
+	f.Data = b[:n]
+	f.Link = i.link
 	f.OrigLen = int(min(max(orig, n), 1<<30))
 	if i.name != "" {
 		f.Iface = i.name

@@ -74,9 +74,13 @@ func newClassicReader(in *input, big, nano bool) (*classicReader, error) {
 	if nano {
 		r.unit = 1
 	}
-	major, minor, link := binary.LittleEndian.Uint16(h[4:]), binary.LittleEndian.Uint16(h[6:]), binary.LittleEndian.Uint32(h[20:])
+	major := binary.LittleEndian.Uint16(h[4:])
+	minor := binary.LittleEndian.Uint16(h[6:])
+	link := binary.LittleEndian.Uint32(h[20:])
 	if big {
-		major, minor, link = binary.BigEndian.Uint16(h[4:]), binary.BigEndian.Uint16(h[6:]), binary.BigEndian.Uint32(h[20:])
+		major = binary.BigEndian.Uint16(h[4:])
+		minor = binary.BigEndian.Uint16(h[6:])
+		link = binary.BigEndian.Uint32(h[20:])
 	}
 	if major != 2 {
 		return nil, in.formatError("version %d.%d, only 2.x is known", major, minor)
@@ -95,11 +99,15 @@ func (r *classicReader) next(f *Frame) error {
 	if err != nil {
 		return err
 	}
-	sec, frac := binary.LittleEndian.Uint32(h), binary.LittleEndian.Uint32(h[4:])
-	n, orig := binary.LittleEndian.Uint32(h[8:]), binary.LittleEndian.Uint32(h[12:])
+	sec := binary.LittleEndian.Uint32(h)
+	frac := binary.LittleEndian.Uint32(h[4:])
+	n := binary.LittleEndian.Uint32(h[8:])
+	orig := binary.LittleEndian.Uint32(h[12:])
 	if r.bigEndian {
-		sec, frac = binary.BigEndian.Uint32(h), binary.BigEndian.Uint32(h[4:])
-		n, orig = binary.BigEndian.Uint32(h[8:]), binary.BigEndian.Uint32(h[12:])
+		sec = binary.BigEndian.Uint32(h)
+		frac = binary.BigEndian.Uint32(h[4:])
+		n = binary.BigEndian.Uint32(h[8:])
+		orig = binary.BigEndian.Uint32(h[12:])
 	}
 	if n > frameBytesMax {
 		return in.formatError("a packet claims %d bytes (at most %d are possible)", n, frameBytesMax)
@@ -113,6 +121,8 @@ func (r *classicReader) next(f *Frame) error {
 	}
 	in.skip(len(b))
 	f.Time = time.Unix(int64(sec), int64(frac)*int64(r.unit)).UTC()
-	f.Data, f.OrigLen, f.Link = b[16:], int(min(max(orig, n), 1<<30)), r.link
+	f.Data = b[16:]
+	f.OrigLen = int(min(max(orig, n), 1<<30))
+	f.Link = r.link
 	return nil
 }

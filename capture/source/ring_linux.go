@@ -64,7 +64,8 @@ func openRing(ifc *net.Interface, o *LiveOptions) (r *ring, err error) {
 	if err := unix.SetsockoptTpacketReq3(fd, unix.SOL_PACKET, unix.PACKET_RX_RING, &req); err != nil {
 		return nil, fmt.Errorf("ring of %d KiB: %w", r.blockSize*r.blocks>>10, err)
 	}
-	if r.mem, err = unix.Mmap(fd, 0, r.blockSize*r.blocks, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED); err != nil {
+	r.mem, err = unix.Mmap(fd, 0, r.blockSize*r.blocks, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+	if err != nil {
 		return nil, fmt.Errorf("mapping the ring: %w", err)
 	}
 	// Until every ring of the interface has joined the group, each would receive every packet, so drop all.
@@ -179,12 +180,14 @@ func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
 			return fmt.Errorf("the ring is damaged at byte %d", at)
 		}
 		h := block[at:]
-		mac, size := int(native.Uint16(h[hdrMAC:])), int(native.Uint32(h[hdrSnapLen:]))
+		mac := int(native.Uint16(h[hdrMAC:]))
+		size := int(native.Uint32(h[hdrSnapLen:]))
 		if mac+size > len(h) {
 			return fmt.Errorf("the ring is damaged at byte %d", at)
 		}
 		f.Time = time.Unix(int64(native.Uint32(h[hdrSec:])), int64(native.Uint32(h[hdrNsec:]))).UTC()
-		f.Data, f.OrigLen = h[mac:mac+size:mac+size], max(int(native.Uint32(h[hdrLen:])), size)
+		f.Data = h[mac : mac+size : mac+size]
+		f.OrigLen = max(int(native.Uint32(h[hdrLen:])), size)
 		st := native.Uint32(h[hdrStatus:])
 		f.Sound = st&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
 		if st&unix.TP_STATUS_VLAN_VALID != 0 && ethernet && size >= 12 && mac >= hdrBytes+vlanTagBytes {

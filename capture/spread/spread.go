@@ -240,7 +240,9 @@ func (s *Spread) work(i int) {
 		}
 		s.order.done(i, b.numbers)
 		s.releaseToken()
-		b.frames, b.numbers, b.bytes = b.frames[:0], b.numbers[:0], b.bytes[:0]
+		b.frames = b.frames[:0]
+		b.numbers = b.numbers[:0]
+		b.bytes = b.bytes[:0]
 		s.free <- b
 	}
 }

@@ -174,7 +174,10 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 		if !a.cfg.Repairs.Midstream || a.cfg.Repairs.OneSided || a.cfg.AsyncOneway || ack < 0 || ack > y.next {
 			return false
 		}
-		s.State, s.Async, s.guessed, s.seenDir = StateEstablished, true, true, dir
+		s.State = StateEstablished
+		s.Async = true
+		s.guessed = true
+		s.seenDir = dir
 		s.scaled, x.wscale = true, 14
 		return a.handleData(s, p, dir)
 	}

@@ -38,7 +38,9 @@ func (a *Assembler) reviseGuess(s *Session, p *packet.Packet, dir Direction) (ok
 		return false, !a.cfg.Repairs.OneSided
 	case !s.Async || dir == s.seenDir:
 	case kind == packet.SYN|packet.ACK && !s.Midstream && t.Seq == x.isn && t.Ack == y.isn+1: // the SYN/ACK was only captured late
-		x.wscale, x.hasTS, x.ts = t.Options.WScale, t.Options.HasTimestamp, t.Options.TSVal
+		x.wscale = t.Options.WScale
+		x.hasTS = t.Options.HasTimestamp
+		x.ts = t.Options.TSVal
 		s.negotiateOptions(t.Options.HasWScale)
 		s.Async = false
 		return true, true
@@ -55,11 +57,14 @@ const unseenWindow = 1 << 20
 // negotiateOptions sets the options of a handshake whose packets were captured out of order, and marks the session as
 // confirmed.
 func (s *Session) negotiateOptions(scaled bool) {
-	client, server := &s.side[packet.ToServer], &s.side[packet.ToClient]
+	client := &s.side[packet.ToServer]
+	server := &s.side[packet.ToClient]
 	if !scaled {
 		client.wscale, server.wscale = 0, 0
 	}
-	s.scaled, s.timestamps, s.guessed = scaled, client.hasTS && server.hasTS, false
+	s.scaled = scaled
+	s.timestamps = client.hasTS && server.hasTS
+	s.guessed = false
 }
 
 // isMissingSyn reports whether p is the SYN that the session's first packet, a SYN/ACK, answered.

@@ -97,7 +97,9 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	x, y := &s.side[dir], &s.side[dir.Other()]
 	switch {
 	case a.PicksUp(s, p):
-		s.guessed, s.seenDir, s.Async = true, dir, a.cfg.Repairs.OneSided
+		s.guessed = true
+		s.seenDir = dir
+		s.Async = a.cfg.Repairs.OneSided
 	case t.Flags&packet.RST != 0:
 		Note(p, EventRSTNoSession)
 		return false
@@ -113,11 +115,14 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 			if !a.cfg.Repairs.SynAckFirst && !a.cfg.Repairs.OneSided {
 				return false
 			}
-			s.guessed, s.synAckFirst, s.scaleOffered = true, true, t.Options.HasWScale
+			s.guessed = true
+			s.synAckFirst = true
+			s.scaleOffered = t.Options.HasWScale
 		}
 		s.State, s.Midstream = StateSynRecv, true
 		a.stats.Midstream++
-		s.timestamps, s.signed = t.Options.HasTimestamp, t.Options.Signed
+		s.timestamps = t.Options.HasTimestamp
+		s.signed = t.Options.Signed
 		x.start(openingOf(p))
 		y.adopt(t.Ack - 1)
 		y.setWindow(t.Ack, t.Window, 0)
@@ -132,15 +137,22 @@ func (a *Assembler) open(s *Session, p *packet.Packet, dir Direction) bool {
 	a.stats.Midstream++
 	x.adopt(t.Seq - 1)
 	y.adopt(t.Ack - 1)
-	s.scaled, s.timestamps, s.signed = true, t.Options.HasTimestamp, t.Options.Signed
+	s.scaled = true
+	s.timestamps = t.Options.HasTimestamp
+	s.signed = t.Options.Signed
 	x.wscale, y.wscale = 14, 14
 	return a.handleData(s, p, dir)
 }
 
 func (s *side) start(o Opening) {
-	s.isn, s.known, s.ttl, s.alwaysLooksLost = o.seq, true, max(s.ttl, o.ttl), o.lost
+	s.isn = o.seq
+	s.known = true
+	s.ttl = max(s.ttl, o.ttl)
+	s.alwaysLooksLost = o.lost
 	s.next, s.acked = 0, 0
-	s.wscale, s.hasTS, s.ts = o.wscale, o.hasTS, o.ts
+	s.wscale = o.wscale
+	s.hasTS = o.hasTS
+	s.ts = o.ts
 }
 
 // adopt sets the initial sequence number of a side that was picked up in mid-stream.
@@ -155,7 +167,10 @@ func (s *side) setWindow(ack uint32, window uint16, scale uint8) {
 // storeSynPayload stores the data of a SYN until the SYN/ACK shows whether the server accepted it.
 func (a *Assembler) storeSynPayload(s *Session, x *side, p *packet.Packet) {
 	s.synData = 0
-	x.win.base, x.win.app, x.win.raw, x.win.delivered = 0, 0, 0, 0
+	x.win.base = 0
+	x.win.app = 0
+	x.win.raw = 0
+	x.win.delivered = 0
 	if len(p.Payload) == 0 {
 		return
 	}
@@ -174,7 +189,10 @@ func (a *Assembler) dropSynPayload(s *Session) {
 	}
 	w := &x.win
 	a.pool.put(w.data)
-	w.data, w.head, w.base, w.suspect = nil, 0, 0, w.suspect[:0]
+	w.data = nil
+	w.head = 0
+	w.base = 0
+	w.suspect = w.suspect[:0]
 	x.next, s.synData = 0, 0
 }
 

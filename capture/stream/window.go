@@ -68,7 +68,8 @@ func (w *window) release(b *pool) {
 		w.early[i] = segment{}
 	}
 	w.early, w.earlyBytes = w.early[:0], 0
-	if w.suspect = w.suspect[:0]; cap(w.suspect) > maxRetainedSpans {
+	w.suspect = w.suspect[:0]
+	if cap(w.suspect) > maxRetainedSpans {
 		w.suspect = nil
 	}
 }
@@ -159,7 +160,8 @@ func (w *window) push(off, rank int64, p []byte) {
 	} else if n < maxSuspectSpans {
 		w.suspect = append(w.suspect, span{off, to, rank})
 	} else {
-		w.suspect[n-1].to, w.suspect[n-1].rank = to, max(w.suspect[n-1].rank, rank)
+		w.suspect[n-1].to = to
+		w.suspect[n-1].rank = max(w.suspect[n-1].rank, rank)
 	}
 }
 
@@ -398,7 +400,9 @@ func (w *window) skip(n int64, c *Config, b *pool) {
 	b.put(w.data)
 	w.data, w.head = nil, 0
 	w.suspect = w.suspect[:0]
-	w.app, w.raw, w.delivered = w.base, w.base, w.base
+	w.app = w.base
+	w.raw = w.base
+	w.delivered = w.base
 	w.gap = true
 	w.drain(0, c, b)
 }

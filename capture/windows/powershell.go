@@ -41,7 +41,8 @@ func recordID(v *fastjson.Value) (uint64, bool) {
 // from the message text.
 func readPowerShell(e *event.Event, v *fastjson.Value) {
 	id, _ := recordID(v)
-	provider, message := firstText(v.Get("ProviderName"), v.Get("Source")), firstText(v.Get("Message"))
+	provider := firstText(v.Get("ProviderName"), v.Get("Source"))
+	message := firstText(v.Get("Message"))
 	channel := cmp.Or(firstText(v.Get("LogName")), channelOf(provider, id))
 	for _, part := range [][2]string{
 		{"EventID", strconv.FormatUint(id, 10)},

@@ -99,7 +99,8 @@ func splitAtLabels(text string, known map[string]string, id uint64) []labelledVa
 		if n := len(list); n > 0 {
 			list[n-1].text = trimValue(list[n-1].name, text[from:from+start])
 		}
-		list, from = append(list, labelledValue{name: name}), at+len(string(r))
+		list = append(list, labelledValue{name: name})
+		from = at + len(string(r))
 		if name == "CommandLine" && id == 4688 || name == "TaskContent" || len(list) == labelsMax { // labels within these are text
 			break
 		}

@@ -30,7 +30,8 @@ func (t *Table) Tag(e *event.Event) {
 	if t.Empty() {
 		return
 	}
-	source, destination := e.Find(event.SourceIP), e.Find(event.DestinationIP)
+	source := e.Find(event.SourceIP)
+	destination := e.Find(event.DestinationIP)
 	if source == nil || destination == nil {
 		return // an event without a flow
 	}

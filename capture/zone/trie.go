@@ -56,7 +56,8 @@ func (t *trie) find(a netip.Addr) int {
 			if n.zone != 0 {
 				found = n.zone
 			}
-			if at = n.child[word>>31]; at == 0 {
+			at = n.child[word>>31]
+			if at == 0 {
 				return int(found)
 			}
 		}
@@ -71,7 +72,8 @@ func (t *trie) find(a netip.Addr) int {
 		if n.zone != 0 {
 			found = n.zone
 		}
-		if at = n.child[b[i/8]>>(7-i%8)&1]; at == 0 {
+		at = n.child[b[i/8]>>(7-i%8)&1]
+		if at == 0 {
 			return int(found)
 		}
 	}

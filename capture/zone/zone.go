@@ -125,7 +125,8 @@ func New(zones []Zone) (*Table, error) {
 			return nil, fmt.Errorf("zone %s: there are two of this name", z.Name)
 		}
 		names[z.Name] = true
-		if members += len(z.Networks) + len(z.Anywhere) + len(z.VLANs) + len(z.VNIs); members > membersMax {
+		members += len(z.Networks) + len(z.Anywhere) + len(z.VLANs) + len(z.VNIs)
+		if members > membersMax {
 			return nil, fmt.Errorf("zone %s: more than %d networks, VLANs and VNIs together", z.Name, membersMax)
 		}
 		if err := t.add(z, i+1); err != nil {
@@ -222,7 +223,8 @@ func (t *Table) add(z *Zone, index int) error {
 
 // Find returns the zone of an address in packets with that innermost VLAN and VNI (0: none), or nil when it is outside.
 func (t *Table) Find(a netip.Addr, vlan uint16, vni uint32) *Zone {
-	if t = t.current(); t == nil {
+	t = t.current()
+	if t == nil {
 		return nil
 	}
 	var byVNI, byVLAN *tagZones

@@ -125,7 +125,8 @@ func (l *Log) seal(a *wire.Act) *wire.StoredAct {
 
 // unseal decrypts the body in place.
 func (l *Log) unseal(s *wire.StoredAct) (err error) {
-	if s.Act.Body, err = l.Sealer.Open(nil, s.Act.Body, sealContext(s.GetId())); err != nil {
+	s.Act.Body, err = l.Sealer.Open(nil, s.Act.Body, sealContext(s.GetId()))
+	if err != nil {
 		return fmt.Errorf("open act %x: %w", s.GetId(), err)
 	}
 	return nil

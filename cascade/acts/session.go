@@ -89,7 +89,8 @@ func (s *session) handshake() (*wire.LogPlace, error) {
 	if err != nil {
 		return nil, err
 	}
-	ours, theirs := helloFrame(s.maskPosition(held)), &wire.ActsFrame{}
+	ours := helloFrame(s.maskPosition(held))
+	theirs := &wire.ActsFrame{}
 	if s.upward {
 		if err := s.conn.Write(ours); err != nil {
 			return nil, err
@@ -150,7 +151,8 @@ func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 		reached := &wire.LogPlace{Seq: after}
 		if err := s.walkForPeer(keys, after, func(seq uint64, a *wire.StoredAct) bool {
 			if s.concerns(a.GetAct()) && (seq <= endAtStart || a.GetVia() != s.peer.String()) {
-				pending, size = append(pending, a), size+len(a.GetAct().GetBody())
+				pending = append(pending, a)
+				size = size + len(a.GetAct().GetBody())
 			}
 			sawPeerActs = sawPeerActs || a.GetVia() == s.peer.String()
 			reached.Seq, reached.Head = seq, a.GetHead()
@@ -160,7 +162,8 @@ func (s *session) send(ctx context.Context, held *wire.LogPlace) error {
 		}
 		// An empty page advances the peer's position past its own acts. Otherwise the next session would send back acts
 		// that the peer has released.
-		if after = reached.Seq; len(pending) > 0 || s.Lasting && sawPeerActs {
+		after = reached.Seq
+		if len(pending) > 0 || s.Lasting && sawPeerActs {
 			if err := s.writePage(ctx, pending, reached); err != nil {
 				return err
 			}
@@ -182,7 +185,8 @@ func (s *session) writePage(ctx context.Context, list []*wire.StoredAct, reached
 		}
 		page.Acts = append(page.Acts, a.GetAct())
 	}
-	if page.Chains, err = s.sign(ctx, list); err != nil {
+	page.Chains, err = s.sign(ctx, list)
+	if err != nil {
 		return err
 	}
 	return s.conn.Write(&wire.ActsFrame{Body: &wire.ActsFrame_Page{Page: page}})
@@ -203,7 +207,8 @@ func (s *session) concerns(a *wire.Act) bool {
 
 // isTrusted reports whether the peer is an acceptable source for the act.
 func (s *session) isTrusted(a *wire.Act) bool {
-	origin, home := identity.Site(a.GetOrigin()), identity.Site(a.GetHome())
+	origin := identity.Site(a.GetOrigin())
+	home := identity.Site(a.GetHome())
 	switch {
 	case !s.topology.Carried(origin, home), s.hasScope(a, Local):
 		return false
@@ -237,13 +242,15 @@ func (s *session) receive(ctx context.Context) error {
 				trusted = append(trusted, a)
 				continue
 			}
-			if s.endings.Refuse(); !warned {
+			s.endings.Refuse()
+			if !warned {
 				warned = true
 				s.Logger.Warn("acts: a site is not believed: it speaks for others, or hands back what this site did under keys it has lost", "peer", s.peer, "origin", a.GetOrigin(), "home", a.GetHome())
 			}
 		}
 		var err error
-		if command.Acts, err = s.verify(ctx, f.GetPage().GetChains(), trusted); err != nil {
+		command.Acts, err = s.verify(ctx, f.GetPage().GetChains(), trusted)
+		if err != nil {
 			return err
 		}
 		if err := s.propose(ctx, s.commandKind(KindAccept, KindAcceptLasting), command); err != nil {

@@ -59,7 +59,8 @@ func (s *session) sign(ctx context.Context, list []*wire.StoredAct) ([][]byte, e
 // verify checks the acts of a page and returns the acceptable ones, encrypted. Acts that are already stored are
 // omitted, because they may predate signatures.
 func (s *session) verify(ctx context.Context, chains [][]byte, list []*wire.Act) (accepted []*wire.StoredAct, err error) {
-	if list, err = s.filterMissing(list); err != nil {
+	list, err = s.filterMissing(list)
+	if err != nil {
 		return nil, err
 	}
 	var items []attest.Item

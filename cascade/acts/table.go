@@ -157,7 +157,8 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		if s.GetAct().GetExpires() <= now || b.Get(actKey(s)) != nil {
 			continue
 		}
-		if s.Via = body.GetVia(); countPrefix(b, originKey(s.GetAct())) < caseActsMax {
+		s.Via = body.GetVia()
+		if countPrefix(b, originKey(s.GetAct())) < caseActsMax {
 			err = putAct(b, s)
 		} else {
 			err = addToCounter(b, keyShed, 1)
@@ -230,8 +231,10 @@ func (t *Table) enforceQuota(b *bbolt.Bucket, via string) error {
 		var totalBytes, largestBytes uint64
 		var largest string
 		for k, v := range scanPrefix(b, []byte(prefixShare+via+"\x00")) {
-			if totalBytes += decodeUint64(v); decodeUint64(v) > largestBytes {
-				largestBytes, largest = decodeUint64(v), string(k[len(prefixShare):])
+			totalBytes += decodeUint64(v)
+			if decodeUint64(v) > largestBytes {
+				largestBytes = decodeUint64(v)
+				largest = string(k[len(prefixShare):])
 			}
 		}
 		if totalBytes <= t.shareBytes {

@@ -66,7 +66,8 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 	var unsealErr error
 	err := l.walk(after, func(seq uint64, s *wire.StoredAct) bool {
 		if wanted(s.GetAct().GetTopic()) {
-			if unsealErr = l.unseal(s); unsealErr != nil {
+			unsealErr = l.unseal(s)
+			if unsealErr != nil {
 				return false
 			}
 			a := l.publicAct(s)

@@ -48,8 +48,11 @@ func (in *index) update(b *bbolt.Bucket) error {
 	}
 	rebuild := in.end == nil || in.addsLeft <= 0 || !bytes.Equal(last.GetHead(), in.end.GetHead()) // the log may have been restored
 	after := in.end.GetSeq()
-	if in.end = nil; rebuild {
-		in.positions, in.addsLeft, after = &positionsByKey{}, 0, 0
+	in.end = nil
+	if rebuild {
+		in.positions = &positionsByKey{}
+		in.addsLeft = 0
+		after = 0
 	}
 	c := b.Cursor()
 	for k, v := c.Seek(logKey(after + 1)); bytes.HasPrefix(k, []byte(prefixLog)); k, v = c.Next() {
@@ -59,7 +62,8 @@ func (in *index) update(b *bbolt.Bucket) error {
 		}
 		in.add(decodeUint64(k[len(prefixLog):]), a)
 	}
-	if in.end = end; rebuild {
+	in.end = end
+	if rebuild {
 		in.addsLeft = indexSlack - in.addsLeft // the current number of acts plus indexSlack
 	}
 	return nil
@@ -115,7 +119,8 @@ func (s *session) walkForPeer(keys []string, after uint64, f func(seq uint64, a 
 		if err != nil || len(positions) == 0 {
 			return err
 		}
-		more, after = len(positions) == indexBatchSize, positions[len(positions)-1]
+		more = len(positions) == indexBatchSize
+		after = positions[len(positions)-1]
 		if err := s.Ledger.View(func(b *bbolt.Bucket) error {
 			for _, seq := range positions {
 				v := b.Get(logKey(seq))

@@ -73,7 +73,8 @@ func merkleRoot(items []*Item, paths [][]byte) [32]byte {
 		return hashLeaf(items[0].Digest)
 	}
 	half := len(items) / 2
-	left, right := merkleRoot(items[:half], paths[:half]), merkleRoot(items[half:], paths[half:])
+	left := merkleRoot(items[:half], paths[:half])
+	right := merkleRoot(items[half:], paths[half:])
 	for i := range paths {
 		if i < half {
 			paths[i] = append(append(paths[i], 1), right[:]...)

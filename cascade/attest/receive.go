@@ -50,7 +50,9 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 			g.keys[k.name()] = k
 		}
 	}
-	used, flagged, upgraded := map[*key]bool{}, map[identity.Site]bool{}, s.cfg.Upgraded()
+	used := map[*key]bool{}
+	flagged := map[identity.Site]bool{}
+	upgraded := s.cfg.Upgraded()
 	for i := range items {
 		it := &items[i]
 		p, k, err := g.check(it)
@@ -60,7 +62,8 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		if err != nil {
 			return err
 		}
-		if it.Proof = nil; k != nil {
+		it.Proof = nil
+		if k != nil {
 			it.Proof, used[k] = p.encodeForwarded(upgraded), true
 			if p.flags&flagUpgraded != 0 && it.Origin != via {
 				flagged[it.Origin] = true
@@ -85,7 +88,8 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 	p, proofErr := parseProof(it.Proof)
 	if proofErr == nil {
 		name, known := keyName(it.Origin, p.key), false
-		if k, known = v.keys[name]; !known {
+		k, known = v.keys[name]
+		if !known {
 			k, err = v.loadKey(name)
 			v.keys[name] = k
 		}
@@ -94,7 +98,8 @@ func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
 		}
 		msg := signedMessage(v.kind, it.Origin, p.root(it.Digest))
 		id := name + string(msg) + string(p.signature)
-		if proofErr, known = v.checked[id]; !known {
+		proofErr, known = v.checked[id]
+		if !known {
 			if k.Key.Verify(signatureLabel, msg, p.signature) != nil {
 				proofErr = errAltered
 			}
@@ -120,7 +125,8 @@ func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
 			reason = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart", it.Origin, v.via)
 		}
 		for reason == nil && v.cfg.Standby(v.via, it.Origin) {
-			if v.waited += time.Second; v.waited > standbyWait {
+			v.waited += time.Second
+			if v.waited > standbyWait {
 				reason = errStandby
 			} else if !task.Sleep(ctx, time.Second) {
 				return ctx.Err()

@@ -17,11 +17,14 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 		return nil, nil
 	}
 	var own []*Item
-	keys, upgraded, synced := map[string]*key{}, s.cfg.Upgraded(), false
+	keys := map[string]*key{}
+	upgraded := s.cfg.Upgraded()
+	synced := false
 	for i := range items {
 		it := &items[i]
 		p, parseErr := parseProof(it.Proof)
-		if it.Proof = nil; it.Own {
+		it.Proof = nil
+		if it.Own {
 			own = append(own, it)
 		}
 		if it.Own || parseErr != nil {
@@ -30,7 +33,8 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 		name := keyName(it.Origin, p.key)
 		k, cached := keys[name]
 		if !cached {
-			if k, err = s.loadKey(name); k == nil && err == nil && !synced { // another node may just have stored it
+			k, err = s.loadKey(name)
+			if k == nil && err == nil && !synced { // another node may just have stored it
 				s.cfg.Store.Sync(ctx)
 				synced = true
 				k, err = s.loadKey(name)
@@ -38,7 +42,8 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 			if err != nil {
 				return nil, err
 			}
-			if keys[name] = k; k != nil {
+			keys[name] = k
+			if k != nil {
 				chains = append(chains, k.encoded)
 			}
 		}

@@ -128,7 +128,8 @@ func (s *Service) refuse(kind Kind, via identity.Site, it *Item, reason error) {
 	s.refused.Add(1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.lastRefusal, s.refusedAt = fmt.Sprintf("one of the %s of %s from %s was refused: %v", kind, it.Origin, via, reason), time.Now()
+	s.lastRefusal = fmt.Sprintf("one of the %s of %s from %s was refused: %v", kind, it.Origin, via, reason)
+	s.refusedAt = time.Now()
 	if time.Since(s.loggedAt) >= time.Minute {
 		s.loggedAt = time.Now()
 		s.cfg.Logger.Warn("data of another site was refused", "kind", string(kind), "origin", it.Origin, "via", via, "error", reason, "total", s.refused.Load())

@@ -45,14 +45,16 @@ func (r *reader) ReadAt(p []byte, offset int64) (n int, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for n < len(p) {
-		index, skip := (offset+int64(n))/pieceBytes, (offset+int64(n))%pieceBytes
+		index := (offset + int64(n)) / pieceBytes
+		skip := (offset + int64(n)) % pieceBytes
 		if r.piece == nil || index != r.index {
 			size, err := r.file.ReadAt(r.sealed[:], index*sealedBytes)
 			if err != nil && !errors.Is(err, io.EOF) {
 				return n, err
 			}
 			r.index = index
-			if r.piece, err = r.sealer.Open(r.piece[:0], r.sealed[:size], pieceAAD(index)); err != nil {
+			r.piece, err = r.sealer.Open(r.piece[:0], r.sealed[:size], pieceAAD(index))
+			if err != nil {
 				return n, fmt.Errorf("read piece %d of %s: %w", index, r.file.Name(), err)
 			}
 		}
@@ -76,7 +78,8 @@ type writer struct {
 // resumeWriter returns a writer that continues after the last complete piece of f. It truncates the rest, which a power
 // failure may have corrupted.
 func resumeWriter(f *os.File, sealer *gmcrypto.Sealer) (*writer, error) {
-	w, r := &writer{file: f, sealer: sealer, sum: gmcrypto.NewSM3()}, &reader{file: f, sealer: sealer}
+	w := &writer{file: f, sealer: sealer, sum: gmcrypto.NewSM3()}
+	r := &reader{file: f, sealer: sealer}
 	for piece := make([]byte, pieceBytes); ; w.size += pieceBytes {
 		if n, _ := r.ReadAt(piece, w.size); n < pieceBytes {
 			return w, f.Truncate(w.size / pieceBytes * sealedBytes)

@@ -144,7 +144,8 @@ func (s *Store) evict() error {
 	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	total := int64(0)
 	for _, f := range files {
-		if total += chargedBytes(f); total > s.cfg.BytesMax {
+		total += chargedBytes(f)
+		if total > s.cfg.BytesMax {
 			s.evicted.Add(1)
 			s.cfg.Logger.Info("a blob gives way to newer ones", "blob", f.Name())
 			err = errors.Join(err, os.RemoveAll(filepath.Join(s.cfg.Dir, f.Name())))

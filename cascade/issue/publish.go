@@ -50,7 +50,8 @@ func (d Draft) Header(issuer identity.Site) (doc *wire.Document, err error) {
 	for _, t := range d.Targets {
 		doc.Targets = append(doc.Targets, string(t))
 	}
-	if doc.Terms, err = proto.Marshal(d.Terms); err != nil {
+	doc.Terms, err = proto.Marshal(d.Terms)
+	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "terms: %w", err)
 	}
 	return doc, nil
@@ -119,7 +120,8 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 	digest := Digest(doc)
 	for signed := false; !signed; { // retry if the site's key changes between Chain and Sign
 		doc.Chain = p.cfg.Signer.Chain()
-		if doc.Signature, err = p.cfg.Signer.Sign(Label, digest[:]); err != nil {
+		doc.Signature, err = p.cfg.Signer.Sign(Label, digest[:])
+		if err != nil {
 			return nil, fmt.Errorf("signing %s: %w", key, err)
 		}
 		signed = slices.EqualFunc(doc.Chain, p.cfg.Signer.Chain(), bytes.Equal)

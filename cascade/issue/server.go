@@ -98,7 +98,8 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 		wg := task.Group{Stop: cancel}
 		var sendErr error
 		wg.Go(func() {
-			if sendErr = v.send(ctx); sendErr != nil {
+			sendErr = v.send(ctx)
+			if sendErr != nil {
 				cancel() // ends the reader
 			}
 		})
@@ -129,7 +130,8 @@ func (ss *serverSession) handshake() error {
 		}
 		if version == 0 {
 			var err error
-			if version, err = wire.CheckVersion(hello.GetVersion()); err != nil {
+			version, err = wire.CheckVersion(hello.GetVersion())
+			if err != nil {
 				return err
 			}
 		}
@@ -139,7 +141,8 @@ func (ss *serverSession) handshake() error {
 		if len(ss.have) > wire.DocumentsMax {
 			return wire.Refuse(wire.CodeTooLarge, "hello.have: more than %d documents", wire.DocumentsMax)
 		}
-		if more = hello.GetMore(); more {
+		more = hello.GetMore()
+		if more {
 			continue
 		}
 		ss.fetchesBlobs = hello.GetBlobs()
@@ -228,8 +231,10 @@ func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.S
 func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 	h := proto.CloneOf(d.GetHeader()) // all sessions share d
 	var body []byte
-	if h.Detached = ss.fetchesBlobs && h.GetBodySize() > wire.DocumentChunkBytes; !h.Detached {
-		if body, err = readBody(ss.cfg.Ledger, ss.cfg.Sealer, d); err != nil {
+	h.Detached = ss.fetchesBlobs && h.GetBodySize() > wire.DocumentChunkBytes
+	if !h.Detached {
+		body, err = readBody(ss.cfg.Ledger, ss.cfg.Sealer, d)
+		if err != nil {
 			return err
 		}
 	}

@@ -43,17 +43,20 @@ func (c *Client) session(ctx context.Context) (greeted bool, err error) {
 	wg := task.Group{Stop: cancel}
 	var reportErr, resultsErr, fetchErr error
 	wg.Go(func() {
-		if fetchErr = s.fetchPostponed(ctx); fetchErr != nil {
+		fetchErr = s.fetchPostponed(ctx)
+		if fetchErr != nil {
 			cancel()
 		}
 	})
 	wg.Go(func() {
-		if reportErr = s.reportStates(ctx, mark); reportErr != nil {
+		reportErr = s.reportStates(ctx, mark)
+		if reportErr != nil {
 			cancel()
 		}
 	})
 	wg.Go(func() {
-		if resultsErr = s.sendResults(ctx); resultsErr != nil {
+		resultsErr = s.sendResults(ctx)
+		if resultsErr != nil {
 			cancel()
 		}
 	})
@@ -158,7 +161,8 @@ func (s *session) read(ctx context.Context) error {
 // that the parent sends the document again.
 func (s *session) handleDocument(ctx context.Context, d *wire.Document) (err error) {
 	if !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize() {
-		if d.Body, err = s.readChunks(d); err != nil {
+		d.Body, err = s.readChunks(d)
+		if err != nil {
 			return err
 		}
 	} else if postponed, err := s.postpone(ctx, d); postponed || err != nil {
@@ -184,7 +188,8 @@ func (s *session) queueResult(d *wire.Document, err error) error {
 		s.stats.documents.Add(1)
 	case errors.Is(err, errNotNewer):
 		s.stats.refused.Add(1)
-		result.Code, result.Text = wire.CodeStaleVersion, "this version or a newer one is held"
+		result.Code = wire.CodeStaleVersion
+		result.Text = "this version or a newer one is held"
 	case errors.As(err, &refusal) && refusal.Code != wire.CodeUnavailable:
 		s.stats.refused.Add(1)
 		result.Code, result.Text = refusal.Code, wire.Clip(refusal.Text)

@@ -55,7 +55,8 @@ func (s Store) DocumentInfo(key Key) (d *DocumentInfo, err error) {
 
 func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 	d = &DocumentInfo{Progress: &wire.Progress{}}
-	if d.Versions, err = History(b, key); err != nil {
+	d.Versions, err = History(b, key)
+	if err != nil {
 		return nil, err
 	}
 	if version, sealed, held := holdOf(b, key); held {

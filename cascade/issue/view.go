@@ -117,7 +117,8 @@ func Body(b *bbolt.Bucket, s Sealer, d *wire.StoredDocument) ([]byte, error) {
 			return nil, fmt.Errorf("body of %s version %d: piece %d is missing", KeyOf(d.GetHeader()), d.GetHeader().GetVersion(), i)
 		}
 		var err error
-		if body, err = s.Open(body, sealed, pieceAAD(d.GetBodyId(), i)); err != nil {
+		body, err = s.Open(body, sealed, pieceAAD(d.GetBodyId(), i))
+		if err != nil {
 			return nil, fmt.Errorf("body of %s version %d: piece %d: %w", KeyOf(d.GetHeader()), d.GetHeader().GetVersion(), i, err)
 		}
 	}

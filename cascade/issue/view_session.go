@@ -101,7 +101,8 @@ func readChanges(l *ledger.Handle, sealer Sealer, tree *topology.Lineage, site i
 			if err != nil {
 				return err
 			}
-			if size += proto.Size(state); size > reportBytesMax && len(report.GetStates()) > 0 {
+			size += proto.Size(state)
+			if size > reportBytesMax && len(report.GetStates()) > 0 {
 				report.Through = through
 				return nil
 			}

@@ -107,7 +107,8 @@ func (s store) applyAccept(at int64, body []byte) ([]byte, error) {
 	for _, o := range offers {
 		stream := streams[o.Lane]
 		if stream == nil {
-			if stream, err = s.streamState(o.Lane); err != nil {
+			stream, err = s.streamState(o.Lane)
+			if err != nil {
 				return nil, err
 			}
 			streams[o.Lane], order = stream, append(order, stream)

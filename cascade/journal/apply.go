@@ -187,7 +187,8 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 		return Answer{Verdict: verdict}.encode(), nil
 	}
 	if o.epoch == 0 {
-		if o, err = s.beginEpoch(ownSite{origin: f.Origin}, c.At, c.ID); err != nil {
+		o, err = s.beginEpoch(ownSite{origin: f.Origin}, c.At, c.ID)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -207,7 +208,8 @@ const lostReason = "lost on the node that had them: neither the ledger nor its d
 // appendLost appends gaps in place of records that a node lost.
 func (s store) appendLost(o ownSite, f *Formed, c *ledger.Command) (err error) {
 	if o.epoch == 0 {
-		if o, err = s.beginEpoch(ownSite{origin: f.Origin}, c.At, c.ID); err != nil {
+		o, err = s.beginEpoch(ownSite{origin: f.Origin}, c.At, c.ID)
+		if err != nil {
 			return err
 		}
 	}
@@ -309,7 +311,8 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 	}
 	if o.epoch <= leaving {
 		o.origin = origin
-		if o, err = s.beginEpoch(o, c.At, c.ID); err != nil {
+		o, err = s.beginEpoch(o, c.At, c.ID)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -38,7 +38,8 @@ func (c *Codec) Records(e *Entry, s Sealer) ([]Record, error) {
 		list, err = readRecords(e.plain)
 	} else {
 		var packed []byte
-		if packed, err = e.Packed(s); err != nil {
+		packed, err = e.Packed(s)
+		if err != nil {
 			return nil, err
 		}
 		list, err = c.Unpack(packed)

@@ -111,7 +111,10 @@ func addSalts(records []Record) {
 	each(func(*Part) { n += saltBytes })
 	random := make([]byte, n)
 	_, _ = rand.Read(random) // never fails
-	each(func(p *Part) { p.salt, random = random[:saltBytes:saltBytes], random[saltBytes:] })
+	each(func(p *Part) {
+		p.salt = random[:saltBytes:saltBytes]
+		random = random[saltBytes:]
+	})
 }
 
 func appendRecords(b []byte, records []Record) []byte {
@@ -135,7 +138,9 @@ func (s *scratch) outline(records []Record) Outline {
 	o.High = o.Low
 	for i := range records {
 		r := &records[i]
-		o.From, o.To, o.Level = min(o.From, r.At), max(o.To, r.At), max(o.Level, r.Level)
+		o.From = min(o.From, r.At)
+		o.To = max(o.To, r.At)
+		o.Level = max(o.Level, r.Level)
 		if r.ID.Process() != o.Process {
 			o.Process = Process{}
 		}

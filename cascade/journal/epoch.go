@@ -70,7 +70,8 @@ func (s store) putEpoch(v *Signed, at int64) error {
 func (s store) checkEpochBudget(v *Signed, at int64, enrolled bool) error {
 	count, recent := 0, 0
 	err := s.eachEpoch(v.Origin, func(_ uint32, _ Hash, registeredAt int64, _ []byte) bool {
-		if count++; at-registeredAt < int64(maxEpochBurst*time.Minute) {
+		count++
+		if at-registeredAt < int64(maxEpochBurst*time.Minute) {
 			recent++
 		}
 		return true

@@ -49,7 +49,8 @@ func (s store) applyNote(c *ledger.Command) error {
 		return fmt.Errorf("note: class %d of %q, this site is %q", n.Class, n.Origin, o.origin)
 	}
 	if o.epoch == 0 {
-		if o, err = s.beginEpoch(ownSite{origin: n.Origin}, c.At, c.ID); err != nil {
+		o, err = s.beginEpoch(ownSite{origin: n.Origin}, c.At, c.ID)
+		if err != nil {
 			return err
 		}
 	}

@@ -160,7 +160,8 @@ func readRecord(r *reader, out *Record, parts []Part) []Part {
 					r.fail("part of %d bytes: it should begin with %d random ones", len(p.Data), saltBytes)
 					break
 				}
-				p.salt, p.Data = p.Data[:saltBytes:saltBytes], p.Data[saltBytes:]
+				p.salt = p.Data[:saltBytes:saltBytes]
+				p.Data = p.Data[saltBytes:]
 			}
 		}
 		parts = append(parts, p)

@@ -105,7 +105,11 @@ func readRun(key, v []byte) (*Run, error) {
 	out := &Run{Class: wire.Class(k.u8("class")), Number: k.u64("run")}
 	r := reader{b: v}
 	flags := r.u8("flags")
-	out.Closed, out.Dropped, out.Expired, out.Held, out.Sealed = flags&flagClosed != 0, flags&flagDropped != 0, flags&flagExpired != 0, flags&flagHeld != 0, flags&flagSealed != 0
+	out.Closed = flags&flagClosed != 0
+	out.Dropped = flags&flagDropped != 0
+	out.Expired = flags&flagExpired != 0
+	out.Held = flags&flagHeld != 0
+	out.Sealed = flags&flagSealed != 0
 	out.First, out.Records, out.Weight, out.Bytes = r.u64("first"), r.u64("records"), r.u64("weight"), r.u64("bytes")
 	out.Opened, out.Newest = int64(r.u64("opened")), int64(r.u64("newest"))
 	f := readFile(&r)
@@ -206,7 +210,8 @@ func (s store) closeLargestRun() error {
 		if err != nil || run == nil || run.Closed {
 			return true, err
 		}
-		if total += run.Bytes; largest == nil || run.Bytes > largest.Bytes {
+		total += run.Bytes
+		if largest == nil || run.Bytes > largest.Bytes {
 			largest = run
 		}
 		return true, nil

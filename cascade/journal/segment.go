@@ -120,7 +120,9 @@ func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 		}
 		return errors.Join(r.end(), s.closeRun(run))
 	case KindSealed:
-		segment, size, voters := r.hash("segment"), r.u64("size"), int(r.u8("voters"))
+		segment := r.hash("segment")
+		size := r.u64("size")
+		voters := int(r.u8("voters"))
 		if err := r.end(); err != nil {
 			return fmt.Errorf("sealed: %w", err)
 		}
@@ -130,7 +132,9 @@ func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 		if run.Segment != segment {
 			run.Holders = nil
 		}
-		run.Sealed, run.Segment, run.Size = true, segment, size
+		run.Sealed = true
+		run.Segment = segment
+		run.Size = size
 	case KindDrop:
 		voters := int(r.u8("voters"))
 		if err := r.end(); err != nil {
@@ -217,7 +221,8 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 func (s store) addGaps(l Lane, missing Link, gap Gap, at int64) error {
 	for first, before := missing.First, missing.Before; first <= missing.Last; {
 		g, n := gap, min(missing.Last-first+1, GapRecordsMax)
-		if g.After = missing.After; first+n <= missing.Last {
+		g.After = missing.After
+		if first+n <= missing.Last {
 			g.After = Next(before, first, int(n), at, Hash{})
 		}
 		e := &Entry{Lane: l, First: first, Before: before, Ingest: at, Outline: Outline{Records: int(n)}, Gap: &g}

@@ -71,7 +71,9 @@ func (s *Statement) bytes() []byte {
 func readStatement(r *reader) (s Statement) {
 	s.Kind, s.By = r.u8("kind"), identity.Site(r.str8("signer"))
 	s.Origin, s.Epoch, s.Class = identity.Site(r.str8("origin")), r.u32("epoch"), wire.Class(r.u8("class"))
-	s.Seq, s.Head, s.At = r.u64("sequence"), r.hash("head"), int64(r.u64("clock"))
+	s.Seq = r.u64("sequence")
+	s.Head = r.hash("head")
+	s.At = int64(r.u64("clock"))
 	if r.err == nil && (labels[s.Kind] == "" || s.Epoch == 0) {
 		r.fail("a statement of kind %d about %s", s.Kind, s.Lane)
 	}

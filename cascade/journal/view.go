@@ -294,7 +294,8 @@ func Following(b *bbolt.Bucket, l Lane, seq uint64, head Hash) (*Entry, error) {
 		return nil, nil
 	}
 	data := b.Bucket(bucketData)
-	streamPrefix, runs := appendStream([]byte{prefixHead}, l), data.Cursor()
+	streamPrefix := appendStream([]byte{prefixHead}, l)
+	runs := data.Cursor()
 	for run, _ := runs.Seek([]byte{byte(l.Class)}); len(run) > 0 && run[0] == byte(l.Class); run, _ = runs.Next() {
 		entries := data.Bucket(run)
 		c := entries.Cursor()

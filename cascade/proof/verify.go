@@ -171,7 +171,8 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 		for n := f.u8(); n > 0 && !f.bad; n-- {
 			l.epochIDs = append(l.epochIDs, f.hash())
 		}
-		if v.Lanes = append(v.Lanes, l); len(v.Lanes) > streamsMax {
+		v.Lanes = append(v.Lanes, l)
+		if len(v.Lanes) > streamsMax {
 			return fmt.Errorf("the export names more than %d lanes", streamsMax)
 		}
 	case frameSign:
@@ -181,7 +182,9 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 	case frameGap:
 		err = v.verifyGap(&f)
 	case frameEnd:
-		entries, records, sum := f.u64(), f.u64(), f.hash()
+		entries := f.u64()
+		records := f.u64()
+		sum := f.hash()
 		if !f.bad && (entries != v.Entries || records != v.Records) {
 			return fmt.Errorf("the export says that it has %d batches with %d records, and has %d with %d", entries, records, v.Entries, v.Records)
 		}
@@ -240,7 +243,9 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 	if err != nil {
 		return err
 	}
-	first, before, ingest := f.u64(), f.hash(), int64(f.u64())
+	first := f.u64()
+	before := f.hash()
+	ingest := int64(f.u64())
 	leaves := make([]journal.Hash, f.u16())
 	for i := range leaves {
 		leaves[i] = f.hash()
@@ -277,7 +282,10 @@ func (v *verifier) verifyGap(f *frameReader) error {
 	if err != nil {
 		return err
 	}
-	first, before, records, after := f.u64(), f.hash(), f.u32(), f.hash()
+	first := f.u64()
+	before := f.hash()
+	records := f.u32()
+	after := f.hash()
 	if f.bad || records == 0 {
 		return errShort
 	}

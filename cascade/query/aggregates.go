@@ -82,7 +82,8 @@ func Trim(f *wire.Figures, limit int) {
 	})
 	kept, size := f.Values[:0], 0
 	for _, v := range f.Values {
-		if size += len(v.Value) + 24; len(kept) < limit && size <= wire.AggregateBytesMax && len(v.Value) <= wire.AggregateTextBytesMax {
+		size += len(v.Value) + 24
+		if len(kept) < limit && size <= wire.AggregateBytesMax && len(v.Value) <= wire.AggregateTextBytesMax {
 			kept = append(kept, v)
 		} else {
 			f.Rest = max(f.Rest, v.Count+v.More)
@@ -101,7 +102,9 @@ func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start ti
 			return nil
 		}
 		next := proto.CloneOf(q)
-		next.Figure, next.Limit, next.RemainingMs = f, 0, uint32(left.Milliseconds())
+		next.Figure = f
+		next.Limit = 0
+		next.RemainingMs = uint32(left.Milliseconds())
 		b, err := h.ask(ctx, next, copies)
 		if err != nil || !coversSites(b, a) {
 			return nil

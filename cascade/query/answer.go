@@ -65,7 +65,9 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, refused error)
 		p = newPartialResult(q)
 	}
 	p.mu.Lock()
-	rows, sites, aggregates := p.rows, p.sites, p.aggregates
+	rows := p.rows
+	sites := p.sites
+	aggregates := p.aggregates
 	if refused == nil && !isClosed(p.complete) {
 		refused = &wire.Error{Code: p.code, Text: p.text}
 	}
@@ -87,8 +89,11 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, refused error)
 			n++
 		}
 		page := &wire.AnswerPage{Id: q.GetId(), Rows: rows[:n]}
-		if rows = rows[n:]; len(rows) == 0 {
-			page.Last, page.Sites, page.Figures = true, sites, aggregates
+		rows = rows[n:]
+		if len(rows) == 0 {
+			page.Last = true
+			page.Sites = sites
+			page.Figures = aggregates
 		}
 		if err := conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Page{Page: page}}); err != nil {
 			return err

@@ -46,7 +46,8 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	var refused error
 	if here {
 		wg.Go(func() {
-			if refused = h.askOwnSite(ctx, q, m); wire.CodeOf(refused) == wire.CodeQuery {
+			refused = h.askOwnSite(ctx, q, m)
+			if wire.CodeOf(refused) == wire.CodeQuery {
 				cancel() // the expression is invalid, so the other sites would only repeat the error
 			}
 		})
@@ -195,19 +196,29 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 	var refusal *wire.Error
 	switch {
 	case err == nil && p.overBudget && isNodeLocal(q.GetStore()): // these stores are paged, and a page must have no gaps
-		own.Completeness, own.Code, own.Text = wire.Partial, wire.CodeTooLarge, overBudgetText
+		own.Completeness = wire.Partial
+		own.Code = wire.CodeTooLarge
+		own.Text = overBudgetText
 	case err == nil:
 	case site != h.cfg.Site && errors.Is(err, context.DeadlineExceeded):
-		own.Completeness, own.Code, own.Text = wire.Late, wire.CodeDeadline, "it did not answer in time"
+		own.Completeness = wire.Late
+		own.Code = wire.CodeDeadline
+		own.Text = "it did not answer in time"
 	case errors.Is(err, ErrBehind):
 		own.Completeness, own.Code, own.Text = wire.Partial, wire.CodeUnavailable, wire.Clip(err.Error())
 	case errors.Is(err, ErrCut) || ctx.Err() != nil:
-		own.Completeness, own.Code, own.Text = wire.Partial, wire.CodeDeadline, "not all records were looked through"
+		own.Completeness = wire.Partial
+		own.Code = wire.CodeDeadline
+		own.Text = "not all records were looked through"
 	case errors.As(err, &refusal):
-		own.Completeness, own.Code, own.Text = wire.Refused, refusal.Code, refusal.Text
+		own.Completeness = wire.Refused
+		own.Code = refusal.Code
+		own.Text = refusal.Text
 	default:
 		h.cfg.Logger.Error("query: own records cannot be searched", "err", err)
-		own.Completeness, own.Code, own.Text = wire.Refused, wire.CodeInternal, "its own records cannot be searched"
+		own.Completeness = wire.Refused
+		own.Code = wire.CodeInternal
+		own.Text = "its own records cannot be searched"
 		err = wire.Refuse(wire.CodeInternal, "searching the records of %s: %w", h.cfg.Site, err)
 	}
 	p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{own}, Figures: aggregates})
@@ -227,7 +238,8 @@ func (h *Hub) askChild(ctx context.Context, q *wire.Query, child identity.Site) 
 		return p
 	}
 	for _, node := range h.cfg.Locate(child) {
-		if p = h.forward(ctx, h.withRemainingTime(ctx, q), child, node); !p.isUnreachable(child) || ctx.Err() != nil {
+		p = h.forward(ctx, h.withRemainingTime(ctx, q), child, node)
+		if !p.isUnreachable(child) || ctx.Err() != nil {
 			break
 		}
 	}

@@ -35,7 +35,8 @@ func (b *breaker) recordTimeout(sentAt, now time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if now.Sub(sentAt) >= breakerMinWait {
-		b.timeouts, b.openUntil = b.timeouts+1, now.Add(breakerCooldown)
+		b.timeouts = b.timeouts + 1
+		b.openUntil = now.Add(breakerCooldown)
 	}
 }
 

@@ -63,7 +63,8 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 		}
 		return
 	}
-	m.sources, m.copied = append(m.sources, &sourceRows{source: h.cfg.Site, rows: p.rows}), map[identity.Site]uint64{}
+	m.sources = append(m.sources, &sourceRows{source: h.cfg.Site, rows: p.rows})
+	m.copied = map[identity.Site]uint64{}
 	if aggregates != nil {
 		m.aggregates = append(m.aggregates, aggregates)
 	}
@@ -77,7 +78,8 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 			note = fmt.Sprintf("%d from the copy at %s: the site no longer holds them, as after a restore", n, h.cfg.Site)
 		}
 		if err != nil {
-			if note += "; not all of the copy was searched"; s.GetCompleteness() == wire.Answered {
+			note += "; not all of the copy was searched"
+			if s.GetCompleteness() == wire.Answered {
 				s.Completeness, s.Code = wire.Partial, wire.CodeDeadline
 			}
 		}

@@ -92,7 +92,8 @@ func (h *Hub) detach(site identity.Site, s *session) {
 			left = append(left, other)
 		}
 	}
-	if h.sessions[site] = left; len(left) == 0 {
+	h.sessions[site] = left
+	if len(left) == 0 {
 		delete(h.sessions, site)
 	}
 }

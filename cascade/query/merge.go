@@ -64,7 +64,8 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	from, nodes := &sourceRows{source: source}, map[string]int{}
 	for _, r := range p.rows {
 		if m.q.GetStore() == StoreNodes { // one row per node; more would use up the share of sibling sites further up
-			if nodes[r.GetOrigin()]++; nodes[r.GetOrigin()] > wire.SiteNodesMax {
+			nodes[r.GetOrigin()]++
+			if nodes[r.GetOrigin()] > wire.SiteNodesMax {
 				continue
 			}
 		}
@@ -110,7 +111,9 @@ func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 	} else if joined.GetCompleteness() != wire.Answered {
 		joined.Completeness = wire.Partial
 	} else if before.GetCompleteness() != wire.Answered {
-		joined.Completeness, joined.Code, joined.Text = before.Completeness, before.Code, before.Text
+		joined.Completeness = before.Completeness
+		joined.Code = before.Code
+		joined.Text = before.Text
 	}
 	joined.Matched += before.GetMatched()
 	joined.TookMs = max(joined.TookMs, before.GetTookMs())
@@ -198,7 +201,9 @@ func (m *merger) answer() *Answer {
 	out := &Answer{ID: [wire.IDBytes]byte(m.q.GetId()), Rows: m.selectRows(), Copied: m.copied}
 	for _, s := range m.sites {
 		if m.overBudget && s.GetSite() == m.firstDropped.GetOrigin() && s.GetCompleteness() == wire.Answered {
-			s.Completeness, s.Code, s.Text = wire.Partial, wire.CodeTooLarge, overBudgetText
+			s.Completeness = wire.Partial
+			s.Code = wire.CodeTooLarge
+			s.Text = overBudgetText
 		}
 		out.Sites = append(out.Sites, s)
 		out.Matched += s.GetMatched()

@@ -191,7 +191,9 @@ func (p *partialResult) end(c wire.Completeness, code wire.Code, text string) *p
 	defer p.mu.Unlock()
 	if !p.ended {
 		p.ended = true
-		p.fallback, p.code, p.text = c, code, text
+		p.fallback = c
+		p.code = code
+		p.text = text
 	}
 	return p
 }

@@ -70,13 +70,15 @@ func (s *Server) enrol(ctx context.Context, c *wire.Conn, peer identity.Peer, re
 	s.stats.enrolments.Add(1)
 	m := out.Member
 	if s.isUnderOtherRoot(m) {
-		if m, err = s.recertify(ctx, m, r, req.GetRequest()); err != nil {
+		m, err = s.recertify(ctx, m, r, req.GetRequest())
+		if err != nil {
 			return err
 		}
 		return s.reply(c, m, r.Key)
 	}
 	if m.State == wire.EnrolPending && out.Code == wire.CodeOK {
-		if m, err = s.approve(ctx, m, "invite", "approved with the invite", req.GetInviteId()); err != nil {
+		m, err = s.approve(ctx, m, "invite", "approved with the invite", req.GetInviteId())
+		if err != nil {
 			return err
 		}
 	}
@@ -143,12 +145,14 @@ func (s *Server) reply(c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) er
 		r.Code, r.Chain = wire.CodeOK, m.Chain
 		if m.Purpose == wire.PurposeNode {
 			var err error
-			if r.Secrets, err = s.cfg.Secrets.Secrets(key); err != nil {
+			r.Secrets, err = s.cfg.Secrets.Secrets(key)
+			if err != nil {
 				return fmt.Errorf("sealing the site's secrets: %w", err)
 			}
 		}
 	case wire.EnrolPending:
-		r.Code, r.Text = wire.CodePending, "waits for approval at "+string(s.cfg.Site)
+		r.Code = wire.CodePending
+		r.Text = "waits for approval at " + string(s.cfg.Site)
 	case wire.EnrolRejected:
 		r.Code = wire.CodeRejected
 	default:

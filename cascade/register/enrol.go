@@ -64,7 +64,8 @@ func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	if r.Site != identity.Site(cfg.Token.Site) || (cfg.Token.Purpose == wire.PurposeNode) != (r.Node != "") {
 		return nil, wire.Refuse(wire.CodeForbidden, "the token is for %s (%s), the request for %s/%s", cfg.Token.Site, cfg.Token.Purpose, r.Site, r.Node)
 	}
-	retry, began := task.Backoff{First: retryMin, Max: retryMax, Jitter: true}, cfg.Now()
+	retry := task.Backoff{First: retryMin, Max: retryMax, Jitter: true}
+	began := cfg.Now()
 	for {
 		done, err := attemptEnrol(ctx, cfg, r)
 		// The answering node may not have applied a new invite yet.
@@ -150,7 +151,8 @@ func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*En
 func verifyApproval(cfg EnrolConfig, r identity.Request, reply *wire.EnrolReply) (*Enrolled, error) {
 	e := &Enrolled{Site: identity.Site(reply.GetSite()), Secrets: reply.GetSecrets(), Addresses: reply.GetAddresses()}
 	var err error
-	if e.Chain, err = parseChain(reply.GetChain()); err != nil {
+	e.Chain, err = parseChain(reply.GetChain())
+	if err != nil {
 		return nil, err
 	}
 	trust := identity.NewPinned(gmcrypto.Fingerprint(cfg.Token.RootFingerprint))

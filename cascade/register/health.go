@@ -88,10 +88,12 @@ func (s *Server) Refresh(sum *wire.Summary) {
 	below := sum.Sites[1:]
 	via := map[string]string{}
 	for _, x := range below {
-		if via[x.Site] = via[x.Parent]; x.Parent == sum.Site {
+		via[x.Site] = via[x.Parent]
+		if x.Parent == sum.Site {
 			via[x.Site] = x.Site
 		}
-		if x.Health = reported[[2]string{via[x.Site], x.Site}]; len(x.Health) > wire.HealthBytesMax {
+		x.Health = reported[[2]string{via[x.Site], x.Site}]
+		if len(x.Health) > wire.HealthBytesMax {
 			x.Health = nil
 		}
 	}

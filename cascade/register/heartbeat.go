@@ -97,7 +97,8 @@ func (h *Heartbeat) runSession(ctx context.Context) (answered bool, err error) {
 		if err != nil {
 			return answered, fmt.Errorf("summing up the subtree: %w", err)
 		}
-		if s = fitSummary(s); lastSent == nil || !proto.Equal(s, lastSent) {
+		s = fitSummary(s)
+		if lastSent == nil || !proto.Equal(s, lastSent) {
 			beat.Summary, lastSent = s, s
 		}
 		sent := time.Now()
@@ -144,5 +145,7 @@ func (h *Heartbeat) recordReply(sent, received time.Time, r *wire.HeartbeatReply
 	if !h.state.Connected {
 		h.state.Connected, h.state.Since = true, received
 	}
-	h.state.Last, h.state.RoundTrip, h.state.Err = received, trip, nil
+	h.state.Last = received
+	h.state.RoundTrip = trip
+	h.state.Err = nil
 }

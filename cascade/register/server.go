@@ -213,14 +213,17 @@ func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err 
 	case inv.Valid <= 0:
 		return "", wire.Refuse(wire.CodeMalformed, "valid: must be positive")
 	}
-	id, secret := make([]byte, wire.IDBytes), make([]byte, wire.IDBytes)
+	id := make([]byte, wire.IDBytes)
+	secret := make([]byte, wire.IDBytes)
 	if _, err := rand.Read(id); err != nil {
 		return "", fmt.Errorf("invite id: %w", err)
 	}
 	if _, err := rand.Read(secret); err != nil {
 		return "", fmt.Errorf("invite secret: %w", err)
 	}
-	root, verifier, expires := s.cfg.Root(), Verifier(secret), s.cfg.Now().Add(inv.Valid)
+	root := s.cfg.Root()
+	verifier := Verifier(secret)
+	expires := s.cfg.Now().Add(inv.Valid)
 	t := &wire.Token{
 		Parent: string(s.cfg.Site), RootFingerprint: root[:], InviteId: id, Secret: secret,
 		Purpose: inv.Purpose, Site: string(inv.Site), Node: inv.Node, Expires: expires.Unix(), Name: inv.Name,
@@ -230,7 +233,8 @@ func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err 
 			t.Addresses = append(t.Addresses, n.Address)
 		}
 	}
-	if token, err = FormatToken(t); err != nil {
+	token, err = FormatToken(t)
+	if err != nil {
 		return "", err
 	}
 	_, err = s.propose(ctx, KindInvite, &wire.Invite{
@@ -382,7 +386,8 @@ func (s *Server) SetParent(ctx context.Context, p *wire.Parent) error {
 	}
 	if old != nil {
 		same := proto.Clone(p).(*wire.Parent)
-		if same.Since = old.Since; proto.Equal(same, old) {
+		same.Since = old.Since
+		if proto.Equal(same, old) {
 			return nil
 		}
 	}

@@ -67,7 +67,8 @@ func (s *Server) serveSession(ctx context.Context, c *wire.Conn, peer identity.P
 		if err := c.ReadWithin(wire.HeartbeatLost, &up); err != nil {
 			return err
 		}
-		if beat = up.GetHeartbeat(); beat == nil {
+		beat = up.GetHeartbeat()
+		if beat == nil {
 			return wire.Refuse(wire.CodeMalformed, "heartbeat: another request inside a heartbeat session")
 		}
 	}
@@ -145,7 +146,9 @@ func sameShape(a, b *wire.Summary) bool {
 	shape := func(s *wire.Summary) *wire.Summary {
 		s = proto.Clone(s).(*wire.Summary)
 		for _, x := range s.Sites {
-			x.Counts, x.Backlog, x.Health = nil, 0, nil
+			x.Counts = nil
+			x.Backlog = 0
+			x.Health = nil
 		}
 		return s
 	}

@@ -50,7 +50,8 @@ func (s *Server) Shared() (*Shared, error) {
 		return nil, err
 	}
 	out := &Shared{Number: k.GetNumber(), Wrapped: map[string][]byte{}, Drawn: time.Unix(0, k.GetDrawn()), nodes: map[string]*gmcrypto.PublicKey{}}
-	if out.Chain, err = parseChain(k.GetChain()); err != nil {
+	out.Chain, err = parseChain(k.GetChain())
+	if err != nil {
 		return nil, err
 	}
 	holders := map[string]string{}
@@ -60,7 +61,8 @@ func (s *Server) Shared() (*Shared, error) {
 	for _, m := range nodes {
 		switch decided := time.Unix(0, m.DecidedAt); m.State {
 		case wire.EnrolRevoked:
-			if out.Left = out.Left || decided.After(out.Drawn); decided.After(out.lastRevokedAt) {
+			out.Left = out.Left || decided.After(out.Drawn)
+			if decided.After(out.lastRevokedAt) {
 				out.lastRevokedAt = decided
 			}
 		case wire.EnrolApproved:

@@ -29,7 +29,8 @@ func (b *branch) updateSize() {
 // strip removes a site's counts and health details. From level 2 on, it also removes the site's nodes and all of its
 // health.
 func strip(s *wire.SiteState, level int) {
-	if s.Counts, s.Health = nil, briefHealth(s.Health); level > 1 {
+	s.Counts, s.Health = nil, briefHealth(s.Health)
+	if level > 1 {
 		s.Nodes, s.Health = nil, nil
 	}
 }
@@ -39,14 +40,16 @@ func strip(s *wire.SiteState, level int) {
 func (b *branch) trim() {
 	defer b.updateSize()
 	if len(b.sites) == 1 {
-		if b.childLevel++; b.childLevel > 2 {
+		b.childLevel++
+		if b.childLevel > 2 {
 			b.sites = nil
 			return
 		}
 		strip(b.sites[0], b.childLevel)
 		return
 	}
-	if b.descendantLevel++; b.descendantLevel > 2 {
+	b.descendantLevel++
+	if b.descendantLevel > 2 {
 		b.sites = b.sites[:len(b.sites)-max(1, len(b.sites)/8)]
 	}
 	for _, s := range b.sites[1:] {
@@ -109,7 +112,8 @@ func fitSummary(sum *wire.Summary) *wire.Summary {
 		p.updateSize()
 	}
 	shrink(parts, wire.SummarySitesMax-1, func(b *branch) int { return len(b.sites) }, func(b *branch) {
-		if b.descendantLevel = max(b.descendantLevel, 2); len(b.sites) == 1 {
+		b.descendantLevel = max(b.descendantLevel, 2)
+		if len(b.sites) == 1 {
 			b.childLevel = 2
 		}
 		b.trim()

@@ -189,7 +189,10 @@ func applyInvite(b *bbolt.Bucket, at time.Time, in *wire.Invite) (*wire.Outcome,
 	if full, err := evictInviteIfFull(b, now); err != nil || full != nil {
 		return full, err
 	}
-	in.Created, in.UsedBy, in.UsedAt, in.Withdrawn = now, nil, 0, false
+	in.Created = now
+	in.UsedBy = nil
+	in.UsedAt = 0
+	in.Withdrawn = false
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, inviteKey(in.Id), in)
 }
 
@@ -256,7 +259,8 @@ func applyDecide(b *bbolt.Bucket, at time.Time, cmd *wire.CommandDecide) (*wire.
 	}
 	if len(cmd.Invite) > 0 { // automatic approval: the invite takes the place of an operator
 		in := &wire.Invite{}
-		if found, err = get(b, inviteKey(cmd.Invite), in); err != nil {
+		found, err = get(b, inviteKey(cmd.Invite), in)
+		if err != nil {
 			return nil, err
 		}
 		if !found || in.Withdrawn || !in.Approved {

@@ -59,7 +59,10 @@ func applyRenew(b *bbolt.Bucket, at time.Time, cmd *wire.CommandRenew) (*wire.Ou
 		m.Reason = out.Text
 		return out, put(b, memberKey(wire.PurposeSite, m.Site, ""), m)
 	case keyChanges:
-		m.Previous, m.Key, m.Request, m.Changed = m.Key, cmd.Next, cmd.Request, at.UnixNano()
+		m.Previous = m.Key
+		m.Key = cmd.Next
+		m.Request = cmd.Request
+		m.Changed = at.UnixNano()
 		m.Reason = "" // may hold the refusal of an earlier attempt
 	}
 	m.Chain = cmd.Chain

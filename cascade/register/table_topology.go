@@ -50,7 +50,8 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 	}
 	for _, m := range members {
 		before := m.State
-		if updateMemberFromTopology(m, topo, here); m.State != before {
+		updateMemberFromTopology(m, topo, here)
+		if m.State != before {
 			m.DecidedAt, m.DecidedBy = at.UnixNano(), string(topo.Top)
 			if m.GetLink().GetOnline() {
 				m.Link.Online, m.Link.Since = false, at.UnixNano()
@@ -72,19 +73,31 @@ func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here iden
 	switch {
 	case m.State != wire.EnrolApproved && m.State != wire.EnrolMoved && (same || len(p.Key) == 0 || role == "" || role == topology.Parent):
 	case role == "" || p.Parent == "" && len(m.InviteId) == 0:
-		m.State, m.Standby, m.Reason = wire.EnrolMoved, false, "its parent is "+cmp.Or(string(p.Parent), "another")
+		m.State = wire.EnrolMoved
+		m.Standby = false
+		m.Reason = "its parent is " + cmp.Or(string(p.Parent), "another")
 	case p.Retired && (same || bytes.Equal(m.Previous, p.Key)):
 		m.State, m.Reason = wire.EnrolRevoked, "retired"
 	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
 	case p.Parent == "": // back at the parent where it enrolled
-		m.State, m.Standby, m.Reason = wire.EnrolApproved, false, ""
+		m.State = wire.EnrolApproved
+		m.Standby = false
+		m.Reason = ""
 	case len(p.Key) == 0:
-		m.State, m.Key, m.Previous, m.Reason = wire.EnrolMoved, nil, nil, string(p.Parent)+" does not vouch for it"
+		m.State = wire.EnrolMoved
+		m.Key = nil
+		m.Previous = nil
+		m.Reason = string(p.Parent) + " does not vouch for it"
 	default:
 		if !same {
-			m.Key, m.Previous, m.Request, m.Chain = p.Key, nil, nil, nil
+			m.Key = p.Key
+			m.Previous = nil
+			m.Request = nil
+			m.Chain = nil
 		}
-		m.State, m.Standby, m.Reason = wire.EnrolApproved, role != topology.Parent, ""
+		m.State = wire.EnrolApproved
+		m.Standby = role != topology.Parent
+		m.Reason = ""
 	}
 }
 

@@ -95,7 +95,8 @@ func ParseToken(s string) (*wire.Token, error) {
 	}
 	var content []byte
 	for i := 0; i*tokenBlockChars < len(text); i++ {
-		from, to := i*tokenBlockChars, min((i+1)*tokenBlockChars, len(text))
+		from := i * tokenBlockChars
+		to := min((i+1)*tokenBlockChars, len(text))
 		block, err := base64.RawURLEncoding.Strict().DecodeString(text[from:to])
 		if err != nil || len(block) != tokenBlock || blockCheck(i, block[:tokenContent]) != binary.BigEndian.Uint16(block[tokenContent:]) {
 			reason := "a character here is wrong, missing or too many"

@@ -168,7 +168,8 @@ func WholeSubtree(b *bbolt.Bucket, self *wire.SiteState, thirdParty ...*wire.Sit
 		included := map[string]bool{self.GetSite(): true}
 		for _, r := range list {
 			if included[r.Parent] && best[r.Site].SiteState == r.SiteState {
-				out.Sites, included[r.Site] = append(out.Sites, r.SiteState), true
+				out.Sites = append(out.Sites, r.SiteState)
+				included[r.Site] = true
 			}
 		}
 	}

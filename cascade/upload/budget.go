@@ -44,7 +44,8 @@ func (s *Server) acquireBudget(child identity.Site) (*budget, error) {
 func (s *Server) releaseBudget(child identity.Site, b *budget) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if b.sessions--; b.sessions == 0 {
+	b.sessions--
+	if b.sessions == 0 {
 		delete(s.children, child)
 	}
 }

@@ -82,7 +82,8 @@ func (r *rejections) set(l journal.Lane, reason string) {
 	if r.reasons == nil {
 		r.reasons = map[journal.Lane]string{}
 	}
-	if r.reasons[l] = reason; reason == "" {
+	r.reasons[l] = reason
+	if reason == "" {
 		delete(r.reasons, l)
 	}
 }
@@ -225,7 +226,8 @@ func (a *ackBatcher) add(l journal.Lane, pieces journal.Ends, before, records ui
 		a.pending[l.Class] = d
 	}
 	d.before, d.streams[l] = before, pieces
-	if a.records += records; a.records >= a.cfg.AckRecords || len(d.streams) == 1 {
+	a.records += records
+	if a.records >= a.cfg.AckRecords || len(d.streams) == 1 {
 		a.signal()
 	}
 }

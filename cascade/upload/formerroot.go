@@ -21,7 +21,8 @@ func (s *session) grantFor(epoch journal.EpochInfo) (*journal.Signed, error) {
 		return epoch.Grant, nil
 	}
 	statement := epoch.Grant.Statement
-	statement.By, statement.At = s.cfg.Origin, time.Now().UnixNano()
+	statement.By = s.cfg.Origin
+	statement.At = time.Now().UnixNano()
 	grant, err := statement.Sign(s.cfg.Signer)
 	if err != nil {
 		return nil, err

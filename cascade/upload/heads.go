@@ -75,10 +75,12 @@ func (s *session) sendHeads() error {
 			continue
 		}
 		quiet := l.heads.seen == last
-		if l.heads.seen = last; !quiet && now.Sub(l.heads.at) < headActiveInterval {
+		l.heads.seen = last
+		if !quiet && now.Sub(l.heads.at) < headActiveInterval {
 			continue
 		}
-		if l.heads.at = now; l.Origin == s.cfg.Origin {
+		l.heads.at = now
+		if l.Origin == s.cfg.Origin {
 			l.heads.seq = last
 		}
 		for _, p := range l.delivered {

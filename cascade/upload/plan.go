@@ -42,7 +42,8 @@ func (s *session) sendPlan(w *cursor, requested, from uint64, list []*journal.En
 	for len(w.pending) > 0 {
 		e := w.pending[0]
 		if w == &s.low && s.low.end > 0 && e.Position >= s.low.end {
-			s.low, s.high = cursor{next: s.high.next, pending: s.high.pending}, cursor{}
+			s.low = cursor{next: s.high.next, pending: s.high.pending}
+			s.high = cursor{}
 			p.progressed = true
 			return p
 		}
@@ -175,7 +176,8 @@ func (s *session) suspendStream(l *streamState, position uint64, reason string, 
 	if code := wire.CodeOf(err); code == wire.CodeBusy || code == wire.CodeConflict {
 		s.rejections.set(l.Lane, err.Error())
 	}
-	if l.phase = phaseRefused; position > 0 {
+	l.phase = phaseRefused
+	if position > 0 {
 		l.skip(position)
 	}
 }

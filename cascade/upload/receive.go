@@ -61,7 +61,8 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 		if _, err := wire.CheckVersion(m.GetVersion()); err != nil {
 			return err
 		}
-		s.greeted, s.pacer.baseRTT = true, time.Since(s.pacer.helloSentAt)
+		s.greeted = true
+		s.pacer.baseRTT = time.Since(s.pacer.helloSentAt)
 		s.stats.sessions.Add(1)
 	}
 	for i, l := range s.pendingHellos[0] {

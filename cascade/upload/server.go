@@ -91,7 +91,8 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	s.stats.sessions.Add(1)
 	v := &serverSession{Server: s, conn: wire.NewConn(conn), peer: peer, queue: make(chan incoming, wire.WindowBatches)}
 	var err error
-	if v.budget, err = s.acquireBudget(peer.Site); err != nil {
+	v.budget, err = s.acquireBudget(peer.Site)
+	if err != nil {
 		return v.end(err)
 	}
 	defer func() {
@@ -103,7 +104,8 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	wg := task.Group{Stop: cancel}
 	wg.Go(func() {
 		err := v.commitLoop(ctx)
-		if commitErr = v.end(err); err != nil {
+		commitErr = v.end(err)
+		if err != nil {
 			cancel() // unblock the reader, which would deadlock with a peer that waits for us
 		}
 	})

@@ -58,7 +58,8 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 		return wire.Refuse(wire.CodeMalformed, "hello: the first frame is another")
 	}
 	var err error
-	if ss.version, err = wire.CheckVersion(hello.GetVersion()); err != nil {
+	ss.version, err = wire.CheckVersion(hello.GetVersion())
+	if err != nil {
 		return err
 	}
 	ss.class = hello.GetClass()
@@ -66,17 +67,20 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 		var in incoming
 		switch body := up.GetBody().(type) {
 		case *wire.UploadUp_Hello:
-			if in.hello = body.Hello; in.hello.GetClass() != ss.class {
+			in.hello = body.Hello
+			if in.hello.GetClass() != ss.class {
 				return wire.Refuse(wire.CodeMalformed, "hello.class: %d, this session is for %d", in.hello.GetClass(), ss.class)
 			}
 		case *wire.UploadUp_Ask:
 			in.ask = body.Ask
 		case *wire.UploadUp_Head:
-			if in.head, err = journal.DecodeSigned(body.Head.GetSigned()); err != nil {
+			in.head, err = journal.DecodeSigned(body.Head.GetSigned())
+			if err != nil {
 				return wire.Refuse(wire.CodeMalformed, "head: %w", err)
 			}
 		case *wire.UploadUp_Batch:
-			if number++; body.Batch.GetNumber() != number {
+			number++
+			if body.Batch.GetNumber() != number {
 				return wire.Refuse(wire.CodeMalformed, "batch.number: %d, want %d", body.Batch.GetNumber(), number)
 			}
 			in = ss.prepareBatch(body.Batch)
@@ -114,7 +118,8 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		ss.stats.waits.Add(1)
 		return refuse(wire.CodeBusy, "%s", reason)
 	}
-	before, seen := hashFromWire(b.GetBefore()), hashFromWire(b.GetSeen())
+	before := hashFromWire(b.GetBefore())
+	seen := hashFromWire(b.GetSeen())
 	if g := b.GetGap(); g != nil {
 		gap := journal.Gap{After: hashFromWire(g.GetAfter()), By: identity.Site(g.GetBy()), Reason: g.GetReason(), At: g.GetAt()}
 		if !ss.mayUpload(gap.By) || g.GetRecords() > journal.GapRecordsMax {
@@ -141,7 +146,8 @@ func (ss *serverSession) commitLoop(ctx context.Context) error {
 			in, next = *next, nil
 		} else {
 			var more bool
-			if in, more = <-ss.queue; !more {
+			in, more = <-ss.queue
+			if !more {
 				return nil
 			}
 		}
@@ -187,7 +193,10 @@ func (ss *serverSession) gatherBatches(first incoming) (group []incoming, next *
 
 // commitBatches commits a group of batches and replies with the ends of their streams.
 func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) error {
-	offers, numbers, answer, bytes := []*journal.Offer{}, []uint64{}, &wire.UploadEnds{Version: ss.version}, int64(0)
+	offers := []*journal.Offer{}
+	numbers := []uint64{}
+	answer := &wire.UploadEnds{Version: ss.version}
+	bytes := int64(0)
 	for _, in := range group {
 		answer.Handled = in.number
 		bytes += in.bytes
@@ -198,7 +207,8 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 			answer.Refused = append(answer.Refused, in.refusal)
 			continue
 		}
-		offers, numbers = append(offers, in.offer), append(numbers, in.number)
+		offers = append(offers, in.offer)
+		numbers = append(numbers, in.number)
 	}
 	defer func() {
 		ss.uncommittedBytes.Add(-bytes)
@@ -276,7 +286,8 @@ func (ss *serverSession) handleAsk(ctx context.Context, m *wire.UploadAsk) error
 	code := wire.CodeOK
 	for i, p := range places {
 		if archived && !held[i] && ss.cfg.Away != nil {
-			if held[i], err = ss.cfg.Away.Holds(ctx, stream, p.seq, p.head); err != nil {
+			held[i], err = ss.cfg.Away.Holds(ctx, stream, p.seq, p.head)
+			if err != nil {
 				if ctx.Err() != nil {
 					return ctx.Err()
 				}
@@ -391,14 +402,16 @@ func (ss *serverSession) handleHello(ctx context.Context, m *wire.UploadHello) e
 		}
 		for _, epoch := range l.GetLives() {
 			var grant *journal.Signed
-			if grant, err = ss.epochID(ctx, k, epoch); err != nil {
+			grant, err = ss.epochID(ctx, k, epoch)
+			if err != nil {
 				break
 			}
 			if grant != nil {
 				out.Grants = append(out.Grants, &wire.Statement{Signed: grant.Encode()})
 			}
 		}
-		if out.Code = wire.CodeOK; err != nil {
+		out.Code = wire.CodeOK
+		if err != nil {
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}

@@ -131,7 +131,9 @@ func (s *session) begin() error {
 // startNewestCursor starts a second cursor near the end of the journal if the backlog is large.
 func (s *session) startNewestCursor() error {
 	s.mu.Lock()
-	from, hasTwoCursors, threshold := s.low.next, s.low.end > 0, uint64(newestFirstWindows*s.pacer.window)
+	from := s.low.next
+	hasTwoCursors := s.low.end > 0
+	threshold := uint64(newestFirstWindows * s.pacer.window)
 	s.mu.Unlock()
 	if hasTwoCursors {
 		return nil
@@ -267,7 +269,8 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 	if !begun {
 		return false, nil // the parent has not sent its ends yet
 	}
-	if progressed, err = s.sendFairShare(); err != nil {
+	progressed, err = s.sendFairShare()
+	if err != nil {
 		return progressed, err
 	}
 	for _, w := range []*cursor{&s.high, &s.low} {
@@ -280,7 +283,8 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 		}
 		from, list := requested, []*journal.Entry(nil)
 		if need {
-			if list, from, err = s.readEntries(ctx, requested); err != nil {
+			list, from, err = s.readEntries(ctx, requested)
+			if err != nil {
 				return progressed, err
 			}
 		}
@@ -414,7 +418,8 @@ func (s *session) matchOwnHeads(l journal.Lane, theirs journal.Ends) ([]bool, er
 	}
 	for i, p := range places {
 		if !held[i] {
-			if held[i], err = s.cfg.Away.Holds(context.Background(), l, p.seq, p.head); err != nil {
+			held[i], err = s.cfg.Away.Holds(context.Background(), l, p.seq, p.head)
+			if err != nil {
 				return nil, fmt.Errorf("looking for a head of lane %s: %w", l, err)
 			}
 		}

@@ -102,7 +102,10 @@ func (s *streamState) markSent(link journal.Link, newer bool) (seen *journal.Has
 // reset adopts the parent's ends once no batch is in flight. ours[i] reports whether the end of theirs[i] is in our own
 // chains.
 func (s *streamState) reset(theirs journal.Ends, ours []bool) {
-	s.phase, s.parentEnds, s.heldByParent, s.ownHeads = phaseReady, theirs, nil, make(map[journal.Hash]bool, len(theirs)+1)
+	s.phase = phaseReady
+	s.parentEnds = theirs
+	s.heldByParent = nil
+	s.ownHeads = make(map[journal.Hash]bool, len(theirs)+1)
 	for i, t := range theirs {
 		if ours[i] {
 			s.ownHeads[t.After] = true

@@ -95,7 +95,8 @@ type streamInfo struct {
 
 func readStream(l *ledger.Handle, k journal.Lane) (out streamInfo, err error) {
 	err = view(l, "lane "+k.String(), func(b *bbolt.Bucket) (err error) {
-		if out.LaneState, err = journal.StreamOf(b, k); err != nil {
+		out.LaneState, err = journal.StreamOf(b, k)
+		if err != nil {
 			return err
 		}
 		epochs, err := journal.Epochs(b, k.Origin)
@@ -134,7 +135,8 @@ func readChainPoints(l *ledger.Handle, k journal.Lane, places []chainPoint) (hel
 // readDispute reports whether a signed head contradicts the stream's chain here, and returns the stream's state.
 func readDispute(l *ledger.Handle, s *journal.Signed) (differs bool, state *journal.LaneState, err error) {
 	err = view(l, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
-		if state, err = journal.StreamOf(b, s.Lane); err != nil {
+		state, err = journal.StreamOf(b, s.Lane)
+		if err != nil {
 			return err
 		}
 		differs, err = journal.Differs(b, s.Lane, s.Seq, s.Head)

@@ -61,7 +61,10 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 	var errs []error
 	small := 0
 	for _, name := range slices.Sorted(maps.Keys(peaks)) {
-		q, peak, bound, allowed := quarterMedians(samples, name), peaks[name], bounds[name], slack*fileSlack
+		q := quarterMedians(samples, name)
+		peak := peaks[name]
+		bound := bounds[name]
+		allowed := slack * fileSlack
 		if name == nodeMemory || name == childMemory {
 			allowed = slack * memorySlack
 		}

@@ -102,7 +102,8 @@ func highestRate(rate float64, trial func(rate float64) (sendRate, float64, erro
 		case captured < 1 && rate == 0:
 			rate = max(got.packets*captured/rateStep, rateMin)
 		case captured < 1:
-			if lost, rate = true, got.packets/rateStep; rate < rateMin {
+			lost, rate = true, got.packets/rateStep
+			if rate < rateMin {
 				return sendRate{}, false, fmt.Errorf("it loses packets even at %.0f a second", got.packets)
 			}
 		case lost:
@@ -122,7 +123,8 @@ func (l *liveTarget) trial(ctx context.Context, s *sender, packets int, rate flo
 	if err != nil {
 		return got, 0, err
 	}
-	if got, err = s.send(ctx, l.link, packets, rate); err != nil {
+	got, err = s.send(ctx, l.link, packets, rate)
+	if err != nil {
 		return got, 0, err
 	}
 	if err := l.waitUntilIdle(ctx); err != nil {
@@ -144,7 +146,8 @@ func (l *liveTarget) trial(ctx context.Context, s *sender, packets int, rate flo
 
 // listen creates a veth pair and starts a contestant on one end.
 func (b *bench) listen(ctx context.Context, contestant, number string, mtu int) (*liveTarget, error) {
-	l, in := &liveTarget{name: contestant, link: "send" + number}, "capture"+number
+	l := &liveTarget{name: contestant, link: "send" + number}
+	in := "capture" + number
 	if err := addVeth(ctx, l.link, in, mtu); err != nil {
 		return nil, err
 	}
@@ -190,7 +193,8 @@ func (b *bench) listenDetect(ctx context.Context, l *liveTarget, dir, in string)
 		return err
 	}
 	defer eve.Close()
-	if l.process, err = start(cmd, dir); err != nil {
+	l.process, err = start(cmd, dir)
+	if err != nil {
 		return err
 	}
 	l.count = func() (counters, error) {
@@ -230,7 +234,8 @@ func (b *bench) listenNode(ctx context.Context, l *liveTarget, in string) error 
 		s, err := n.status(ctx)
 		c := counters{shed: s.shed()}
 		for _, source := range s.Capture {
-			c.read, c.dropped = c.read+source.Packets, c.dropped+source.Dropped
+			c.read = c.read + source.Packets
+			c.dropped = c.dropped + source.Dropped
 		}
 		return c, err
 	}

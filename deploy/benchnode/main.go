@@ -65,7 +65,8 @@ func run(ctx context.Context) error {
 	if slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" }) && os.Getenv(inNamespaceEnv) == "" {
 		return runInNamespace(ctx)
 	}
-	if b.dir, err = os.MkdirTemp("", "benchnode"); err != nil {
+	b.dir, err = os.MkdirTemp("", "benchnode")
+	if err != nil {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(b.dir) }()
@@ -78,7 +79,8 @@ func run(ctx context.Context) error {
 		return b.runSoak(ctx)
 	}
 	if b.has(withSuricata) {
-		if b.suricata, err = findSuricata(ctx, b); err != nil {
+		b.suricata, err = findSuricata(ctx, b)
+		if err != nil {
 			return err
 		}
 	}
@@ -169,7 +171,9 @@ func runInNamespace(ctx context.Context) error {
 		return err
 	}
 	cmd := exec.CommandContext(ctx, self, os.Args[1:]...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), inNamespaceEnv+"=1"), os.Stdout, os.Stderr
+	cmd.Env = append(os.Environ(), inNamespaceEnv+"=1")
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 	if err := cmd.Start(); err != nil {

@@ -69,7 +69,8 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 	if err := n.call(ctx, nil, args...); err != nil {
 		return nil, err
 	}
-	if n.process, err = start(exec.CommandContext(ctx, n.program, "--data", n.data, "node", "run"), b.dir); err != nil {
+	n.process, err = start(exec.CommandContext(ctx, n.program, "--data", n.data, "node", "run"), b.dir)
+	if err != nil {
 		return nil, err
 	}
 	if err := n.loadRules(ctx, b.rules, builtin); err != nil {

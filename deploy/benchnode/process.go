@@ -37,11 +37,13 @@ func start(cmd *exec.Cmd, dir string) (*process, error) {
 		return nil, err
 	}
 	defer log.Close()
-	if cmd.Stderr = log; cmd.Stdout == nil {
+	cmd.Stderr = log
+	if cmd.Stdout == nil {
 		cmd.Stdout = log
 	}
 	cmd.Env = append(cmd.Environ(), "FENGSUI_LANG=en", "LC_ALL=C")
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, time.Minute
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.WaitDelay = time.Minute
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
@@ -65,7 +67,8 @@ func (p *process) failure(err error) error {
 
 // wait waits for the process to exit and returns its CPU seconds.
 func (p *process) wait() (float64, error) {
-	if <-p.ended; p.err != nil {
+	<-p.ended
+	if p.err != nil {
 		return 0, p.failure(p.err)
 	}
 	return (p.cmd.ProcessState.UserTime() + p.cmd.ProcessState.SystemTime()).Seconds(), nil

@@ -46,9 +46,11 @@ func (b *bench) replay(ctx context.Context) error {
 	for _, c := range order {
 		var cpu, engines, ratio, alerts, events []float64
 		for round, one := range costs[c] {
-			cpu, alerts = append(cpu, one.cpu), append(alerts, float64(one.alerts))
+			cpu = append(cpu, one.cpu)
+			alerts = append(alerts, float64(one.alerts))
 			if c == withNode || c == withBuiltin {
-				engines, events = append(engines, one.engines), append(events, float64(one.events))
+				engines = append(engines, one.engines)
+				events = append(events, float64(one.events))
 			}
 			if b.has(withDetect) {
 				ratio = append(ratio, one.cpu/costs[withDetect][round].cpu)
@@ -87,10 +89,12 @@ func (b *bench) replayRounds(ctx context.Context, order []string, costs map[stri
 				*into, err = b.replaySuricata(ctx)
 			default:
 				var finish func() (cost, error)
-				if finish, err = b.replayNode(ctx, c == withBuiltin); err == nil {
+				finish, err = b.replayNode(ctx, c == withBuiltin)
+				if err == nil {
 					storing.Go(func() {
 						var err error
-						if *into, err = finish(); err != nil {
+						*into, err = finish()
+						if err != nil {
 							fail(err)
 						}
 					})

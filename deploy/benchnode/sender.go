@@ -43,7 +43,8 @@ func newSender(path string, maxFrames int) (*sender, error) {
 		}
 		size := int(le.Uint32(data[at+8:]))
 		if size >= ethernetBytes+8 && size <= ethernetBytes+mtuMax { // other sizes cannot be sent on a link
-			s.frames, s.mtu = append(s.frames, data[at+16:][:size]), max(s.mtu, size-ethernetBytes)
+			s.frames = append(s.frames, data[at+16:][:size])
+			s.mtu = max(s.mtu, size-ethernetBytes)
 		}
 		at += 16 + size
 	}
@@ -108,12 +109,16 @@ func readdress(frame []byte, delta uint16) {
 	var transport []byte
 	switch kind := be.Uint16(frame[at-2:]); {
 	case kind == 0x0800 && len(header) >= 20:
-		addresses, sums, protocol = [2][]byte{header[12:16], header[16:20]}, append(make([][]byte, 0, 2), header[10:]), header[9]
+		addresses = [2][]byte{header[12:16], header[16:20]}
+		sums = append(make([][]byte, 0, 2), header[10:])
+		protocol = header[9]
 		if be.Uint16(header[6:])&0x1fff == 0 { // later fragments have no transport header
 			transport = header[min(len(header), int(header[0]&15)*4):]
 		}
 	case kind == 0x86dd && len(header) >= 40:
-		addresses, protocol, transport = [2][]byte{header[8:24], header[24:40]}, header[6], header[40:]
+		addresses = [2][]byte{header[8:24], header[24:40]}
+		protocol = header[6]
+		transport = header[40:]
 	default:
 		return
 	}

@@ -103,7 +103,8 @@ func soakSender(path string) (*sender, error) {
 		if s, err := newSender(file, math.MaxInt); err != nil {
 			unread++
 		} else {
-			all.frames, all.mtu = append(all.frames, s.frames...), max(all.mtu, s.mtu)
+			all.frames = append(all.frames, s.frames...)
+			all.mtu = max(all.mtu, s.mtu)
 		}
 	}
 	if len(all.frames) == 0 {
@@ -135,7 +136,8 @@ func (b *bench) feed(ctx context.Context, n *node, s *sender, packets int, sampl
 			}
 			now := n.sample()
 			sampled()
-			if samples = append(samples, now); len(samples)%(soakSamples/12) == 0 {
+			samples = append(samples, now)
+			if len(samples)%(soakSamples/12) == 0 {
 				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second), now[nodeMemory]/mib, now[childMemory]/mib)
 			}
 		}
@@ -153,7 +155,8 @@ func sendLogs(ctx context.Context, every time.Duration) error {
 	}
 	defer conn.Close()
 	for i := 0; task.Sleep(ctx, every); i++ {
-		now, from := time.Now(), netip.AddrFrom4([4]byte{[2]byte{10, 36}[i/3%2], byte(i >> 16), byte(i >> 8), byte(i)})
+		now := time.Now()
+		from := netip.AddrFrom4([4]byte{[2]byte{10, 36}[i/3%2], byte(i >> 16), byte(i >> 8), byte(i)})
 		line := [...]string{
 			fmt.Sprintf("sshd 812 - - Failed password for invalid user u%d from %s port 40022 ssh2", i, from),
 			fmt.Sprintf("sshd 812 - - Accepted password for clerk%d from %s port 40022 ssh2", i%500, from),
@@ -182,7 +185,9 @@ func (n *node) checkPacketCounts(ctx context.Context, packets uint64) error {
 	if len(s.Capture) != 1 || len(s.Inputs) != 1 {
 		return fmt.Errorf("the node has %d sources and %d inputs, not one of each", len(s.Capture), len(s.Inputs))
 	}
-	read, dropped, lines := s.Capture[0].Packets, s.Capture[0].Dropped, s.Inputs[0].Lines
+	read := s.Capture[0].Packets
+	dropped := s.Capture[0].Dropped
+	lines := s.Inputs[0].Lines
 	fmt.Printf("Packets: %d sent, %d read, %d dropped. Lines of logs: %d. Alerts: %d. Events: %d. Alerts and events shed: %d.\n",
 		packets, read, dropped, lines, s.Pipeline.Alerts, s.Events.Taken, s.shed())
 	switch {

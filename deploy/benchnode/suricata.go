@@ -47,7 +47,9 @@ outputs:
 // findSuricata locates Suricata through $SURICATA, which names a program or a Debian root file system, or else on PATH.
 // It returns nil if $SURICATA is unset and Suricata is not on PATH.
 func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
-	name, etc, s := os.Getenv("SURICATA"), "/etc/suricata", &suricata{}
+	name := os.Getenv("SURICATA")
+	etc := "/etc/suricata"
+	s := &suricata{}
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
 		loaders, _ := filepath.Glob(filepath.Join(name, "lib*", "ld-linux*.so.*"))
 		libraries, _ := filepath.Glob(filepath.Join(name, "usr/lib/*-linux-gnu"))
@@ -55,7 +57,8 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 			return nil, fmt.Errorf("%s holds no loader or no libraries: SURICATA must name a program or a whole Debian tree", name)
 		}
 		s.program = []string{loaders[0], "--library-path", strings.Join(libraries, ":"), filepath.Join(name, "usr/bin/suricata")}
-		etc, s.env = filepath.Join(name, etc), []string{"MAGIC=" + filepath.Join(name, "usr/lib/file/magic.mgc")}
+		etc = filepath.Join(name, etc)
+		s.env = []string{"MAGIC=" + filepath.Join(name, "usr/lib/file/magic.mgc")}
 	} else if path, err := exec.LookPath(cmp.Or(name, "suricata")); err == nil {
 		s.program = []string{path}
 	} else if name != "" {
@@ -74,7 +77,8 @@ func findSuricata(ctx context.Context, b *bench) (*suricata, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", b.rules, err)
 	}
-	rules, outputs := filepath.Join(b.dir, "all.rules"), filepath.Join(b.dir, "outputs.yaml")
+	rules := filepath.Join(b.dir, "all.rules")
+	outputs := filepath.Join(b.dir, "outputs.yaml")
 	s.args = []string{"-c", filepath.Join(etc, "suricata.yaml"), "--include", outputs, "-S", rules, "-k", "none"}
 	for _, setting := range []string{
 		"vars.address-groups.EXTERNAL_NET=any", "stream.midstream=true", "stream.async-oneside=true", "stats.interval=1", "unix-command.enabled=no",

@@ -93,7 +93,8 @@ func OpenUpdate(data []byte, trusted []string) (*Update, error) {
 		if err != nil {
 			return nil, fmt.Errorf("unpack the package: %w", err)
 		}
-		if left -= h.Size; left < 0 || len(u.Files) == updateFilesMax {
+		left -= h.Size
+		if left < 0 || len(u.Files) == updateFilesMax {
 			return nil, fmt.Errorf("the package holds more than %d files or %d MiB", updateFilesMax, updateBytesMax>>20)
 		}
 		content, err := io.ReadAll(files)

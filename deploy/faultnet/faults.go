@@ -58,7 +58,10 @@ func newShaper(seed, stream uint64) *shaper {
 // packets.
 func (s *shaper) nextDelays(f Faults) []time.Duration {
 	s.mu.Lock()
-	loss, reorder, duplicate, jitter := s.rand.Float64(), s.rand.Float64(), s.rand.Float64(), s.rand.Float64()
+	loss := s.rand.Float64()
+	reorder := s.rand.Float64()
+	duplicate := s.rand.Float64()
+	jitter := s.rand.Float64()
 	s.mu.Unlock()
 	if loss < f.Loss {
 		return nil

@@ -57,7 +57,8 @@ func (s *Scenario) Play(rounds int) {
 func milliseconds(n int) time.Duration { return time.Duration(n) * time.Millisecond }
 
 func (s *Scenario) injectFault() {
-	a, b := s.Rand.IntN(s.Env.Machines()), s.Rand.IntN(s.Env.Machines())
+	a := s.Rand.IntN(s.Env.Machines())
+	b := s.Rand.IntN(s.Env.Machines())
 	switch s.Rand.IntN(7) {
 	case 0, 1:
 		if a != b {

@@ -138,7 +138,10 @@ func (d Dir) Begin(t Trial) error { return d.updateState(func(s *State) { s.Tria
 func (d Dir) Confirm() error {
 	return d.updateState(func(s *State) {
 		if t := s.Trial; t != nil {
-			s.Current, s.Trial, s.Order, s.Failure = &t.Release, nil, t.Order, ""
+			s.Current = &t.Release
+			s.Trial = nil
+			s.Order = t.Order
+			s.Failure = ""
 		}
 	})
 }
@@ -147,7 +150,9 @@ func (d Dir) Confirm() error {
 func (d Dir) Fail(reason string) error {
 	return d.updateState(func(s *State) {
 		if t := s.Trial; t != nil {
-			s.Trial, s.Order, s.Failure = nil, t.Order, t.Version+" "+reason
+			s.Trial = nil
+			s.Order = t.Order
+			s.Failure = t.Version + " " + reason
 		}
 	})
 }

@@ -181,7 +181,8 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	cmd := exec.CommandContext(ctx, d.Path(r.File), sup.Args...)
 	cmd.Env = append(slices.Clone(sup.Environ), EnvRelease+"="+r.Version, EnvChecksCoverage+"=1")
 	cmd.Stdout, cmd.Stderr = sup.Stdout, sup.Stderr
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, StopBudget
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.WaitDelay = StopBudget
 	defer tie(cmd)()
 	if err := cmd.Start(); err != nil {
 		return err

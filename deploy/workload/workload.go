@@ -82,7 +82,8 @@ func (s *Stopwatch) newRecord(due time.Time) []byte {
 
 // Arrive is called with every record that the receiver has read from the last server.
 func (s *Stopwatch) Arrive(record []byte) {
-	number, due := binary.BigEndian.Uint64(record), binary.BigEndian.Uint64(record[8:])
+	number := binary.BigEndian.Uint64(record)
+	due := binary.BigEndian.Uint64(record[8:])
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for uint64(len(s.seen)) <= number {
@@ -189,7 +190,8 @@ func (r *run) flood(ctx context.Context) error {
 	err := r.drain(ctx, 0)
 	cpu, _ := resourceUsage()
 	records := float64(r.sent.Load() - before)
-	r.results["rate"], r.results["cpu"] = records/time.Since(began).Seconds(), float64((cpu-cpuBefore).Microseconds())/records
+	r.results["rate"] = records / time.Since(began).Seconds()
+	r.results["cpu"] = float64((cpu - cpuBefore).Microseconds()) / records
 	return err
 }
 

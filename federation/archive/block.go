@@ -109,7 +109,8 @@ func (p *packer) open(f *Footer, i int, sealed []byte) ([]Batch, error) {
 	switch plaintext[0] {
 	case formPlain:
 	case formZstd:
-		if plain, err = p.dec.DecodeAll(plain, nil); err != nil { // limited to plainBytesMax, whatever size the block declares
+		plain, err = p.dec.DecodeAll(plain, nil)
+		if err != nil { // limited to plainBytesMax, whatever size the block declares
 			return nil, fmt.Errorf("%w: block %d does not decompress: %w", ErrDamaged, i, err)
 		}
 	default:

@@ -63,7 +63,10 @@ func (a *Archive) Create(run Run) (*Build, error) {
 }
 
 func (b *Build) startBlock(position uint64) {
-	b.frames, b.pending, b.size, b.prevIngest = b.frames[:0], b.pending[:0], 0, 0
+	b.frames = b.frames[:0]
+	b.pending = b.pending[:0]
+	b.size = 0
+	b.prevIngest = 0
 	b.block = Block{First: position, Ingest: emptySpan(), Event: emptySpan(), ids: []IDs{}}
 }
 
@@ -82,7 +85,8 @@ func (b *Build) AddFrame(ctx context.Context, batch Batch, o Outline, frame []by
 	if err := b.add(ctx, &batch, &o, len(batch.Body)+size); err != nil {
 		return err
 	}
-	b.frames, b.pending = append(b.a.packer.enc.EncodeAll(b.pending, b.frames), frame...), b.pending[:0]
+	b.frames = append(b.a.packer.enc.EncodeAll(b.pending, b.frames), frame...)
+	b.pending = b.pending[:0]
 	return nil
 }
 
@@ -178,7 +182,9 @@ func (b *Build) flushBlock() error {
 		return fmt.Errorf("writing the segment of class %d, run %d: %w", b.run.Class, b.run.Number, err)
 	}
 	durable.WriteBack(b.file, b.written, int64(len(sealed)))
-	b.block.Digest, b.block.length, b.block.offset = gmcrypto.SM3(sealed), uint32(len(sealed)), b.written
+	b.block.Digest = gmcrypto.SM3(sealed)
+	b.block.length = uint32(len(sealed))
+	b.block.offset = b.written
 	b.written += int64(len(sealed))
 	b.footer.Blocks = append(b.footer.Blocks, b.block)
 	b.startBlock(b.block.First + uint64(b.block.Records))

@@ -159,7 +159,8 @@ func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle
 	for i := first; i < first+count; i++ {
 		piece := sealed
 		if i > 0 {
-			if piece, err = a.readLocalBlock(a.path(d), &footer.Blocks[i-1]); err != nil {
+			piece, err = a.readLocalBlock(a.path(d), &footer.Blocks[i-1])
+			if err != nil {
 				a.markDamaged(d)
 				return fmt.Errorf("%w: block %d: %w", ErrMissing, i-1, err)
 			}

@@ -26,7 +26,8 @@ func isOneFrame(frame []byte, size int) bool {
 		if header>>1&3 == rleBlock {
 			length = 1
 		}
-		if at += 3 + length; header&1 == 1 {
+		at += 3 + length
+		if header&1 == 1 {
 			return at == len(frame)
 		}
 	}

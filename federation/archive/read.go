@@ -43,7 +43,8 @@ func (a *Archive) Segment(ctx context.Context, d Digest) (*Segment, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening segment %s: %w", d, err)
 	}
-	if f, err = a.openFooter(sealed); err != nil {
+	f, err = a.openFooter(sealed)
+	if err != nil {
 		return nil, fmt.Errorf("opening segment %s: %w", d, err)
 	}
 	a.cacheFooter(d, f)

@@ -172,7 +172,8 @@ func (w *walker) readPage(id uint64) ([]byte, error) {
 	if err := w.markSeen(id); err != nil {
 		return nil, err
 	}
-	b, at := make([]byte, w.meta.pageBytes), int64(id*w.meta.pageBytes)
+	b := make([]byte, w.meta.pageBytes)
+	at := int64(id * w.meta.pageBytes)
 	if _, err := w.file.ReadAt(b, at); err != nil {
 		return nil, err
 	}
@@ -241,9 +242,13 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 	var last []byte
 	for i := range count {
 		e := b[headerBytes*(i+1):]
-		at, keyBytes, valueBytes := u32(e), u32(e[4:]), uint64(0)
+		at := u32(e)
+		keyBytes := u32(e[4:])
+		valueBytes := uint64(0)
 		if kind == leafPage {
-			at, keyBytes, valueBytes = u32(e[4:]), u32(e[8:]), u32(e[12:])
+			at = u32(e[4:])
+			keyBytes = u32(e[8:])
+			valueBytes = u32(e[12:])
 		}
 		if at+keyBytes+valueBytes > uint64(len(e)) || bytes.Compare(last, e[at:at+keyBytes]) >= 0 {
 			return damagedErrorf("key %d of page %d is out of place", i, id)

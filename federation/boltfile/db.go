@@ -59,7 +59,8 @@ func Open(path string, opt *bbolt.Options, sealed bool) (*DB, error) {
 		return nil, err
 	}
 	d.pageBytes = int64(d.db.Info().PageSize)
-	if d.file, err = os.Open(path); err != nil {
+	d.file, err = os.Open(path)
+	if err != nil {
 		return nil, errors.Join(err, d.db.Close())
 	}
 	return d, nil
@@ -123,7 +124,8 @@ func (d *DB) diagnose(err error) error {
 	if errors.Is(err, ErrPanic) {
 		d.writeMu.Lock()
 		if info, checkErr := d.file.Stat(); checkErr == nil {
-			if _, checkErr = check(d.file, info.Size(), Options{Sealed: d.sealed}); checkErr != nil {
+			_, checkErr = check(d.file, info.Size(), Options{Sealed: d.sealed})
+			if checkErr != nil {
 				err = checkErr
 			}
 		}

@@ -75,7 +75,8 @@ func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History
 			}
 			h.Index, h.Term = l.Index, l.Term
 		}
-		if h.CurrentTerm, err = s.logs.GetUint64([]byte(keyTerm)); err != nil {
+		h.CurrentTerm, err = s.logs.GetUint64([]byte(keyTerm))
+		if err != nil {
 			return fmt.Errorf("reading the term: %w", err)
 		}
 		h.Servers, err = s.servers()
@@ -102,7 +103,8 @@ func Resume(cfg Config, h History) error {
 			if server.Voter {
 				member.Suffrage = raft.Voter
 			}
-			conf.Servers, names = append(conf.Servers, member), append(names, server.Node)
+			conf.Servers = append(conf.Servers, member)
+			names = append(names, server.Node)
 		}
 		if len(names) >= indexMultiplier {
 			return fmt.Errorf("the site has %d nodes, at most %d can be converted", len(names), indexMultiplier-1)
@@ -132,7 +134,8 @@ func Resume(cfg Config, h History) error {
 // withOfflineStorage calls f with the open storage of a node that is not running.
 func withOfflineStorage(cfg *Config, f func(*storage) error) (err error) {
 	cfg.Layer = nullLayer{}
-	if *cfg, err = cfg.withDefaults(); err != nil {
+	*cfg, err = cfg.withDefaults()
+	if err != nil {
 		return err
 	}
 	s, err := openFiles(cfg, newLogAdapter(cfg.Logger))

@@ -97,7 +97,9 @@ func (a *logAdapter) shouldLog(msg string, now time.Time) (skipped int, write bo
 		r.skipped++
 		return 0, false
 	}
-	skipped, r.skipped, r.until = r.skipped, 0, now.Add(repeatWindow)
+	skipped = r.skipped
+	r.skipped = 0
+	r.until = now.Add(repeatWindow)
 	return skipped, true
 }
 

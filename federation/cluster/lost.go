@@ -35,7 +35,8 @@ func LogLost(dir string) bool {
 // DropLog moves the log and the votes of a closed cluster to its quarantine directory, replacing any dropped before. It
 // returns their new path, or "" if there was no log.
 func DropLog(dir string) (aside string, err error) {
-	from, aside := filepath.Join(dir, "log"), filepath.Join(dir, "quarantine", "log")
+	from := filepath.Join(dir, "log")
+	aside = filepath.Join(dir, "quarantine", "log")
 	if err := durable.EnsureDir(filepath.Dir(aside), 0o700); err != nil {
 		return "", err
 	}
@@ -106,7 +107,8 @@ func Reseed(cfg Config, other *Server) error {
 // but only in terms later than that of its state.
 func repairStorage(cfg Config, change func(*storage, *Config) error) (err error) {
 	cfg.Layer = nullLayer{}
-	if cfg, err = cfg.withDefaults(); err != nil {
+	cfg, err = cfg.withDefaults()
+	if err != nil {
 		return err
 	}
 	s, err := openFiles(&cfg, newLogAdapter(cfg.Logger))

@@ -215,7 +215,8 @@ func decodeProposal(b []byte) ([]ledger.Command, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", errProtocol, err)
 		}
-		if all = append(all, cmds...); len(all) > callCommandsMax {
+		all = append(all, cmds...)
+		if len(all) > callCommandsMax {
 			return nil, fmt.Errorf("%w: more than %d commands", errProtocol, callCommandsMax)
 		}
 	}

@@ -82,7 +82,8 @@ func (m *monitor) checkSpace() {
 // commands that revoke, expire or shed data succeed on a full disk. Releasing it leaves less than FreeBytesMin free, so
 // that only those commands can use the space. It is allocated again when there is ample space.
 func updateReserve(cfg *Config) (free uint64, err error) {
-	if free, err = durable.FreeSpace(cfg.Dir); err != nil {
+	free, err = durable.FreeSpace(cfg.Dir)
+	if err != nil {
 		return 0, err
 	}
 	r := durable.Reserve{Path: filepath.Join(cfg.Dir, "reserve"), Bytes: int64(cfg.FreeBytesMin / 2)}

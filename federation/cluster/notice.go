@@ -96,7 +96,9 @@ func (p *followerProgress) nextNotice(e entryID) *raft.AppendEntriesRequest {
 	}
 	p.sentCommit = e.index
 	r := p.template
-	r.PrevLogEntry, r.PrevLogTerm, r.LeaderCommitIndex = e.index, e.term, e.index
+	r.PrevLogEntry = e.index
+	r.PrevLogTerm = e.term
+	r.LeaderCommitIndex = e.index
 	return &r
 }
 

@@ -23,7 +23,8 @@ import (
 // Refound can be called again after a crash.
 func Refound(cfg Config, commands ...ledger.Command) (err error) {
 	cfg.Layer = nullLayer{}
-	if cfg, err = cfg.withDefaults(); err != nil {
+	cfg, err = cfg.withDefaults()
+	if err != nil {
 		return err
 	}
 	log := newLogAdapter(cfg.Logger)
@@ -76,7 +77,8 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
 		return 0, 0, err
 	}
-	if first, err = s.logs.FirstIndex(); err == nil {
+	first, err = s.logs.FirstIndex()
+	if err == nil {
 		last, err = s.logs.LastIndex()
 	}
 	if err != nil {

@@ -69,7 +69,8 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 		return nil, fmt.Errorf("opening the log in %s: %w", logDir, err)
 	}
 	s := &storage{release: release, logs: &guardedStore{walStore: w, dir: logDir}, snaps: snaps}
-	if s.cache, err = raft.NewLogCache(logCacheEntries, s.logs); err != nil {
+	s.cache, err = raft.NewLogCache(logCacheEntries, s.logs)
+	if err != nil {
 		return nil, errors.Join(err, w.Close())
 	}
 	return s, nil
@@ -231,7 +232,8 @@ func (s *storage) servers() ([]Server, error) {
 		return nil, fmt.Errorf("reading the log: %w", err)
 	}
 	if len(list) > 0 {
-		conf, from = list[0].Configuration, max(from, list[0].ConfigurationIndex+1)
+		conf = list[0].Configuration
+		from = max(from, list[0].ConfigurationIndex+1)
 	}
 	last, err := s.logs.LastIndex()
 	if err != nil {

@@ -32,7 +32,8 @@ func (p *Prefill) Advance(f SizedFile, used int64) {
 	if p.used > 0 {
 		p.avgWrite += (max(used-p.used, 0) - p.avgWrite) / 8
 	}
-	if p.used = used; used < p.filled || p.avgWrite == 0 || p.avgWrite > prefillStepMax {
+	p.used = used
+	if used < p.filled || p.avgWrite == 0 || p.avgWrite > prefillStepMax {
 		return
 	}
 	info, err := f.Stat()

@@ -134,7 +134,8 @@ func decodeCommand(c *ledger.Command, b []byte) (int, error) {
 	if len(b) < CommandOverheadBytes {
 		return 0, fmt.Errorf("%w: %d bytes left, a command has at least %d", ErrCorrupt, len(b), CommandOverheadBytes)
 	}
-	detail, body := int(binary.BigEndian.Uint16(b[35:])), int(binary.BigEndian.Uint32(b[37:]))
+	detail := int(binary.BigEndian.Uint16(b[35:]))
+	body := int(binary.BigEndian.Uint32(b[37:]))
 	if detail > ledger.DetailBytesMax || body > BodyBytesMax || detail+body > len(b)-CommandOverheadBytes {
 		return 0, fmt.Errorf("%w: detail of %d and body of %d bytes where %d are left", ErrCorrupt, detail, body, len(b)-CommandOverheadBytes)
 	}

@@ -63,7 +63,8 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 		var refusal *ledger.Refusal
 		err := e.reg.check(&next)
 		if err != nil { // a bug in the table, identical on all replicas, so no reason to stop the site
-			refusal, err = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}, nil
+			refusal = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
+			err = nil
 		} else {
 			_, refusal, err = e.run(&next, depth+1)
 		}

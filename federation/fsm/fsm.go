@@ -154,7 +154,9 @@ func (f *FSM) Reopen() error {
 	if f.closeErr != nil { // closed meanwhile
 		return errors.Join(ErrClosed, s.close())
 	}
-	f.cur, f.at, f.replayed = s, at, 0
+	f.cur = s
+	f.at = at
+	f.replayed = 0
 	f.recordAside(aside)
 	f.countIgnoredCheckpoint(s)
 	if f.fatal != nil {
@@ -280,7 +282,8 @@ func (f *FSM) transact(s *store, at position, logs []*raft.Log, known map[comman
 		if !s.db.NoSync {
 			s.prefill.Advance(s.file, tx.Size()) // no page beyond this size has ever been committed
 		}
-		if out, err = applyLogs(tx, f.reg, at, logs, known); err != nil {
+		out, err = applyLogs(tx, f.reg, at, logs, known)
+		if err != nil {
 			return err
 		}
 		err = s.redo.prepare(f.path, tx, logs[:len(out.responses)], f.avoidRedo.Load())

@@ -33,7 +33,8 @@ func openRecovered(path string, reg *registry) (s *store, aside, err error) {
 		return nil, nil, fmt.Errorf("recovering the state %s: %w", path, err)
 	}
 	// No buckets are created yet: a second transaction could overwrite pages of the checkpoint.
-	if s, aside, err = openReadable(path, nil); err != nil {
+	s, aside, err = openReadable(path, nil)
+	if err != nil {
 		return nil, nil, err
 	}
 	s.ignoredCheckpoint = ignored

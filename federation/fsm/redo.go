@@ -91,7 +91,8 @@ func (r *redoLog) append(logs []*raft.Log) (err error) {
 	}
 	b := r.buffer[:0]
 	if r.checkpoint == nil {
-		if r.checkpoint, err = r.db.Begin(false); err != nil {
+		r.checkpoint, err = r.db.Begin(false)
+		if err != nil {
 			return err
 		}
 		b, r.seed = appendRedoHeader(b, uint64(r.checkpoint.ID()), &r.metas)
@@ -124,13 +125,16 @@ func (r *redoLog) flushState() error {
 	if r.checkpoint == nil || r.failed != nil {
 		return r.failed
 	}
-	if r.failed = durable.SyncData(r.state); r.failed != nil {
+	r.failed = durable.SyncData(r.state)
+	if r.failed != nil {
 		return r.failed
 	}
-	if _, r.failed = r.file.WriteAt(make([]byte, len(redoMagic)), 0); r.failed != nil {
+	_, r.failed = r.file.WriteAt(make([]byte, len(redoMagic)), 0)
+	if r.failed != nil {
 		return r.failed
 	}
-	if r.failed = durable.SyncData(r.file); r.failed != nil {
+	r.failed = durable.SyncData(r.file)
+	if r.failed != nil {
 		return r.failed
 	}
 	r.release()
@@ -141,7 +145,9 @@ func (r *redoLog) release() {
 	if r.checkpoint != nil {
 		_ = r.checkpoint.Rollback() // fails only if the read transaction has already ended
 	}
-	r.checkpoint, r.end, r.db.NoSync = nil, 0, false
+	r.checkpoint = nil
+	r.end = 0
+	r.db.NoSync = false
 }
 
 // close flushes the state and removes the file. After a failure the file stays, and the next opening recovers from it.

@@ -103,7 +103,8 @@ func decodeRedo(b []byte) (*redoContent, error) {
 	copy(c.metas[:], head[2+8:])
 	c.sums = append(c.sums, c.metas.sums())
 	for at := roundUpToPage(int64(redoHeaderBytes)); at+redoFrameBytes <= int64(len(b)); {
-		size, rest := int64(binary.BigEndian.Uint32(b[at:])), b[at+redoFrameBytes:]
+		size := int64(binary.BigEndian.Uint32(b[at:]))
+		rest := b[at+redoFrameBytes:]
 		if size < redoSumsBytes || size > int64(len(rest)) || crc32.Update(seed, castagnoliTable, rest[:size]) != binary.BigEndian.Uint32(b[at+4:]) {
 			break
 		}
@@ -119,7 +120,8 @@ func decodeRedo(b []byte) (*redoContent, error) {
 func (c *redoContent) add(body []byte) bool {
 	c.sums = append(c.sums, [2]uint32{binary.BigEndian.Uint32(body), binary.BigEndian.Uint32(body[4:])})
 	for body = body[redoSumsBytes:]; len(body) >= redoEntryBytes; {
-		size, rest := int64(binary.BigEndian.Uint32(body[17:])), body[redoEntryBytes:]
+		size := int64(binary.BigEndian.Uint32(body[17:]))
+		rest := body[redoEntryBytes:]
 		if size > int64(len(rest)) {
 			return false
 		}

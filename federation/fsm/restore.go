@@ -49,14 +49,16 @@ func (f *FSM) unpack(source io.Reader) (s *store, at position, err error) {
 	if err := readFull(source, header[:]); err != nil {
 		return nil, position{}, err
 	}
-	if at, err = parseSnapshotHeader(header[:]); err != nil {
+	at, err = parseSnapshotHeader(header[:])
+	if err != nil {
 		return nil, position{}, err
 	}
 	tmp := f.path + restoreSuffix
 	if err := durable.Remove(tmp); err != nil {
 		return nil, position{}, err
 	}
-	if s, err = openStore(tmp, f.reg.names); err != nil {
+	s, err = openStore(tmp, f.reg.names)
+	if err != nil {
 		return nil, position{}, err
 	}
 	defer func() {
@@ -85,7 +87,9 @@ func (f *FSM) swap(s *store, at position) error {
 	f.mu.Lock()
 	old := f.cur
 	if old != nil {
-		f.cur, f.at, f.replayed = s, at, at.index
+		f.cur = s
+		f.at = at
+		f.replayed = at.index
 		f.stats.Restores++
 		f.watch.notifyAll()
 	}
@@ -137,7 +141,8 @@ func (u *unpacker) begin() (err error) {
 	if u.tx != nil {
 		return nil
 	}
-	if u.tx, err = u.db.Begin(true); err != nil {
+	u.tx, err = u.db.Begin(true)
+	if err != nil {
 		return err
 	}
 	u.open = u.open[:0]
@@ -191,7 +196,9 @@ func (u *unpacker) commit() error {
 	if tx == nil {
 		return nil
 	}
-	u.tx, u.items, u.bytes = nil, 0, 0
+	u.tx = nil
+	u.items = 0
+	u.bytes = 0
 	return tx.Commit()
 }
 

@@ -57,7 +57,9 @@ func ReadSnapshotHeader(r io.Reader) (index, term uint64, err error) {
 // and Persist does the work concurrently with Apply.
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	f.mu.Lock()
-	fatal, at, replayed := f.fatal, f.at, f.replayed
+	fatal := f.fatal
+	at := f.at
+	replayed := f.replayed
 	f.mu.Unlock()
 	if fatal != nil {
 		// The state lacks entries that Raft considers applied.

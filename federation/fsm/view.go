@@ -49,7 +49,10 @@ func (f *FSM) Applied() (index, term uint64) {
 func (f *FSM) WaitApplied(ctx context.Context, index uint64) error {
 	for {
 		f.mu.Lock()
-		at, fatal, failed, advanced := f.at, f.fatal, f.failed, f.watch.advanced
+		at := f.at
+		fatal := f.fatal
+		failed := f.failed
+		advanced := f.watch.advanced
 		f.mu.Unlock()
 		switch {
 		case at.index >= index:

@@ -108,7 +108,8 @@ func (r *itemReader) next() (item, error) {
 		if len(r.last) > bucketDepthMax {
 			return item{}, fmt.Errorf("%w: buckets nested deeper than %d", ErrCorrupt, bucketDepthMax)
 		}
-		if it.key, err = r.readKey(); err != nil {
+		it.key, err = r.readKey()
+		if err != nil {
 			return item{}, err
 		}
 		var seq [8]byte
@@ -118,10 +119,12 @@ func (r *itemReader) next() (item, error) {
 		it.sequence = binary.BigEndian.Uint64(seq[:])
 		r.last = append(r.last, nil)
 	case tag == itemPair && len(r.last) > 1:
-		if it.key, err = r.readKey(); err != nil {
+		it.key, err = r.readKey()
+		if err != nil {
 			return item{}, err
 		}
-		if it.value, err = r.readBytes(valueBytesMax); err != nil {
+		it.value, err = r.readBytes(valueBytesMax)
+		if err != nil {
 			return item{}, err
 		}
 	case tag == itemLeave && len(r.last) > 1:

@@ -99,15 +99,20 @@ func (c *Config) memberlistConfig(transport *link.GossipTransport, d *delegate, 
 	m.AdvertiseAddr, m.AdvertisePort = ip.String(), port
 	m.UDPBufferSize = link.GossipPacketBytes
 	m.TCPTimeout = streamTimeout
-	m.ProbeInterval, m.ProbeTimeout = c.Tuning.ProbeInterval, c.Tuning.ProbeTimeout
-	m.SuspicionMult, m.SuspicionMaxTimeoutMult = c.Tuning.SuspicionMult, suspicionMaxMultiple
-	m.GossipInterval, m.PushPullInterval = c.Tuning.GossipInterval, c.Tuning.PushPullInterval
+	m.ProbeInterval = c.Tuning.ProbeInterval
+	m.ProbeTimeout = c.Tuning.ProbeTimeout
+	m.SuspicionMult = c.Tuning.SuspicionMult
+	m.SuspicionMaxTimeoutMult = suspicionMaxMultiple
+	m.GossipInterval = c.Tuning.GossipInterval
+	m.PushPullInterval = c.Tuning.PushPullInterval
 	// A node that restarts at another address may reclaim its name as soon as it is known to be dead.
 	m.DeadNodeReclaimTime = time.Nanosecond
 	m.HandoffQueueDepth = handoffQueueMax
 	m.EnableCompression = false
 	m.GossipVerifyIncoming, m.GossipVerifyOutgoing = false, false // the link already encrypts
-	m.Delegate, m.Events, m.Conflict = d, d, d
+	m.Delegate = d
+	m.Events = d
+	m.Conflict = d
 	m.LogOutput = output
 	return m, nil
 }

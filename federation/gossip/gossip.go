@@ -215,7 +215,8 @@ func (g *Gossip) pruneDeadLocked() {
 		if m.Alive {
 			continue
 		}
-		if dead++; oldest.Name == "" || m.Since.Before(oldest.Since) {
+		dead++
+		if oldest.Name == "" || m.Since.Before(oldest.Since) {
 			oldest = m
 		}
 	}

@@ -143,13 +143,15 @@ func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
 		if o == c || o.invitationVerified.Load() != c.invitationVerified.Load() {
 			continue
 		}
-		if total++; oldest == nil || o.createdAt.Before(oldest.createdAt) {
+		total++
+		if oldest == nil || o.createdAt.Before(oldest.createdAt) {
 			oldest = o
 		}
 		if o.ip != c.ip {
 			continue
 		}
-		if sameIP++; oldestSameIP == nil || o.createdAt.Before(oldestSameIP.createdAt) {
+		sameIP++
+		if oldestSameIP == nil || o.createdAt.Before(oldestSameIP.createdAt) {
 			oldestSameIP = o
 		}
 	}

@@ -36,7 +36,8 @@ func (r *registry) releaseSiteSlotLocked(c *conn) {
 	if c.usage == nil {
 		return
 	}
-	if c.usage.conns--; c.usage.conns == 0 {
+	c.usage.conns--
+	if c.usage.conns == 0 {
 		delete(r.sites, c.peer.Site)
 	}
 }

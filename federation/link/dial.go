@@ -46,7 +46,9 @@ func (d *dialCall) finish(c *conn, err error) {
 		d.mu.Unlock()
 		return
 	}
-	d.ended, d.conn, d.err = true, c, err
+	d.ended = true
+	d.conn = c
+	d.err = err
 	queue := d.queue
 	d.queue = nil
 	d.cancelLocked()
@@ -98,7 +100,8 @@ func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 func (d *dialCall) abandon() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.waiters--; d.waiters == 0 {
+	d.waiters--
+	if d.waiters == 0 {
 		d.cancelLocked()
 	}
 }

@@ -98,7 +98,8 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 			he = classifyHandshakeError(err, nil)
 		}
 		ae, closed := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
-		switch closed = closed && ae.Remote; {
+		closed = closed && ae.Remote
+		switch {
 		case closed && ae.ErrorCode == codeAbandoned:
 			he = &handshakeError{reasonAbandoned, codeAbandoned, err}
 		case ctx.Err() != nil:
@@ -193,7 +194,9 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	if err != nil {
 		return nil, false, protocolError(err)
 	}
-	c.instance, c.advertise, c.serial = theirs.instance, theirs.advertise, theirs.serial
+	c.instance = theirs.instance
+	c.advertise = theirs.advertise
+	c.serial = theirs.serial
 	if early.stop() {
 		return nil, false, protocolError(errors.New("stream opened before authentication"))
 	}

@@ -65,7 +65,8 @@ func (k *knownAddrs) load(path string) error {
 		return fmt.Errorf("reading the addresses where nodes came from: %w", err)
 	}
 	defer func() { _ = f.Close() }()
-	if k.lastSeen, err = readKnownAddrs(f); err != nil {
+	k.lastSeen, err = readKnownAddrs(f)
+	if err != nil {
 		return fmt.Errorf("reading the addresses where nodes came from, %s: %w", path, err)
 	}
 	return nil
@@ -74,13 +75,15 @@ func (k *knownAddrs) load(path string) error {
 // readKnownAddrs parses lines that each hold a Unix time and an address.
 func readKnownAddrs(r io.Reader) (lastSeen map[netip.Addr]time.Time, err error) {
 	lastSeen = map[netip.Addr]time.Time{}
-	lines, bad := bufio.NewScanner(io.LimitReader(r, 128*connectionsMax)), 0
+	lines := bufio.NewScanner(io.LimitReader(r, 128*connectionsMax))
+	bad := 0
 	for n := 1; lines.Scan() && len(lastSeen) < connectionsMax; n++ {
 		at, address, _ := strings.Cut(lines.Text(), " ")
 		seconds, timeErr := strconv.ParseInt(at, 10, 64)
 		ip, addrErr := netip.ParseAddr(address)
 		if timeErr != nil || addrErr != nil {
-			if bad++; bad == 1 {
+			bad++
+			if bad == 1 {
 				err = fmt.Errorf("line %d is left out: it is no time and address", n)
 			}
 			continue

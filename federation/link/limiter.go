@@ -80,7 +80,8 @@ func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err er
 	}
 	if victim != nil {
 		delete(pool, victim)
-		if victim.evicted = true; victim.abort != nil {
+		victim.evicted = true
+		if victim.abort != nil {
 			victim.abort(errTooManyHandshakes)
 		}
 	}
@@ -94,7 +95,8 @@ func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err er
 			defer l.mu.Unlock()
 			delete(pool, s)
 			l.total--
-			if l.openByNetwork[network]--; l.openByNetwork[network] == 0 {
+			l.openByNetwork[network]--
+			if l.openByNetwork[network] == 0 {
 				delete(l.openByNetwork, network)
 			}
 		})
@@ -107,7 +109,8 @@ func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err er
 func (l *handshakeLimiter) setAbort(s *slot, abort context.CancelCauseFunc) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if s.abort = abort; s.evicted {
+	s.abort = abort
+	if s.evicted {
 		abort(errTooManyHandshakes)
 	}
 }
@@ -153,7 +156,8 @@ func pickVictim(pool map[*slot]struct{}, next *slot) *slot {
 			}
 		}
 		own, err := next.ip.Prefix(prefixLengths(next.ip)[level])
-		switch list = networks[busiest]; {
+		list = networks[busiest]
+		switch {
 		case err != nil:
 			return nil
 		case own != busiest && len(networks[own]) < len(list):

@@ -322,7 +322,8 @@ func (r *registry) joinDial(t Target, replaces *conn) (call *dialCall, created b
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	k := dialKeyOf(t)
-	if call = r.dials[k]; call != nil {
+	call = r.dials[k]
+	if call != nil {
 		return call, false
 	}
 	call = &dialCall{target: t, key: k, replaces: replaces, done: make(chan struct{})}

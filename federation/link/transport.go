@@ -81,7 +81,8 @@ func Open(cfg Config) (*Transport, error) {
 		t.log.Warn("members may have to wait while strangers crowd the door", "err", err)
 	}
 	var err error
-	if t.serverTLS, t.clientTLS, err = carrierTLS(); err != nil {
+	t.serverTLS, t.clientTLS, err = carrierTLS()
+	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
 	reset, err := deriveKey(cfg.Key, resetKeyLabel)
@@ -97,11 +98,13 @@ func Open(cfg Config) (*Transport, error) {
 		if err != nil {
 			return nil, fmt.Errorf("link listen address %q: %w", cfg.Listen, err)
 		}
-		if t.socket, err = net.ListenUDP("udp", addr); err != nil {
+		t.socket, err = net.ListenUDP("udp", addr)
+		if err != nil {
 			return nil, fmt.Errorf("link bind %s (is another node using the port?): %w", cfg.Listen, err)
 		}
 	}
-	if t.advertise = cfg.Advertise; t.advertise == "" {
+	t.advertise = cfg.Advertise
+	if t.advertise == "" {
 		t.advertise = t.socket.LocalAddr().String()
 	}
 	resetKey := quic.StatelessResetKey(reset)

@@ -118,7 +118,9 @@ func (r *Replica) open(ctx context.Context) (*cluster.Cluster, error) {
 	if r.closed {
 		return nil, errors.Join(cluster.ErrClosed, c.Close())
 	}
-	r.cluster, r.failure, r.leaderlessSince = c, nil, time.Now()
+	r.cluster = c
+	r.failure = nil
+	r.leaderlessSince = time.Now()
 	r.notifyChanged()
 	return c, nil
 }
@@ -272,7 +274,9 @@ func (r *Replica) Close() error {
 func (r *Replica) withCluster(ctx context.Context, f func(*cluster.Cluster) error) error {
 	for {
 		r.mu.Lock()
-		c, changed, closed := r.cluster, r.changed, r.closed
+		c := r.cluster
+		changed := r.changed
+		closed := r.closed
 		r.mu.Unlock()
 		if ro := r.ReadOnly(); ro != nil {
 			return ro

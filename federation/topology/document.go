@@ -189,7 +189,8 @@ func (d *Document) Ancestors(site identity.Site) (list []identity.Site) {
 	for queue := []identity.Site{site}; len(queue) > 0; queue = queue[1:] {
 		for p := queue[0].Prefix(); len(p) >= 2; p = p[:len(p)-2] {
 			if code := codeOf(p); !slices.Contains(list, code) {
-				list, queue = append(list, code), append(queue, d.Place(code).allCarriers()...)
+				list = append(list, code)
+				queue = append(queue, d.Place(code).allCarriers()...)
 			}
 		}
 	}

@@ -24,7 +24,9 @@ func (l *Lineage) Set(c *Document) {
 	if l.cancelDoc != nil {
 		l.cancelDoc()
 	}
-	l.doc, l.docCtx, l.cancelDoc = c, nil, nil
+	l.doc = c
+	l.docCtx = nil
+	l.cancelDoc = nil
 }
 
 func (l *Lineage) current() (*Document, context.Context) {

@@ -290,7 +290,10 @@ func (u *Uplink) setDisconnected(err error) {
 	if !was {
 		return
 	}
-	u.state.Connected, u.state.Addr, u.state.Node, u.state.Since = false, "", "", time.Now()
+	u.state.Connected = false
+	u.state.Addr = ""
+	u.state.Node = ""
+	u.state.Since = time.Now()
 	u.wakeLocked()
 	u.cfg.Logger.Warn("uplink down", "site", u.state.Site, "err", err)
 }
@@ -326,7 +329,10 @@ func (u *Uplink) Watch() <-chan struct{} {
 func (u *Uplink) Open(ctx context.Context, k link.Kind) (*link.Stream, error) {
 	for {
 		u.mu.Lock()
-		conn, target, changed, last := u.conn, u.target, u.changed, u.state.Err
+		conn := u.conn
+		target := u.target
+		changed := u.changed
+		last := u.state.Err
 		u.mu.Unlock()
 		if conn != nil {
 			s, err := u.cfg.Transport.OpenStream(ctx, target, k)

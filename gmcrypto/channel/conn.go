@@ -92,7 +92,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 		}
 	}
 	n := copy(p, c.plain)
-	if c.plain = c.plain[n:]; len(c.plain) == 0 {
+	c.plain = c.plain[n:]
+	if len(c.plain) == 0 {
 		c.releaseBuffer()
 	}
 	return n, nil
@@ -104,7 +105,8 @@ func (c *Conn) readRecord(p []byte) (int, error) {
 	if err := c.fill(c.header[:], 0); err != nil {
 		return 0, err
 	}
-	kind, size := c.header[0], int(binary.BigEndian.Uint32(c.header[:])&0xffffff)
+	kind := c.header[0]
+	size := int(binary.BigEndian.Uint32(c.header[:]) & 0xffffff)
 	switch {
 	case kind == kindData && size > tagSize && size <= RecordBytesMax+tagSize:
 	case kind == kindEnd && size == tagSize:
@@ -152,7 +154,8 @@ func (c *Conn) fill(b []byte, offset int) error {
 		case err != nil:
 			return err
 		default:
-			if empty++; empty == emptyReadsMax {
+			empty++
+			if empty == emptyReadsMax {
 				return io.ErrNoProgress
 			}
 		}

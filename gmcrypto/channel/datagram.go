@@ -96,7 +96,8 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 	r := &d.recv
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	word, bit := &r.seen[counter/64%uint64(len(r.seen))], uint64(1)<<(counter%64)
+	word := &r.seen[counter/64%uint64(len(r.seen))]
+	bit := uint64(1) << (counter % 64)
 	old := counter <= r.highest
 	if counter == 0 || old && (r.highest-counter >= replayWindow || *word&bit != 0) {
 		return nil, ErrReplay

@@ -57,7 +57,10 @@ func checkSM3(in inputs, n int) error {
 }
 
 func checkSM4(in inputs, n int) error {
-	key, nonce, msg, aad := in.next(16), in.next(12), in.next(n), in.next(n%40)
+	key := in.next(16)
+	nonce := in.next(12)
+	msg := in.next(n)
+	aad := in.next(n % 40)
 	ours, err := gcm(sm4.NewCipher(key))
 	if err != nil {
 		return err

@@ -127,7 +127,8 @@ func parseSubject(uris []*url.URL, extensions []pkix.Extension) (subject, error)
 	found := 0
 	for _, e := range extensions {
 		if e.Id.Equal(oidAlternativeName) {
-			if found++; !bytes.Equal(e.Value, s.alternativeName()) {
+			found++
+			if !bytes.Equal(e.Value, s.alternativeName()) {
 				return subject{}, fmt.Errorf("%w: name %.80q is not in canonical form, or not alone", ErrMalformed, uris[0])
 			}
 		}

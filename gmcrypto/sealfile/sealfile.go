@@ -101,7 +101,8 @@ func (w *Writer) Flush() error {
 // Close writes the last chunk. It does not close the underlying writer.
 func (w *Writer) Close() error {
 	if w.err == nil {
-		if w.flush(true); w.err == nil {
+		w.flush(true)
+		if w.err == nil {
 			w.err = errors.New("the sealed file is closed")
 			return nil
 		}
@@ -174,7 +175,8 @@ func (r *Reader) readChunk() error {
 	}
 	length := binary.BigEndian.Uint32(head[:])
 	last := length&lastBit != 0
-	if length &^= lastBit; length > chunkBytes+maxSealOverhead {
+	length &^= lastBit
+	if length > chunkBytes+maxSealOverhead {
 		return fmt.Errorf("%w: chunk %d has %d bytes", ErrDamaged, r.aad.n, length)
 	}
 	if cap(r.sealed) < int(length) {

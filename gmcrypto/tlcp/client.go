@@ -110,7 +110,8 @@ func (h *handshake) receiveHelloDone() (certRequested bool, err error) {
 	if err := h.fill(1); err != nil {
 		return false, err
 	}
-	if certRequested = messageType(h.unread[0]) == typeCertificateRequest; certRequested {
+	certRequested = messageType(h.unread[0]) == typeCertificateRequest
+	if certRequested {
 		if _, err := h.receive(typeCertificateRequest); err != nil { // the listed authorities are ignored: there is only one credential
 			return false, err
 		}

@@ -139,7 +139,8 @@ func (c *Conn) readRecord() (recordType, []byte, error) {
 	if err != nil {
 		return 0, nil, err
 	}
-	kind, length := recordType(header[0]), int(binary.BigEndian.Uint16(header[3:]))
+	kind := recordType(header[0])
+	length := int(binary.BigEndian.Uint16(header[3:]))
 	if v := binary.BigEndian.Uint16(header[1:]); v != version {
 		return 0, nil, failf(alertProtocolVersion, "a record of version %#04x: the other end speaks something else", v)
 	}

@@ -113,7 +113,8 @@ func (h *handshake) receive(want messageType) (cryptobyte.String, error) {
 	if err := h.fill(messageHeaderSize); err != nil {
 		return nil, err
 	}
-	kind, size := messageType(h.unread[0]), messageHeaderSize+int(binary.BigEndian.Uint32(h.unread)&0xffffff)
+	kind := messageType(h.unread[0])
+	size := messageHeaderSize + int(binary.BigEndian.Uint32(h.unread)&0xffffff)
 	switch {
 	case kind != want:
 		return nil, failf(alertUnexpectedMessage, "a message of type %d where %d is due", kind, want)

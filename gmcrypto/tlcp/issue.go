@@ -23,7 +23,9 @@ func NewRoot(template x509.Certificate) (*Root, error) {
 	if err != nil {
 		return nil, err
 	}
-	template.IsCA, template.BasicConstraintsValid, template.MaxPathLenZero = true, true, true
+	template.IsCA = true
+	template.BasicConstraintsValid = true
+	template.MaxPathLenZero = true
 	template.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageCRLSign
 	c, err := certify(&template, &template, key.Public(), key)
 	if err != nil {
@@ -43,7 +45,8 @@ func (r *Root) IssueServer(template x509.Certificate) (*Identity, error) {
 		if err != nil {
 			return nil, err
 		}
-		template.KeyUsage, template.ExtKeyUsage = usage, []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
+		template.KeyUsage = usage
+		template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 		c, err := certify(&template, r.Certificate.x.ToX509(), key.Public(), r.Key)
 		if err != nil {
 			return nil, err
@@ -55,12 +58,15 @@ func (r *Root) IssueServer(template x509.Certificate) (*Identity, error) {
 
 // IssueClient certifies the key of a client.
 func (r *Root) IssueClient(template x509.Certificate, key *gmcrypto.PublicKey) (*Certificate, error) {
-	template.KeyUsage, template.ExtKeyUsage = x509.KeyUsageDigitalSignature, []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
+	template.KeyUsage = x509.KeyUsageDigitalSignature
+	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
 	return certify(&template, r.Certificate.x.ToX509(), key, r.Key)
 }
 
 func certify(template, issuer *x509.Certificate, key *gmcrypto.PublicKey, issuerKey *gmcrypto.PrivateKey) (*Certificate, error) {
-	template.SerialNumber, template.SignatureAlgorithm = nil, smx509.SM2WithSM3 // nil selects a random serial number
+	// nil selects a random serial number
+	template.SerialNumber = nil
+	template.SignatureAlgorithm = smx509.SM2WithSM3
 	der, err := smx509.CreateCertificate(rand.Reader, template, issuer, key.SM2(), issuerKey.CertificateSigner())
 	if err != nil {
 		return nil, fmt.Errorf("make an SM2 certificate for %q: %w", template.Subject.CommonName, err)

@@ -32,7 +32,8 @@ var ErrRequestRefused = errors.New("the client gave up at the request for its ce
 func CheckAuthorities(list []*Certificate) error {
 	size := 0
 	for i, c := range list {
-		if size += 2 + len(c.x.RawSubject); size > authoritiesMax {
+		size += 2 + len(c.x.RawSubject)
+		if size > authoritiesMax {
 			return fmt.Errorf("only the first %d of %d authorities fit in the %d bytes of a request: keep those that issue your clients' certificates", i, len(list), authoritiesMax)
 		}
 	}

@@ -330,7 +330,8 @@ func Values(pairs ...string) url.Values {
 // Fill substitutes vals for the {…} placeholders of a route.
 func Fill(route string, vals ...string) string {
 	for _, val := range vals {
-		open, end := strings.IndexByte(route, '{'), strings.IndexByte(route, '}')
+		open := strings.IndexByte(route, '{')
+		end := strings.IndexByte(route, '}')
 		route = route[:open] + url.PathEscape(val) + route[end+1:]
 	}
 	return route
@@ -369,7 +370,8 @@ func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in
 	var body []byte
 	if in != nil {
 		var err error
-		if body, err = json.Marshal(in); err != nil {
+		body, err = json.Marshal(in)
+		if err != nil {
 			return nil, fmt.Errorf("encode request of %s: %w", path, err)
 		}
 		header.Set("Content-Type", jsonType)
@@ -407,7 +409,8 @@ func (c *Client) roundTrip(req *http.Request) (*http.Response, error) {
 		return nil, Problemf(CodeUnreadable, "is the node of the same version?", "the node answered %s with status %d", req.URL.Path, res.StatusCode)
 	}
 	if p.Code == CodeLogin {
-		p.Message, p.Hint = "the node does not know this token or certificate", "it may have ended or been revoked: make a new one"
+		p.Message = "the node does not know this token or certificate"
+		p.Hint = "it may have ended or been revoked: make a new one"
 	}
 	return nil, &p
 }

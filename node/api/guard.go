@@ -137,7 +137,8 @@ type jsonWalk struct {
 func (w *jsonWalk) walkValue(depth int) error {
 	first, err := w.Token()
 	opening, nested := first.(json.Delim)
-	if w.values++; w.values > JSONValuesMax || nested && depth == jsonDepthMax {
+	w.values++
+	if w.values > JSONValuesMax || nested && depth == jsonDepthMax {
 		return errJSONTooComplex
 	}
 	if !nested {

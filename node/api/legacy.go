@@ -86,7 +86,9 @@ func withLegacyRoutes(next http.Handler) http.Handler {
 
 func (l legacyRoute) serve(next http.Handler, w http.ResponseWriter, old *http.Request) {
 	r := old.Clone(old.Context())
-	r.URL.Path, r.URL.RawPath, r.URL.RawQuery = Prefix+strings.TrimPrefix(r.URL.Path, LegacyPrefix), "", ""
+	r.URL.Path = Prefix + strings.TrimPrefix(r.URL.Path, LegacyPrefix)
+	r.URL.RawPath = ""
+	r.URL.RawQuery = ""
 	if old.URL.RawPath != "" {
 		r.URL.RawPath = Prefix + strings.TrimPrefix(old.URL.RawPath, LegacyPrefix)
 	}
@@ -172,7 +174,9 @@ func (l legacyRoute) convertBody(r *http.Request) error {
 		}
 	}
 	b, err := json.Marshal(body)
-	r.Body, r.ContentLength, r.TransferEncoding = io.NopCloser(bytes.NewReader(b)), int64(len(b)), nil
+	r.Body = io.NopCloser(bytes.NewReader(b))
+	r.ContentLength = int64(len(b))
+	r.TransferEncoding = nil
 	r.Header.Set("Content-Type", "application/json")
 	return err
 }
@@ -180,7 +184,9 @@ func (l legacyRoute) convertBody(r *http.Request) error {
 // convertLegacyPolicy disables the checks before signing, which the first release did not have. Each node reports
 // whether it could apply the policy.
 func convertLegacyPolicy(body object) error {
-	body["empty"], body["shrink"], body["force"] = true, true, true
+	body["empty"] = true
+	body["shrink"] = true
+	body["force"] = true
 	return nil
 }
 

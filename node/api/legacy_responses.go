@@ -27,7 +27,8 @@ type legacyWriter struct {
 
 // WriteHeader delays an error status until finish.
 func (w *legacyWriter) WriteHeader(status int) {
-	if w.refused = status >= http.StatusBadRequest; !w.refused {
+	w.refused = status >= http.StatusBadRequest
+	if !w.refused {
 		w.Header().Del("Content-Length")
 		w.ResponseWriter.WriteHeader(status)
 	}
@@ -44,7 +45,8 @@ func (w *legacyWriter) Write(p []byte) (int, error) {
 		if !complete {
 			break
 		}
-		if w.buffer = rest; len(line) == 0 {
+		w.buffer = rest
+		if len(line) == 0 {
 			continue
 		}
 		if err := w.writeLine(line); err != nil {
@@ -162,6 +164,9 @@ type AlertTotal struct {
 // Add adds a stream to the total if it is a stream of alerts.
 func (t *AlertTotal) Add(l Balance) {
 	if l.Class == classAlert || l.Class == classAlarm {
-		t.Produced, t.Delivered, t.Shed, t.Pending = t.Produced+l.Produced, t.Delivered+l.Delivered, t.Shed+l.Shed, t.Pending+l.Pending
+		t.Produced = t.Produced + l.Produced
+		t.Delivered = t.Delivered + l.Delivered
+		t.Shed = t.Shed + l.Shed
+		t.Pending = t.Pending + l.Pending
 	}
 }

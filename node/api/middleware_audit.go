@@ -29,7 +29,8 @@ func (ro *Router) auditCalls(ctx huma.Context, next func(huma.Context)) {
 		if n, err := strconv.ParseUint(ctx.Param("number"), 10, 32); err == nil && o.Need == user.RightUsers {
 			object = "user " + strconv.FormatUint(n, 10)
 		}
-		if p = callAndCaptureProblem(ctx, next); p != nil {
+		p = callAndCaptureProblem(ctx, next)
+		if p != nil {
 			refused = string(p.Code)
 		}
 		ro.Core.Recorder.Called(ctx.Context(), o.ID, object, refused)

@@ -93,7 +93,8 @@ func (p *Problem) UnmarshalJSON(b []byte) error {
 	err := json.Unmarshal(b, &d)
 	*p = Problem{Code: d.Code, Message: d.Detail, Hint: d.Hint}
 	if d.Detail == "" && d.Code == CodeNoSuchRoute && d.Message != "" {
-		p.Message, p.Hint = "the node still runs the first release, 7c67176", "restart it with this program, or use its own"
+		p.Message = "the node still runs the first release, 7c67176"
+		p.Hint = "restart it with this program, or use its own"
 	} else if d.Detail == "" {
 		p.Message = d.Message
 	}

@@ -67,7 +67,8 @@ func (r Remote) dialer(host string) (func(ctx context.Context, network, addr str
 	}
 	cfg := &tls.Config{MinVersion: tls.VersionTLS13}
 	if r.Roots != nil {
-		if cfg.RootCAs = x509.NewCertPool(); !cfg.RootCAs.AppendCertsFromPEM(r.Roots) {
+		cfg.RootCAs = x509.NewCertPool()
+		if !cfg.RootCAs.AppendCertsFromPEM(r.Roots) {
 			return nil, Problemf(CodeBadRequest, rootHint, "the root is no certificate as PEM")
 		}
 	}

@@ -175,7 +175,9 @@ func requestRoutes(s *Router) {
 		{"explain", approval.Waiting, Operation{Person: true, Whole: true, Summary: "Tell the second person why"}},
 		{"withdraw", approval.Withdrawn, Operation{Person: true, Whole: true, Summary: "Take one's own request back"}},
 	} {
-		x.o.Method, x.o.Path, x.o.ID = "POST", RouteRequest+"/"+x.verb, x.verb+"-request"
+		x.o.Method = "POST"
+		x.o.Path = RouteRequest + "/" + x.verb
+		x.o.ID = x.verb + "-request"
 		Handle(s, tag, x.o, func(ctx context.Context, in *step) (Request, error) {
 			if who := CallerOf(ctx).Session; x.to == approval.Agreed && who != nil && who.Token != "" {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")

@@ -116,8 +116,11 @@ func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler 
 func humaConfig() huma.Config {
 	c := huma.DefaultConfig("Fengsui", "1")
 	c.Info.Description = "What the console and the command line use. Refusals are problem details (RFC 9457) with a code that never changes."
-	c.CreateHooks = nil                                   // their schema links would contain the host name that the caller sent
-	c.DocsPath, c.SchemasPath, c.OpenAPIPath = "", "", "" // huma would serve them without authentication
+	c.CreateHooks = nil // their schema links would contain the host name that the caller sent
+	// huma would serve them without authentication
+	c.DocsPath = ""
+	c.SchemasPath = ""
+	c.OpenAPIPath = ""
 	c.RejectUnknownQueryParameters = true
 	c.Transformers = []huma.Transformer{convertHumaError, translateAudit}
 	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
@@ -167,7 +170,8 @@ func (o Operation) Describe(tag string) huma.Operation {
 		Security: []map[string][]string{{"session": {}}, {"token": {}}},
 	}
 	if o.Open {
-		out.Security, out.MaxBodyBytes = nil, cmp.Or(o.BodyMax, publicBodyBytesMax)
+		out.Security = nil
+		out.MaxBodyBytes = cmp.Or(o.BodyMax, publicBodyBytesMax)
 	}
 	if o.Platform {
 		out.Security = []map[string][]string{{"platform": {}}}

@@ -26,7 +26,8 @@ type schemaTable struct {
 var pinnedNames = sync.OnceValue(func() schemaTable { return readSchemaTable(schemaNamesText) })
 
 func readSchemaTable(text string) schemaTable {
-	table, votes := schemaTable{map[string]string{}, map[string]string{}}, map[[2]string]int{}
+	table := schemaTable{map[string]string{}, map[string]string{}}
+	votes := map[[2]string]int{}
 	for line := range strings.Lines(text) {
 		name, goType, ok := strings.Cut(strings.TrimSpace(line), " ")
 		if !ok || name == "#" {

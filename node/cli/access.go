@@ -214,7 +214,8 @@ in their own console and present it at this one. Prints the admission's id.
 	}, "the code of one site above", func(f *command.Flags) command.Action {
 		var roles command.List
 		f.Var(&roles, "role", "what they may do here")
-		name, valid := f.String("name", "", "by which they log in at home"), f.Duration("for", 0, "how long, up to a year")
+		name := f.String("name", "", "by which they log in at home")
+		valid := f.Duration("for", 0, "how long, up to a year")
 		f.Alias("duration", "for")
 		return func(ctx context.Context, c *api.Client) error {
 			if roles == nil || *valid == 0 {

@@ -26,7 +26,8 @@ var listedNames = map[string]string{
 // listedName returns the name that help lists for a noun or a command, given any of its spellings.
 func listedName(name string) string {
 	noun, verb, two := strings.Cut(name, " ")
-	if noun = cmp.Or(listedNames[noun], noun); !two {
+	noun = cmp.Or(listedNames[noun], noun)
+	if !two {
 		return noun
 	}
 	return noun + " " + cmp.Or(listedNames[noun+" "+verb], verb)

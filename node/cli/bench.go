@@ -53,10 +53,12 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	b := node.LedgerBenchmark{Records: *records, Dir: dir, Rules: sampledata.Rules(), Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) }}
 	if *capture != "" {
-		if b.Rules, err = command.ReadInput(e, *ruleFile, rulesBytesMax); err != nil {
+		b.Rules, err = command.ReadInput(e, *ruleFile, rulesBytesMax)
+		if err != nil {
 			return err
 		}
-		if b.Capture, err = filepath.Abs(*capture); err != nil {
+		b.Capture, err = filepath.Abs(*capture)
+		if err != nil {
 			return fmt.Errorf("find %s: %w", *capture, err)
 		}
 	} else if b.Capture, err = unpackSample(dir); err != nil {

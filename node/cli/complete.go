@@ -167,7 +167,9 @@ func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendi
 		name, value, hasValue := command.SplitFlag(arg)
 		switch {
 		case pendingFlag != "":
-			name, value, pendingFlag = pendingFlag, arg, ""
+			name = pendingFlag
+			value = arg
+			pendingFlag = ""
 		case name == "":
 			positional = append(positional, arg)
 		case !hasValue && f.Lookup(name) != nil && !command.IsBoolFlag(f.Lookup(name)) && name != "wait":

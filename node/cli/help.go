@@ -151,7 +151,8 @@ func summaryIn(c command.Command, lang string) string {
 func bodyIn(c command.Command, lang string) string {
 	body := strings.TrimSpace(c.Help)
 	if lang == "zh" && chineseHelp(c).Body != "" {
-		if body = chineseHelp(c).Body; strings.Contains(c.Help, command.NodeFlagsHelp) {
+		body = chineseHelp(c).Body
+		if strings.Contains(c.Help, command.NodeFlagsHelp) {
 			body += "\n\n" + helpzh.Of("help")["node flags"].Body
 		}
 	}
@@ -173,9 +174,11 @@ func printCommandHelp(e command.Env, c command.Command, more string) error {
 
 func printConfigHelp(e command.Env) error {
 	chinese := e.Lang() == "zh"
-	text, t := config.Example()+"\n# Variables\n#\n", terminal.NewTable("# variable", "overrides", "meaning")
+	text := config.Example() + "\n# Variables\n#\n"
+	t := terminal.NewTable("# variable", "overrides", "meaning")
 	if chinese {
-		text, t = helpzh.Example()+"\n# 环境变量\n#\n", terminal.NewTable("# 变量", "对应的配置项")
+		text = helpzh.Example() + "\n# 环境变量\n#\n"
+		t = terminal.NewTable("# 变量", "对应的配置项")
 	}
 	for _, k := range config.Keys() {
 		switch {

@@ -75,7 +75,9 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	began, last, recoveryKey := time.Now(), "", ""
+	began := time.Now()
+	last := ""
+	recoveryKey := ""
 	waiting, cancel := ctx, func() {}
 	if *wait > 0 {
 		waiting, cancel = context.WithTimeout(ctx, *wait)
@@ -239,7 +241,9 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 		var problems config.Problems
 		if errors.As(err, &problems) {
 			for i := range problems { // the file does not exist yet, so positions in it would mean nothing
-				problems[i].File, problems[i].Line, problems[i].Column = "settings", 0, 0
+				problems[i].File = "settings"
+				problems[i].Line = 0
+				problems[i].Column = 0
 			}
 		}
 		return err

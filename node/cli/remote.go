@@ -68,7 +68,8 @@ func loadOrCreateClientKey(e command.Env, path string) (*gmcrypto.PrivateKey, er
 	if !errors.Is(err, os.ErrNotExist) {
 		return key, err
 	}
-	if key, err = gmcrypto.GenerateKey(); err != nil {
+	key, err = gmcrypto.GenerateKey()
+	if err != nil {
 		return nil, err
 	}
 	return key, gmcrypto.SaveKey(path, key, passphrase)

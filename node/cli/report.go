@@ -43,7 +43,8 @@ func printError(e command.Env, name string, err error, pointToHelp bool) {
 		}
 		return
 	case errors.As(err, &usage):
-		if text = e.Message(command.OneLine(usage.Text)); pointToHelp && !strings.HasSuffix(usage.Text, "?") { // a suggestion is enough
+		text = e.Message(command.OneLine(usage.Text))
+		if pointToHelp && !strings.HasSuffix(usage.Text, "?") { // a suggestion is enough
 			text = e.Sprintf("%s; see `fengsui help %s`", text, name)
 		}
 	case errors.As(err, &problem) && problem.Hint != "" && e.Lang() == "zh":

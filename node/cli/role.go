@@ -15,7 +15,8 @@ import (
 func roleNames(f *command.Flags, roles ...user.Role) string {
 	words := make([]string, len(roles))
 	for i, r := range roles {
-		if words[i] = string(r); r.IsBuiltIn() {
+		words[i] = string(r)
+		if r.IsBuiltIn() {
 			words[i] = f.T(words[i])
 		}
 	}

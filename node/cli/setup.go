@@ -158,7 +158,8 @@ func (s *setup) parse(args []string) error {
 		s.data = filepath.Join(cmp.Or(s.e.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")), "fengsui")
 	}
 	var err error
-	if s.data, err = filepath.Abs(cmp.Or(s.data, "fengsui-data")); err != nil {
+	s.data, err = filepath.Abs(cmp.Or(s.data, "fengsui-data"))
+	if err != nil {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
 	s.token, s.tokenDefaults, err = readToken(s.e, s.invite)

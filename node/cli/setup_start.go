@@ -41,7 +41,8 @@ func (s *setup) fillDefaults() (err error) {
 		v["name"] = cmp.Or(v["name"], s.defaultName())
 	}
 	if v["listen"] == "" {
-		if v["listen"], err = freeAddress("udp", meshPort); err != nil {
+		v["listen"], err = freeAddress("udp", meshPort)
+		if err != nil {
 			return err
 		}
 	}
@@ -119,7 +120,8 @@ func (s *setup) addConsole() error {
 	}
 	address := s.values["console.listen"]
 	if address == "" {
-		if address, err = freeAddress("tcp", consolePort); err != nil {
+		address, err = freeAddress("tcp", consolePort)
+		if err != nil {
 			return err
 		}
 	}
@@ -246,7 +248,11 @@ func (s *setup) detach() (*startedNode, error) {
 	}
 	defer func() { _ = log.Close() }() // the node has its own copy
 	cmd := exec.Command(self, "node", "run", "--data", s.data)
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = s.data, s.e.Environ, log, log, &syscall.SysProcAttr{Setsid: true}
+	cmd.Dir = s.data
+	cmd.Env = s.e.Environ
+	cmd.Stdout = log
+	cmd.Stderr = log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start the node: %w", err)
 	}

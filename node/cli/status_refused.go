@@ -23,7 +23,8 @@ func printRefused(w io.Writer, inputs []api.InputStatus) {
 				if in.Type != "http" || !slices.Contains(kinds, m.Kind) {
 					continue
 				}
-				if lines++; lines <= maxLinesPerInput {
+				lines++
+				if lines <= maxLinesPerInput {
 					fmt.Fprint(w, terminal.PrinterOf(w).Sprintf("input %s refused %d requests of %s, such as %q\n", in.Name, m.Count, from.Name, m.Sample))
 				}
 			}

@@ -26,7 +26,9 @@ officer: system, security, duty and analyst in one account, which the compliance
 			var roles, groups command.List
 			f.Var(&groups, "group", "groups whose roles it has too")
 			f.Var(&roles, "role", "what the account may do; more than one, separated by commas")
-			full, unit, phone := f.String("full", "", "what people call them"), f.String("unit", "", "where they work"), f.String("phone", "", "where they can be reached")
+			full := f.String("full", "", "what people call them")
+			unit := f.String("unit", "", "where they work")
+			phone := f.String("phone", "", "where they can be reached")
 			until := f.String("until", "", "last day of the account")
 			sole := f.Bool("sole", false, "the site's only officer")
 			link := f.Bool("link", false, "print an address that opens the account once")

@@ -55,9 +55,13 @@ func (r *reader) readSources(n ast.Node) {
 		if pcap == iface {
 			r.add(item, path, "wants exactly one of pcap and interface", "")
 		}
-		invalidKeys, otherKind, thisKind := []string{"workers", "snaplen", "ring", "promiscuous"}, "interface", "pcap"
+		invalidKeys := []string{"workers", "snaplen", "ring", "promiscuous"}
+		otherKind := "interface"
+		thisKind := "pcap"
 		if iface {
-			invalidKeys, otherKind, thisKind = []string{"speed", "repeat"}, "pcap", "interface"
+			invalidKeys = []string{"speed", "repeat"}
+			otherKind = "pcap"
+			thisKind = "interface"
 		}
 		for _, name := range invalidKeys {
 			if _, given := r.seen[path+"."+name]; given && pcap != iface {

@@ -112,7 +112,8 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 		r.add(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10), "a configuration is a short text; is this the right file?")
 		return r.config, r.problems
 	}
-	if text = document.PlainText(text); slices.Contains(text, 0) {
+	text = document.PlainText(text)
+	if slices.Contains(text, 0) {
 		r.add(nil, "", "is not text", "is this the right file?")
 		return r.config, r.problems
 	}
@@ -126,7 +127,8 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 		if d.Body == nil {
 			continue
 		}
-		if docs++; docs > 1 {
+		docs++
+		if docs > 1 {
 			r.add(d.Body, "", "a second document starts here", "keep one document in the file")
 			break
 		}

@@ -30,7 +30,8 @@ type Portable struct {
 
 // Portable returns the settings that were given or differ from their defaults.
 func (c *Config) Portable() Portable {
-	p, defaults := Portable{Lists: map[string][][]Setting{}}, Default()
+	p := Portable{Lists: map[string][][]Setting{}}
+	defaults := Default()
 	defaults.Name = c.Site
 	for _, k := range keys() {
 		if value := dumpValue(k.ptr(c)); value != `""` && (c.IsSet(k.path) || value != dumpValue(k.ptr(defaults))) {

@@ -50,7 +50,8 @@ func addEncodingHints(name string, text []byte, problems []Problem) []Problem {
 	if _, _, err := document.Decode(text); err != nil {
 		return slices.Insert(problems, 0, Problem{File: name, Text: err.Error()})
 	}
-	lines, wide := bytes.Split(text, []byte("\n")), WidePunctuation(text)
+	lines := bytes.Split(text, []byte("\n"))
+	wide := WidePunctuation(text)
 	for i, p := range problems {
 		if p.Line < 1 || p.Line > len(lines) {
 			continue

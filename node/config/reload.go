@@ -38,7 +38,8 @@ type Reloaded struct {
 // Reload returns c with the reloadable settings of next applied. started is when the node began to run with c. A key
 // also counts as changed if the file that it names was modified since then.
 func (c *Config) Reload(next *Config, started time.Time) (*Config, Reloaded) {
-	merged, r := *c, Reloaded{Applied: []string{}, Restart: []string{}}
+	merged := *c
+	r := Reloaded{Applied: []string{}, Restart: []string{}}
 	for _, k := range keys() {
 		same := dumpValue(k.ptr(c)) == dumpValue(k.ptr(next))
 		switch {

@@ -136,7 +136,8 @@ func setList[T any](k key[T], into *T, items []any) string {
 	}
 	list := make([]string, len(items))
 	for i, item := range items {
-		if list[i], ok = item.(string); !ok {
+		list[i], ok = item.(string)
+		if !ok {
 			return fmt.Sprintf("item %d is not text", i+1)
 		}
 		if problem := k.check(list[i]); problem != "" {

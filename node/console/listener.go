@@ -63,7 +63,8 @@ func (l *listener) run(ctx context.Context) {
 // admit checks a connection against the allowed addresses and the connection limits. It closes a refused connection
 // silently and returns nil, so that an unauthenticated client learns nothing.
 func (l *listener) admit(raw net.Conn) *admittedConn {
-	from, ranges := addrOf(raw.RemoteAddr().String()), l.s.cfg.Clients
+	from := addrOf(raw.RemoteAddr().String())
+	ranges := l.s.cfg.Clients
 	reason := "address"
 	if len(ranges) == 0 || slices.ContainsFunc(ranges, func(p netip.Prefix) bool { return p.Contains(from) }) {
 		if release, ok := l.s.connections.acquire(clientKey(from), time.Now()); ok {

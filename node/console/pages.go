@@ -67,7 +67,8 @@ func (p pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			http.NotFound(w, r)
 			return
 		}
-		if name = "index.html"; p[name] == nil {
+		name = "index.html"
+		if p[name] == nil {
 			http.Error(w, NotBuilt, http.StatusNotFound)
 			return
 		}

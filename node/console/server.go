@@ -82,7 +82,8 @@ func Open(cfg Config) (*Server, error) {
 	}
 	if cfg.TLS != nil {
 		cfg.TLS = cfg.TLS.Clone()
-		cfg.TLS.MinVersion, cfg.TLS.NextProtos = tls.VersionTLS13, []string{"h2", "http/1.1"}
+		cfg.TLS.MinVersion = tls.VersionTLS13
+		cfg.TLS.NextProtos = []string{"h2", "http/1.1"}
 	}
 	rate := cmp.Or(cfg.Rate, rateDefault)
 	s := &Server{
@@ -120,7 +121,8 @@ func (s *Server) URL() string {
 func (s *Server) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	ln, served := &listener{Listener: s.ln, s: s, ready: make(chan net.Conn)}, make(chan error, 1)
+	ln := &listener{Listener: s.ln, s: s, ready: make(chan net.Conn)}
+	served := make(chan error, 1)
 	wg.Go(func() { ln.run(s.base) })
 	wg.Go(func() { served <- s.http.Serve(ln) })
 	select {

@@ -19,7 +19,8 @@ var shipped = sync.OnceValue(func() []*scenario.Scenario {
 	}
 	list = scenario.On(list)
 	for _, s := range list {
-		s.Target, s.Outcome = descriptions[s.Name].victim, descriptions[s.Name].outcome
+		s.Target = descriptions[s.Name].victim
+		s.Outcome = descriptions[s.Name].outcome
 	}
 	return list
 })

@@ -101,7 +101,8 @@ func (l *Learner) System() *business.System { return l.reader }
 func getOrAdd[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
 	v := table[key]
 	if v == nil {
-		if v = new(V); len(table) < keysMax {
+		v = new(V)
+		if len(table) < keysMax {
 			table[key] = v
 		} else {
 			l.Crowded++
@@ -113,7 +114,8 @@ func getOrAdd[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
 // Event adds one event of the system.
 func (l *Learner) Event(e *event.Event) {
 	l.Events++
-	day, server := business.Beijing(e.When()).Format(time.DateOnly), business.Server(e)
+	day := business.Beijing(e.When()).Format(time.DateOnly)
+	server := business.Server(e)
 	if !l.days[day] && len(l.days) >= daysMax {
 		l.Crowded++
 		return
@@ -121,7 +123,8 @@ func (l *Learner) Event(e *event.Event) {
 	l.acts = l.reader.Acts(l.acts[:0], e)
 	if server.IsValid() && business.Answered(e) {
 		getOrAdd(l, l.servers, server).add(day)
-		if l.days[day] = true; len(l.acts) > 0 && l.servers[server] != nil {
+		l.days[day] = true
+		if len(l.acts) > 0 && l.servers[server] != nil {
 			l.serving[server.Addr()] = true
 		}
 	}
@@ -148,7 +151,8 @@ func (l *Learner) Event(e *event.Event) {
 func (l *Learner) addAct(a *business.Act, day string) {
 	l.Acts++
 	r := getOrAdd(l, l.resources, resourceKey{a.Resource, a.Database})
-	if r.acts++; r.verbs == nil {
+	r.acts++
+	if r.verbs == nil {
 		r.verbs = map[business.Verb]int{}
 	}
 	r.verbs[a.Verb]++
@@ -162,15 +166,20 @@ func (l *Learner) addAct(a *business.Act, day string) {
 		return
 	}
 	who := getOrAdd(l, l.accounts, a.Account)
-	if who.acts++; who.used == nil {
-		who.name, who.used, who.days = a.Account, map[string]int{}, map[string]*peaks{}
+	who.acts++
+	if who.used == nil {
+		who.name = a.Account
+		who.used = map[string]int{}
+		who.days = map[string]*peaks{}
 	}
 	who.role = cmp.Or(a.Role, who.role)
 	who.hours[business.Beijing(a.At).Hour()].add(day)
 	if a.Verb != business.Login && a.Verb != business.Logout && (len(who.used) < usedMax || who.used[a.Resource] > 0) {
 		who.used[a.Resource]++
 	}
-	p, hour, uniquePeriod := getOrAdd(l, who.days, day), a.At.Unix()/3600, int64(l.Acts)
+	p := getOrAdd(l, who.days, day)
+	hour := a.At.Unix() / 3600
+	uniquePeriod := int64(l.Acts)
 	if a.Database {
 		who.statements++
 	} else {
@@ -266,11 +275,13 @@ func (l *Learner) proposeHours(r *role, day business.Hours) business.Hours {
 	}
 	var best business.Hours
 	for hour, run, longest := 0, 0, 0; hour < 48; hour++ {
-		if run++; open[hour%24] {
+		run++
+		if open[hour%24] {
 			run = 0
 		}
 		if run > longest {
-			longest, best = run, business.Hours{From: (hour + 1) % 24 * 60, To: (hour + 1 - run) % 24 * 60}
+			longest = run
+			best = business.Hours{From: (hour + 1) % 24 * 60, To: (hour + 1 - run) % 24 * 60}
 		}
 	}
 	return best

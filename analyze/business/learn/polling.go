@@ -100,7 +100,8 @@ func (d *pollDetector) add(a *business.Act, day string) {
 	if a.Database || a.Verb == business.Login || a.Verb == business.Logout {
 		return
 	}
-	list, key := significantParameters(a), shapeKey{resource: a.Resource}
+	list := significantParameters(a)
+	key := shapeKey{resource: a.Resource}
 	for _, p := range list {
 		if name, value, paired := strings.Cut(p, "="); paired && !wordValue.MatchString(value) {
 			p = name + "="
@@ -133,14 +134,16 @@ func (d *pollDetector) add(a *business.Act, day string) {
 }
 
 func (c *client) add(at time.Time, target string) {
-	if c.acts++; target != c.targets[0] {
+	c.acts++
+	if target != c.targets[0] {
 		if target == c.targets[1] {
 			c.reversions++
 		}
 		c.changes++
 		c.targets = [2]string{target, c.targets[0]}
 	}
-	if c.times = append(c.times, at); len(c.times) <= windowGaps {
+	c.times = append(c.times, at)
+	if len(c.times) <= windowGaps {
 		return
 	}
 	c.windows++
@@ -181,8 +184,11 @@ func (l *Learner) detectPoll(s *shape) (p Poll, ok bool) {
 			evaluated++
 		}
 		if c.regular > 0 && 2*c.regular >= c.windows {
-			periods, windows = append(periods, int64(c.period)), windows+c.regular
-			acts, changes, reversions = acts+c.acts, changes+c.changes, reversions+c.reversions
+			periods = append(periods, int64(c.period))
+			windows = windows + c.regular
+			acts = acts + c.acts
+			changes = changes + c.changes
+			reversions = reversions + c.reversions
 		}
 	}
 	varied := 2*changes > acts && 2*reversions < changes
@@ -235,7 +241,9 @@ func (l *Learner) Polls() []Poll {
 
 // pollsOf returns the polls of one resource, with patterns that match no other request to it.
 func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
-	found, others, missing := map[shapeKey]Poll{}, []shapeKey{}, l.resources[resourceKey{name: name}].acts
+	found := map[shapeKey]Poll{}
+	others := []shapeKey{}
+	missing := l.resources[resourceKey{name: name}].acts
 	for _, key := range keys {
 		missing -= l.pollDetector.shapes[key].acts
 		p, ok := l.detectPoll(l.pollDetector.shapes[key])
@@ -259,13 +267,15 @@ func (l *Learner) pollsOf(name string, keys []shapeKey) (list []Poll) {
 		if !ok {
 			continue
 		}
-		if p.Resource = name; len(others) > 0 || missing > 0 {
+		p.Resource = name
+		if len(others) > 0 || missing > 0 {
 			p.Parameter = l.pollDetector.distinguishingParameter(key, others)
 			p.Counted = p.Counted || p.Parameter == "" || missing > 0
 		}
 		p.Counted = p.Counted || sensitiveName.MatchString(path.Base(name)+" "+p.Parameter) || l.matchesOtherResource(name)
 		if i := slices.IndexFunc(list, func(o Poll) bool { return o.Parameter == p.Parameter && o.Counted == p.Counted }); i >= 0 {
-			list[i].Acts, list[i].Clients = list[i].Acts+p.Acts, max(list[i].Clients, p.Clients)
+			list[i].Acts = list[i].Acts + p.Acts
+			list[i].Clients = max(list[i].Clients, p.Clients)
 		} else {
 			list = append(list, p)
 		}
@@ -324,6 +334,8 @@ func (l *Learner) Again() bool {
 	}
 	reader := l.reader
 	*l = *New()
-	l.reader, l.polls, l.secondPass = reader, polls, true
+	l.reader = reader
+	l.polls = polls
+	l.secondPass = true
 	return true
 }

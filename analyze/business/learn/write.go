@@ -59,7 +59,8 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 			logs = append(logs, fmt.Sprintf("  - {%s: %s}\n", source[0], quote(source[1])))
 		}
 	}
-	if slices.Sort(logs); len(logs) > 0 {
+	slices.Sort(logs)
+	if len(logs) > 0 {
 		b.WriteString("logs:\n" + strings.Join(slices.Compact(logs), ""))
 	}
 	for _, server := range slices.SortedFunc(maps.Keys(l.servers), netip.AddrPort.Compare) {
@@ -107,7 +108,8 @@ func (l *Learner) writeNetworks(b *bytes.Buffer) {
 		fmt.Fprintf(b, "# networks: []  # %d were seen: the system is taken to be open to all\n", len(l.networks))
 		return
 	}
-	if fmt.Fprintf(b, "networks: %s\n", yamlList(usual)); len(rare) > 0 {
+	fmt.Fprintf(b, "networks: %s\n", yamlList(usual))
+	if len(rare) > 0 {
 		fmt.Fprintf(b, "# seen on one day only, and left out: %s\n", strings.Join(rare, ", "))
 	}
 }
@@ -123,7 +125,8 @@ func (l *Learner) writeRoles(b *bytes.Buffer) {
 				names = append(names, who.name)
 			}
 		}
-		if slices.Sort(names); len(names) > 0 {
+		slices.Sort(names)
+		if len(names) > 0 {
 			parts = append(parts, "accounts: "+yamlList(names))
 		}
 		if r.program {
@@ -197,7 +200,8 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 	for _, k := range keys {
 		r, name, kind, more := l.resources[k], k.name, kindOf(k.name), ""
 		if k.table {
-			if kind = "table"; l.resources[resourceKey{name: name}] != nil {
+			kind = "table"
+			if l.resources[resourceKey{name: name}] != nil {
 				name += " (table)"
 			}
 		}

@@ -37,8 +37,10 @@ const (
 )
 
 func main() {
-	names, words := flag.String("names", "", "labelled names, see ../corpus/README.md"), flag.String("words", "/usr/share/dict/american-english", "one a line")
-	python, out := flag.String("python", "/usr/bin/python3", "one that has XGBoost"), flag.String("out", "names.json.gz", "the model")
+	names := flag.String("names", "", "labelled names, see ../corpus/README.md")
+	words := flag.String("words", "/usr/share/dict/american-english", "one a line")
+	python := flag.String("python", "/usr/bin/python3", "one that has XGBoost")
+	out := flag.String("out", "names.json.gz", "the model")
 	flag.Parse()
 	if err := train(*names, *words, *python, *out); err != nil {
 		fmt.Fprintln(os.Stderr, "train:", err)
@@ -64,7 +66,8 @@ func train(namesFile, wordsFile, python, out string) error {
 		families = append(families, distinct(c.Trained[family]))
 	}
 	m := &dnswatch.Model{Spelling: dnswatch.Learn(slices.Concat(ordinary, words))}
-	if m.Forest, err = boost(python, trainingRows(ordinary, words, families)); err != nil {
+	m.Forest, err = boost(python, trainingRows(ordinary, words, families))
+	if err != nil {
 		return err
 	}
 	m.NameAbove = corpus.Threshold(corpus.Scores(c.Calibrate.All(), m.ScoreName), nameFalsePositiveRate)

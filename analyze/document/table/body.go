@@ -35,14 +35,16 @@ func (sc *scan) newLayout(headings []string) *layout {
 		named[i] = cmp.Or(heading, "("+columnName(i)+")")
 	}
 	l := &layout{raw: named, renamed: sc.rename(named), keys: map[string]bool{}, fields: make([]string, len(named)), columns: make([]int, len(named))}
-	if l.fieldColumns, l.ambiguityErr = sc.vocab.assignColumns(named); sc.IsHeader != nil {
+	l.fieldColumns, l.ambiguityErr = sc.vocab.assignColumns(named)
+	if sc.IsHeader != nil {
 		l.ambiguityErr = nil // the caller chooses its columns
 	}
 	for field, place := range l.fieldColumns {
 		l.fields[place] = field
 	}
 	for i, heading := range headings {
-		if l.columns[i] = -1; heading != "" {
+		l.columns[i] = -1
+		if heading != "" {
 			l.keys[text.Heading(heading)] = true
 			l.columns[i] = sc.summary.addColumn(truncateCell(heading), l.fields[i])
 		}
@@ -64,7 +66,8 @@ func (sc *scan) readBody(sheet string, s sheetStart) error {
 		case first < 0, r.comment:
 		case sc.isHeadingRow(l, r, first):
 			sc.summary.recordSkip(sheet, r, SkipHeading)
-			if l = sc.newLayout(r.cells); s.csv != nil {
+			l = sc.newLayout(r.cells)
+			if s.csv != nil {
 				s.csv.width = len(r.cells)
 			}
 		case first == 0 && r.nonEmptyCells() == 1 && len(l.raw) > 1 && strings.Trim(r.cells[0], "0123456789") == "" && runningNumber.MatchString(text.Heading(l.raw[0])):
@@ -114,7 +117,8 @@ func (sc *scan) addRow(sheet string, l *layout, r record, isCSV bool) error {
 	if l.ambiguityErr != nil {
 		return l.ambiguityErr
 	}
-	if sc.summary.Rows++; sc.RowsMax > 0 && sc.summary.Rows > sc.RowsMax {
+	sc.summary.Rows++
+	if sc.RowsMax > 0 && sc.summary.Rows > sc.RowsMax {
 		return tooManyRows(sc.RowsMax)
 	}
 	row := Row{Sheet: sheet, Number: r.number, Fault: r.fault, Headings: l.renamed, Cells: r.cells, places: l.fieldColumns}

@@ -72,11 +72,14 @@ func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault 
 	if ok && (len(rest) == len(after) || !c.looksLikeTwoRows(line, after)) {
 		return cells, rest, ""
 	}
-	if cells, _, ok = c.split(line, true); ok && len(cells) == c.width { // "a "b" c": only one reading fits the headings
+	cells, _, ok = c.split(line, true)
+	if ok && len(cells) == c.width { // "a "b" c": only one reading fits the headings
 		return cells, after, ""
 	}
-	if c.retries++; c.retries <= retriesMax && !c.looksLikeTwoRows(line, after) {
-		if cells, rest, ok = c.split(c.rest[:min(len(c.rest), 8*CellBytesMax)], true); ok && len(cells) == c.width && len(c.rest) <= 8*CellBytesMax {
+	c.retries++
+	if c.retries <= retriesMax && !c.looksLikeTwoRows(line, after) {
+		cells, rest, ok = c.split(c.rest[:min(len(c.rest), 8*CellBytesMax)], true)
+		if ok && len(cells) == c.width && len(c.rest) <= 8*CellBytesMax {
 			return cells, rest, QuoteFault
 		}
 	}
@@ -100,7 +103,8 @@ func (c *csvReader) split(s string, lazy bool) (cells []string, rest string, ok 
 	for len(cells) <= cellsMax {
 		var cell string
 		if open, isQuoted := strings.CutPrefix(strings.TrimLeft(s, " "), `"`); isQuoted {
-			if cell, s, ok = c.untilQuote(open, lazy); !ok {
+			cell, s, ok = c.untilQuote(open, lazy)
+			if !ok {
 				return cells, "", false
 			}
 		} else {
@@ -111,7 +115,8 @@ func (c *csvReader) split(s string, lazy bool) (cells []string, rest string, ok 
 			cell, s = s[:end], s[end:]
 		}
 		cells = append(cells, cell)
-		if s, ok = strings.CutPrefix(s, c.separator); !ok {
+		s, ok = strings.CutPrefix(s, c.separator)
+		if !ok {
 			return cells, strings.TrimPrefix(s, "\n"), true
 		}
 	}
@@ -125,7 +130,8 @@ func (c *csvReader) untilQuote(s string, lazy bool) (cell, rest string, ok bool)
 			return "", "", false
 		}
 		at += i
-		switch rest = strings.TrimLeft(s[at+1:], " "); {
+		rest = strings.TrimLeft(s[at+1:], " ")
+		switch {
 		case strings.HasPrefix(s[at+1:], `"`):
 			at++
 		case rest == "" || rest[0] == '\n' || strings.HasPrefix(rest, c.separator):

@@ -83,7 +83,8 @@ func (v *vocabulary) score(cells []string) int {
 
 // join merges two rows of headings into one, as when 联系人 spans 姓名 and 电话 in the row below.
 func (v *vocabulary) join(upper, lower []string) []string {
-	joined, group := make([]string, max(len(upper), len(lower))), ""
+	joined := make([]string, max(len(upper), len(lower)))
+	group := ""
 	copy(joined, upper)
 	for i, above := range joined {
 		if above != "" {
@@ -92,7 +93,8 @@ func (v *vocabulary) join(upper, lower []string) []string {
 		if i >= len(lower) || lower[i] == "" {
 			continue
 		}
-		if joined[i] = lower[i]; group != lower[i] && v.find(group+lower[i]).field != "" {
+		joined[i] = lower[i]
+		if group != lower[i] && v.find(group+lower[i]).field != "" {
 			joined[i] = group + lower[i]
 		}
 	}

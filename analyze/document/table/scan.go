@@ -140,7 +140,8 @@ func (sc *scan) readCSV(all string) error {
 		if in.err != nil {
 			return in.err
 		}
-		if found.csv = in; found.score > best.score || found.score == best.score && found.outranks(best) {
+		found.csv = in
+		if found.score > best.score || found.score == best.score && found.outranks(best) {
 			best = found
 		}
 	}
@@ -151,7 +152,9 @@ func (sc *scan) readCSV(all string) error {
 	for range best.last {
 		in.next()
 	}
-	in.width, best.next, best.csv = len(best.headings), in.next, in
+	in.width = len(best.headings)
+	best.next = in.next
+	best.csv = in
 	if err := sc.readBody("", best); err != nil {
 		return err
 	}
@@ -171,7 +174,8 @@ func (sc *scan) readSheets(sheets []sheet) error {
 	starts, best := make([]sheetStart, len(sheets)), sheetStart{}
 	for i, sh := range sheets {
 		if !sh.hidden {
-			if starts[i] = sc.findHeadings(replayRecords(sh.records, nil)); starts[i].score > best.score || best.headings == nil {
+			starts[i] = sc.findHeadings(replayRecords(sh.records, nil))
+			if starts[i].score > best.score || best.headings == nil {
 				best = starts[i]
 			}
 		}
@@ -247,7 +251,8 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 		head = append(head, r)
 		score, headings, rows := sc.scoreHeadings(head)
 		if score > best.score {
-			best, at = sheetStart{score: score, titles: head[:len(head)-rows], headings: headings, last: r.number}, len(head)
+			best = sheetStart{score: score, titles: head[:len(head)-rows], headings: headings, last: r.number}
+			at = len(head)
 		} else if best.score == 0 && r.nonEmptyCells() > widest && !r.comment {
 			best.headings, widest = r.cells, r.nonEmptyCells()
 		}
@@ -271,7 +276,8 @@ func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows
 		}
 		return 1, r.cells, 1
 	}
-	if score = sc.vocab.score(r.cells); score == 0 || len(head) == 1 {
+	score = sc.vocab.score(r.cells)
+	if score == 0 || len(head) == 1 {
 		return score, r.cells, 1
 	}
 	if upper := head[len(head)-2]; upper.number == r.number-1 && upper.nonEmptyCells() > 1 && 2*score >= r.nonEmptyCells() {

@@ -153,7 +153,8 @@ func Template(fields []Field, zh bool) [][]string {
 		if f.Required {
 			heading += "*"
 		}
-		headings, examples = append(headings, heading), append(examples, f.Example)
+		headings = append(headings, heading)
+		examples = append(examples, f.Example)
 	}
 	if !slices.ContainsFunc(examples, isNonEmpty) {
 		return [][]string{headings}

@@ -71,7 +71,8 @@ func checkParts(data []byte) error {
 	var total uint64
 	for _, f := range files.File {
 		name := strings.ToLower(strings.ReplaceAll(f.Name, `\`, "/"))
-		if total += min(f.UncompressedSize64, UnpackedMax+1); total > UnpackedMax {
+		total += min(f.UncompressedSize64, UnpackedMax+1)
+		if total > UnpackedMax {
 			return fmt.Errorf("%w: unpacked, the workbook has more than %d MiB; split it, remove its pictures, or save it as CSV", ErrTooLarge, UnpackedMax>>20)
 		}
 		cells := path.Dir(name) == "xl/worksheets" || strings.HasPrefix(name, "xl/sheet") || name == sharedStrings
@@ -119,13 +120,15 @@ func (w *workbook) sheetParts() ([][]byte, error) {
 		kind, name := "", ""
 		for _, r := range relations.All {
 			if r.ID == s.ID {
-				kind, name = path.Base(r.Type), path.Join("xl", strings.TrimPrefix(strings.ReplaceAll(r.Target, `\`, "/"), "/xl/"))
+				kind = path.Base(r.Type)
+				name = path.Join("xl", strings.TrimPrefix(strings.ReplaceAll(r.Target, `\`, "/"), "/xl/"))
 			}
 		}
 		if kind != "" && kind != "worksheet" {
 			continue
 		}
-		if parts[i] = w.part(name); parts[i] == nil || used[name] {
+		parts[i] = w.part(name)
+		if parts[i] == nil || used[name] {
 			return nil, errDamaged
 		}
 		used[name] = true
@@ -179,7 +182,8 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
 		own := slices.ContainsFunc(cells, isNonEmpty) // a row with only merged cells repeats the one above
-		if cells, merging = fillMerged(cells, number, append(merging, found.merged[number]...)); !own {
+		cells, merging = fillMerged(cells, number, append(merging, found.merged[number]...))
+		if !own {
 			continue
 		}
 		for _, cell := range cells {

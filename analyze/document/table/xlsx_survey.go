@@ -82,7 +82,8 @@ func countTexts(part []byte) (count int, err error) {
 		if e, ok := token.(xml.StartElement); ok && e.Name.Local == "si" {
 			count, size = count+1, 0
 		} else if chars, ok := token.(xml.CharData); ok {
-			if size += len(chars); size > textBytesMax {
+			size += len(chars)
+			if size > textBytesMax {
 				return errLongCell
 			}
 		}
@@ -105,7 +106,8 @@ func (w *workbook) survey(part []byte) (survey, error) {
 				c.value = append(c.value, t...)
 			}
 		case xml.EndElement:
-			if inValue = false; t.Name.Local == "c" {
+			inValue = false
+			if t.Name.Local == "c" {
 				return w.endCell(&s, &c)
 			}
 		}
@@ -198,7 +200,8 @@ func (w *workbook) format(style int) numberFormat {
 	for i := 0; styles.NumFmts != nil && i < len(styles.NumFmts.NumFmt); i++ {
 		if own := styles.NumFmts.NumFmt[i]; own.NumFmtID == id {
 			code := literal.ReplaceAllString(own.FormatCode, "")
-			if f.date = strings.ContainsAny(code, "ydhYDH"); strings.Trim(code, "0") == "" {
+			f.date = strings.ContainsAny(code, "ydhYDH")
+			if strings.Trim(code, "0") == "" {
 				f.digits = min(len(code), 32)
 			}
 		}

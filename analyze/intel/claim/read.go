@@ -29,7 +29,9 @@ func (p *Profile) customProperties() map[string]*string {
 // source and the key.
 func (c *Claim) Object(source string, version time.Time) threat.Object {
 	o := threat.New("indicator", source+" "+c.Key())
-	o["spec_version"], o["pattern_type"], o["pattern"] = "2.1", "stix", c.Value
+	o["spec_version"] = "2.1"
+	o["pattern_type"] = "stix"
+	o["pattern"] = c.Value
 	if c.Kind != KindPattern {
 		o["pattern"] = threat.AnyOf(c.Observable())
 	}
@@ -154,7 +156,8 @@ func (r *reader) link(id string, to threat.Object) {
 
 func (r *reader) indexRelations() {
 	for _, o := range r.Objects {
-		source, target := r.Get(o.Text("source_ref")), r.Get(o.Text("target_ref"))
+		source := r.Get(o.Text("source_ref"))
+		target := r.Get(o.Text("target_ref"))
 		if source.Type() == "indicator" || isActor(target) || target.Type() == "software" {
 			r.link(source.ID(), target)
 		} else if isActor(source) && isFamily(target) {

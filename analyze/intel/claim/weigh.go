@@ -56,12 +56,15 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 		v.Weight = int(math.Round(float64(v.Confidence*v.Trust) * v.Freshness(now) / 100))
 	}
 	slices.SortStableFunc(voices, func(a, b Voice) int { return b.Weight - a.Weight })
-	pMaliciousFalse, pBenignFalse, forEver := 1.0, 1.0, false
+	pMaliciousFalse := 1.0
+	pBenignFalse := 1.0
+	forEver := false
 	for i := range voices {
 		v := &voices[i]
 		if !v.Benign && v.Confidence > 0 {
 			end := v.Expires()
-			if forEver = forEver || end.IsZero(); end.After(s.Expires) {
+			forEver = forEver || end.IsZero()
+			if end.After(s.Expires) {
 				s.Expires = end
 			}
 		}
@@ -79,7 +82,9 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 		s.Expires = time.Time{}
 	}
 	confidence = int(math.Round(100 * (1 - pMaliciousFalse) * pBenignFalse))
-	s.State, s.Grade, s.Disputed = Expired, "low", pMaliciousFalse < 1 && pBenignFalse < 1
+	s.State = Expired
+	s.Grade = "low"
+	s.Disputed = pMaliciousFalse < 1 && pBenignFalse < 1
 	switch {
 	case confidence >= High:
 		s.State, s.Grade = Active, "high"
@@ -98,13 +103,21 @@ func Weigh(voices []Voice, now time.Time) (confidence int, s Standing) {
 func Join(voices []Voice) (p Profile) {
 	for i := range voices {
 		v := &voices[i]
-		p.Kind, p.Name, p.Stage, p.Family = v.Kind, cmp.Or(p.Name, v.Name), cmp.Or(p.Stage, v.Stage), cmp.Or(p.Family, v.Family)
-		p.Actor, p.Platform, p.Description = cmp.Or(p.Actor, v.Actor), cmp.Or(p.Platform, v.Platform), cmp.Or(p.Description, v.Description)
-		p.Severity, p.Tags = cmp.Or(p.Severity, v.Severity), append(p.Tags, v.Tags...)
+		p.Kind = v.Kind
+		p.Name = cmp.Or(p.Name, v.Name)
+		p.Stage = cmp.Or(p.Stage, v.Stage)
+		p.Family = cmp.Or(p.Family, v.Family)
+		p.Actor = cmp.Or(p.Actor, v.Actor)
+		p.Platform = cmp.Or(p.Platform, v.Platform)
+		p.Description = cmp.Or(p.Description, v.Description)
+		p.Severity = cmp.Or(p.Severity, v.Severity)
+		p.Tags = append(p.Tags, v.Tags...)
 		p.TLP = threat.Stricter(p.TLP, v.EffectiveTLP())
 	}
 	slices.Sort(p.Tags)
-	p.Type, p.Severity, p.Tags = TypeOf(voices), cmp.Or(p.Severity, 2), slices.Compact(p.Tags)
+	p.Type = TypeOf(voices)
+	p.Severity = cmp.Or(p.Severity, 2)
+	p.Tags = slices.Compact(p.Tags)
 	return p
 }
 

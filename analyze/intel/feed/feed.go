@@ -55,7 +55,8 @@ func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 		total.Objects += event.Objects
 		losses.Merge(event.Losses)
 	}
-	total.Losses, total.Incomplete = losses.List(), c.Unread() > unread
+	total.Losses = losses.List()
+	total.Incomplete = c.Unread() > unread
 	return total, nil
 }
 

@@ -83,7 +83,8 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 		return Reading{}, err
 	}
 	reading, before, unread := Reading{Encoding: file.Encoding}, len(c.Objects), c.Unread()
-	switch file.Mapping = columns; {
+	file.Mapping = columns
+	switch {
 	case file.Syntax == document.Lines:
 		err = reading.readLines(file, c)
 	case len(columns) > 0:
@@ -126,7 +127,8 @@ func checkSize(text []byte) error {
 		case c == ',': // each comma or opening brace counts as a value
 			commas++
 		case c == '{':
-			if commas, depth = commas+1, depth+1; depth == 1 {
+			commas, depth = commas+1, depth+1
+			if depth == 1 {
 				members = 0
 			} else if depth == 2 {
 				members++

@@ -74,7 +74,9 @@ func (r *Reader) Err() error {
 }
 
 func (r *Reader) beginRow(place func() string) {
-	r.Rows, r.place, r.rowSkipped = r.Rows+1, place, false
+	r.Rows = r.Rows + 1
+	r.place = place
+	r.rowSkipped = false
 }
 
 // skip records a possible indicator that was not read, which marks the result as incomplete.

@@ -64,7 +64,8 @@ func headingLabel(heading string) label {
 	if threat.IsKind(heading) {
 		return label{neutral, heading}
 	}
-	if heading = document.Heading(heading); len(heading) > longest || titleEnd.MatchString(heading) {
+	heading = document.Heading(heading)
+	if len(heading) > longest || titleEnd.MatchString(heading) {
 		return label{}
 	}
 	if l := labelOf(heading); l.kind != "" || placeName.MatchString(heading) {
@@ -100,13 +101,15 @@ func planOf(h document.Header) *columnPlan {
 	for _, names := range []string{"value", strings.Replace(valueColumns, "|data", "", 1)} {
 		for _, heading := range h {
 			if matchesHeading(heading, names) && !p.reads(heading) {
-				p.values, p.typed = append(p.values, valueSource{heading: heading, fallback: names != "value"}), true
+				p.values = append(p.values, valueSource{heading: heading, fallback: names != "value"})
+				p.typed = true
 			}
 		}
 	}
 	for _, heading := range h {
 		if matchesHeading(heading, "data|content|内容") && (p.typed || hasHeading(h, typeColumns)) && !slices.ContainsFunc(h, isHostileHost) {
-			p.values, p.typed = append(p.values, valueSource{heading: heading, fallback: true}), true
+			p.values = append(p.values, valueSource{heading: heading, fallback: true})
+			p.typed = true
 		}
 	}
 	if !p.typed {

@@ -102,7 +102,8 @@ func (c labelCache) of(text string) label {
 	const maxEntries = 4096
 	l, ok := c[text]
 	if !ok {
-		if l = labelOf(text); len(c) < maxEntries {
+		l = labelOf(text)
+		if len(c) < maxEntries {
 			c[text] = l
 		}
 	}

@@ -28,9 +28,12 @@ func TooLong(text []byte) bool {
 	if bytes.Count(text, []byte("\n"))+countSeparators(text) < threat.ObjectsMax {
 		return false
 	}
-	known, rows, above := labelCache{}, 0, 0
+	known := labelCache{}
+	rows := 0
+	above := 0
 	for line := range bytes.Lines(text) {
-		switch line = bytes.Trim(line, " \t\r\n,"); {
+		line = bytes.Trim(line, " \t\r\n,")
+		switch {
 		case len(line) == 0 || isComment(line[0]):
 		case rows == 0 && above < preambleMax && !known.holdsValue(string(line[:min(len(line), lineBytesMax)])):
 			above++
@@ -74,7 +77,8 @@ func (r *Reader) List(text string) bool {
 	for rest := text; rest != "" && r.Err() == nil && (r.Taken > 0 || r.Rows <= 1000); {
 		var line string
 		line, rest, _ = strings.Cut(rest, "\n")
-		if number, line = number+1, strings.TrimSpace(line); line != "" && !isComment(line[0]) {
+		number, line = number+1, strings.TrimSpace(line)
+		if line != "" && !isComment(line[0]) {
 			r.beginRow(place)
 			l.readLine(line, rest)
 		}
@@ -87,10 +91,12 @@ func (r *Reader) List(text string) bool {
 func (c labelCache) unknownTable(text string) bool {
 	above, lines := "", 0
 	for line := range strings.Lines(text) {
-		if line = strings.TrimSpace(line[:min(len(line), lineBytesMax)]); line == "" || isComment(line[0]) {
+		line = strings.TrimSpace(line[:min(len(line), lineBytesMax)])
+		if line == "" || isComment(line[0]) {
 			continue
 		}
-		if lines++; lines <= preambleMax && !c.holdsValue(line) {
+		lines++
+		if lines <= preambleMax && !c.holdsValue(line) {
 			above = line
 			continue
 		}
@@ -104,7 +110,8 @@ func (c labelCache) unknownTable(text string) bool {
 // Titles calls Title for the comments of a text and its lines without a value.
 func (r *Reader) Titles(text string) {
 	for line := range strings.Lines(text) {
-		if line = strings.TrimSpace(line); line != "" && len(line) <= lineBytesMax && mayMark(line) && (isComment(line[0]) || !r.labels.holdsValue(line)) {
+		line = strings.TrimSpace(line)
+		if line != "" && len(line) <= lineBytesMax && mayMark(line) && (isComment(line[0]) || !r.labels.holdsValue(line)) {
 			r.Title(line)
 		}
 	}

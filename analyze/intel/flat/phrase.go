@@ -96,7 +96,9 @@ func (r *phraseReader) word(text string) {
 		r.remarks = append(r.remarks, text)
 	}
 	if r.depth == 0 && !numbering.MatchString(text) {
-		r.words, r.accepting, r.rejected = r.words+text, false, nil
+		r.words = r.words + text
+		r.accepting = false
+		r.rejected = nil
 		if l := r.labels.of(r.words); !r.seen && (l.role != unnamed || l.kind != "") {
 			r.sectionLabel = l
 		}
@@ -125,7 +127,10 @@ func (r *phraseReader) value(text string, values []threat.Observable, own label)
 	if r.words != "" {
 		r.kind, r.remarks = own.kind, dropLabel(r.remarks, r.words)
 	}
-	r.words, r.last, r.joined, r.seen = "", values[0], false, true
+	r.words = ""
+	r.last = values[0]
+	r.joined = false
+	r.seen = true
 }
 
 // dropLabel removes the words of a label from the end of the remarks.

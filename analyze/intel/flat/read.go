@@ -83,7 +83,8 @@ func (r *Reader) readOutsideTable(f *document.File) {
 			r.subjects[skip.Sheet] = max(r.subjectOf(skip.Sheet), subjectIn(skip.Text))
 		}
 		start, _, _ := strings.Cut(skip.Text, " ")
-		if starts = append(starts, start); r.labels.readPhrase(skip.Text, label{}).values != nil {
+		starts = append(starts, start)
+		if r.labels.readPhrase(skip.Text, label{}).values != nil {
 			r.collection.Skip(r.losses, "value", "stands outside the table", table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
 		}
 	}
@@ -145,7 +146,8 @@ func (r *Reader) readTable(root *document.Node) {
 		seed := threat.AnyOf(found...)
 		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1" // only this column distinguishes SSLBL's certificates from files
 		if certificate {
-			if certificates++; certificates > certificatesMax {
+			certificates++
+			if certificates > certificatesMax {
 				r.losses.Add("certificate", fmt.Sprintf("only the first %d are kept", certificatesMax), found[0].Value)
 				row.Skip(".")
 				continue
@@ -203,9 +205,11 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 				word = text // some vendors name the type column "Indicator"
 				continue
 			}
-			if filled = true; p.typed {
+			filled = true
+			if p.typed {
 				var ok bool
-				if l, text, ok = r.parseTypeWord(word, text); !ok {
+				l, text, ok = r.parseTypeWord(word, text)
+				if !ok {
 					continue
 				}
 			}
@@ -213,7 +217,8 @@ func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Ob
 				l.role = bystander
 			}
 			ph := r.cellPhrase(row, n.Name, text, l)
-			found, marks = append(found, ph.values...), append(marks, marksBeside(text, ph)...)
+			found = append(found, ph.values...)
+			marks = append(marks, marksBeside(text, ph)...)
 		}
 	}
 	if !filled {
@@ -256,7 +261,8 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 		r.losses.Add("file name beside a digest", document.NotRead, text)
 		word, text = digest, text[1+strings.LastIndexByte(text, '|'):]
 	}
-	switch l = r.labels.of(word); {
+	l = r.labels.of(word)
+	switch {
 	case word == "", l.role == neutral, l.role == hostile, l.role == bystander:
 	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "": // 文件名, 路径, 注册表, 漏洞编号
 		r.skip("value", notValid, word+" "+text)
@@ -340,7 +346,8 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 		switch {
 		case r.markColumns[n.Name]:
 			n.Skip(".")
-			yes, no := document.Named(text, "是|可|可以"), document.Named(text, "否")
+			yes := document.Named(text, "是|可|可以")
+			no := document.Named(text, "否")
 			if secret := yesForbidsSharing.MatchString(n.Name); yes && !secret && yesAllowsSharing.MatchString(n.Name) || no && secret {
 				continue
 			}

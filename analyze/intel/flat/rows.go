@@ -54,13 +54,17 @@ func (r *Reader) Headless(text []byte) bool {
 func (r *Reader) valueColumn(text []byte) int {
 	const sample = 20
 	var first []string
-	count, ragged, uneven := 0, false, false
+	count := 0
+	ragged := false
+	uneven := false
 	for line := range rows(text) {
-		if count++; count == 1 {
+		count++
+		if count == 1 {
 			first = line.cells
 		}
 		uneven = uneven || len(line.cells) != len(first)
-		if ragged = len(line.cells) < 2; ragged || count == sample {
+		ragged = len(line.cells) < 2
+		if ragged || count == sample {
 			break
 		}
 	}
@@ -110,7 +114,8 @@ func rows(text []byte) iter.Seq[row] {
 		number := 0
 		for line := range bytes.Lines(text) {
 			number++
-			if line = bytes.TrimSpace(line); len(bytes.Trim(line, ",")) > 0 && !isComment(line[0]) && !yield(row{number, string(line), cellsOf(line)}) {
+			line = bytes.TrimSpace(line)
+			if len(bytes.Trim(line, ",")) > 0 && !isComment(line[0]) && !yield(row{number, string(line), cellsOf(line)}) {
 				return
 			}
 		}

@@ -26,7 +26,8 @@ var (
 )
 
 func subjectIn(title string) subject {
-	switch title = strings.ToLower(document.Fold(title)); {
+	title = strings.ToLower(document.Fold(title))
+	switch {
 	case threatWords.MatchString(title):
 	case harmlessWords.MatchString(title):
 		return harmless

@@ -36,7 +36,8 @@ func parseValue(kind, word string) []threat.Observable {
 		}
 	}
 	if strings.Contains(word, "/") {
-		if word = protocol.ReplaceAllString(word, "$1"); portsOrPath.MatchString(word) {
+		word = protocol.ReplaceAllString(word, "$1")
+		if portsOrPath.MatchString(word) {
 			return nil
 		}
 	}
@@ -110,7 +111,8 @@ func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
 			p = wider
 		}
 		x, _ := threat.ParseObservable("", p.String()) // a prefix always parses
-		if all = append(all, x); len(all) > 1 && !isSmall {
+		all = append(all, x)
+		if len(all) > 1 && !isSmall {
 			return nil
 		}
 		first = lastOf(p).Next()

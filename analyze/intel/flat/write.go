@@ -53,7 +53,8 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 // localTime writes a time of an object as RFC 3339 in Beijing time, so that people read the right day.
 func localTime(o threat.Object, key string) string {
 	t, err := time.Parse(time.RFC3339, o.Text(key))
-	if t = t.In(chinatime.Zone()); err != nil || t.Year() > 9999 { // "never" is often the last second of 9999
+	t = t.In(chinatime.Zone())
+	if err != nil || t.Year() > 9999 { // "never" is often the last second of 9999
 		return o.Text(key)
 	}
 	return t.Format(time.RFC3339Nano)
@@ -62,7 +63,8 @@ func localTime(o threat.Object, key string) string {
 // WriteList writes the list format that sensors use. It includes, once, each value that is currently valid, may be
 // shared, and passes the guard. It returns the count of each kind.
 func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *document.Losses) (map[string]int, error) {
-	counts, listed := map[string]int{}, map[threat.Observable]bool{}
+	counts := map[string]int{}
+	listed := map[threat.Observable]bool{}
 	for _, o := range c.Objects {
 		values := valuesInForce(c, o, losses)
 		if values == nil {

@@ -73,7 +73,9 @@ func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	walk(root, nil, func(n *node, kind *component, parent *node) {
 		e := readComponent(n, kind, c, losses)
 		id := cmp.Or(n.Text(idPaths), e.object.ID())
-		entries, byID[id], byNode[n] = append(entries, e), e, e
+		entries = append(entries, e)
+		byID[id] = e
+		byNode[n] = e
 		if parent != nil {
 			byNode[parent].mentions = append(byNode[parent].mentions, id)
 		}
@@ -107,7 +109,8 @@ func objectOf(n *node) threat.Object {
 
 func readComponent(n *node, kind *component, c *threat.Collection, losses *document.Losses) *entry {
 	e := &entry{node: n}
-	extension, id := objectOf(n.First("extension")), n.Text(idPaths)
+	extension := objectOf(n.First("extension"))
+	id := n.Text(idPaths)
 	e.readObservables(kind, c, losses)
 	e.object = threat.New(kind.types[0], cmp.Or(id, n.Peek("title|名称")+n.Peek("description|描述")+threat.AnyOf(e.observables...)))
 	o := e.object

@@ -14,7 +14,8 @@ func Write(c *threat.Collection) any {
 	lists := map[string][]threat.Object{}
 	for _, o := range c.Objects {
 		list, out := "extensions", o
-		source, target := c.Get(o.Text("source_ref")), c.Get(o.Text("target_ref"))
+		source := c.Get(o.Text("source_ref"))
+		target := c.Get(o.Text("target_ref"))
 		if kind := componentOf(o); kind != nil {
 			list, out = kind.list, writeComponent(o)
 			out.Set("handling", c.TLP(o))
@@ -22,7 +23,8 @@ func Write(c *threat.Collection) any {
 			rest := maps.Clone(o)
 			delete(rest, "source_ref")
 			delete(rest, "target_ref")
-			list, out = "relations", threat.Object{"source_idref": idOf(source), "target_idref": idOf(target), "relationship": o.Text("relationship_type"), "extension": rest}
+			list = "relations"
+			out = threat.Object{"source_idref": idOf(source), "target_idref": idOf(target), "relationship": o.Text("relationship_type"), "extension": rest}
 		}
 		lists[list] = append(lists[list], out)
 	}

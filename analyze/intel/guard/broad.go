@@ -110,7 +110,8 @@ func Broad(e pattern.Expr) bool {
 func broadObservation(e pattern.Observation) bool {
 	o := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
 	m, err := pattern.Compile(e, func(path string) int {
-		if path = strings.ToLower(strings.ReplaceAll(path, "'", "")); !slices.Contains(o.paths, path) {
+		path = strings.ToLower(strings.ReplaceAll(path, "'", ""))
+		if !slices.Contains(o.paths, path) {
 			o.paths = append(o.paths, path)
 		}
 		return slices.Index(o.paths, path)
@@ -121,7 +122,8 @@ func broadObservation(e pattern.Observation) bool {
 	for _, has := range []func(path string) bool{func(string) bool { return true }, isFlowProperty, func(string) bool { return false }} {
 		fits := 0
 		for range patternProbes {
-			if o.has, o.drawn = has, map[int][]string{}; m.Fits(o) != 0 {
+			o.has, o.drawn = has, map[int][]string{}
+			if m.Fits(o) != 0 {
 				fits++
 			}
 		}

@@ -49,7 +49,8 @@ func (g *Guard) Own(value string) error {
 		return fmt.Errorf("%q is not an address, a network or a domain", value)
 	}
 	if g.ownAncestors == nil {
-		g.own.values, g.ownAncestors = map[string]bool{}, map[string]bool{}
+		g.own.values = map[string]bool{}
+		g.ownAncestors = map[string]bool{}
 	}
 	if p, numeric := parseNetwork(x.Host()); numeric {
 		g.own.networks = g.own.networks.with(p)

@@ -40,7 +40,8 @@ func (g *Guard) Read(name string, r io.Reader) error {
 	if err != nil {
 		return err
 	}
-	kind, entries := cmp.Or(file.Root.Text("type"), "string"), file.Root.Texts("list")
+	kind := cmp.Or(file.Root.Text("type"), "string")
+	entries := file.Root.Texts("list")
 	if file.Syntax == document.Lines {
 		kind = "hostname"
 		for line := range strings.Lines(string(file.Text)) {

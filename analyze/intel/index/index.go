@@ -59,13 +59,16 @@ func Load(seed maphash.Seed, part []byte) (t *Table, err error) {
 				t.networks, t.Bytes = append(t.networks, network.Masked()), t.Bytes+int(unsafe.Sizeof(network))
 			}
 		case intel.Pattern:
-			t.Patterns, t.Bytes = append(t.Patterns, string(value)), t.Bytes+len(value)
+			t.Patterns = append(t.Patterns, string(value))
+			t.Bytes = t.Bytes + len(value)
 		}
 		r.hash = hashOf(seed, p.kind, value)
 		t.rows = append(t.rows, r)
 		t.counts[p.kind]++
 	})
-	t.rows, t.profiles = slices.Clone(t.rows), slices.Clone(t.profiles) // drop the spare capacity left by append
+	// drop the spare capacity left by append
+	t.rows = slices.Clone(t.rows)
+	t.profiles = slices.Clone(t.profiles)
 	t.Bytes += len(t.rows) * (int(unsafe.Sizeof(row{})) + 7)
 	for _, p := range t.profiles {
 		t.Bytes += int(unsafe.Sizeof(p))
@@ -137,7 +140,9 @@ func New(seed maphash.Seed, sources [][]*Table) *Index {
 			}
 		}
 	}
-	x.slots, x.overruled, x.shared = scattered[uint32](next*4/3+1), make(bitset, next/64+1), make(bitset, next/64+1)
+	x.slots = scattered[uint32](next*4/3 + 1)
+	x.overruled = make(bitset, next/64+1)
+	x.shared = make(bitset, next/64+1)
 	for k, n := range x.counts {
 		x.filters[k] = newFilter(n)
 	}
@@ -180,7 +185,8 @@ func (in *Index) homeSlot(hash [2]uint32) int {
 }
 
 func (in *Index) nextSlot(i int) int {
-	if i++; i == len(in.slots) {
+	i++
+	if i == len(in.slots) {
 		return 0
 	}
 	return i
@@ -240,7 +246,8 @@ func (in *Index) All() iter.Seq[[]Place] {
 			for p, t := range slices.Backward(tables) {
 				for r := t.Len() - 1; r >= 0; r-- {
 					at := Place{s, p, r}
-					if places = append(places[:0], at); in.shared.has(in.number(at)) {
+					places = append(places[:0], at)
+					if in.shared.has(in.number(at)) {
 						places = in.find(places[:0], in.hashAt(at))
 					}
 					if !in.Overruled(at) && places[0] == at && !yield(places) {

@@ -20,6 +20,7 @@ func scattered[T uint32 | uint64](n int) []T {
 	pages := unsafe.Slice((*byte)(unsafe.Pointer(&array[0])), roundedSize)
 	// Both calls are only advice. The second drops small pages that the runtime has already touched; they are faulted
 	// in again as huge pages, still zeroed.
-	_, _ = unix.Madvise(pages, unix.MADV_HUGEPAGE), unix.Madvise(pages, unix.MADV_DONTNEED)
+	_ = unix.Madvise(pages, unix.MADV_HUGEPAGE)
+	_ = unix.Madvise(pages, unix.MADV_DONTNEED)
 	return array[:n]
 }

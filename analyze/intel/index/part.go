@@ -39,12 +39,14 @@ func Pack(claims []claim.Claim) (part []byte, taken int) {
 		var profile []byte
 		if taken == 0 || !reflect.DeepEqual(&c.Profile, &claims[taken-1].Profile) {
 			profile, _ = json.Marshal(c.Profile) // a profile has only strings and numbers, so this cannot fail
-			if number, known = numbers[string(profile)]; !known {
+			number, known = numbers[string(profile)]
+			if !known {
 				number = uint64(len(numbers))
 				numbers[string(profile)] = number
 			}
 		}
-		if plain = binary.AppendUvarint(plain, number); !known {
+		plain = binary.AppendUvarint(plain, number)
+		if !known {
 			plain = append(binary.AppendUvarint(plain, uint64(len(profile))), profile...)
 		}
 		plain = append(binary.AppendUvarint(plain, uint64(len(c.Value))), c.Value...)
@@ -91,7 +93,8 @@ func unpack(part []byte, visit func(p *profile, value []byte, r row)) (profiles 
 		return nil, ErrDamaged
 	}
 	var in cursor
-	if in.rest, err = s2.Decode(nil, part[1:]); err != nil {
+	in.rest, err = s2.Decode(nil, part[1:])
+	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	for n := 0; len(in.rest) > 0; n++ {
@@ -100,13 +103,15 @@ func unpack(part []byte, visit func(p *profile, value []byte, r row)) (profiles 
 			var p profile
 			var known bool
 			err := json.Unmarshal(in.readBytes(), &p.Profile)
-			if p.kind, known = intel.KindOf(p.Kind); err != nil || !known || p.Confidence < 0 || p.Confidence > 100 || p.Severity < 0 || p.Severity > 4 {
+			p.kind, known = intel.KindOf(p.Kind)
+			if err != nil || !known || p.Confidence < 0 || p.Confidence > 100 || p.Severity < 0 || p.Severity > 4 {
 				return nil, ErrDamaged
 			}
 			profiles = append(profiles, p)
 		}
 		value := in.readBytes()
-		if r.seen, r.until = in.readUvarint(), in.readUvarint(); in.truncated || int(r.profile) >= len(profiles) || n == PartClaims {
+		r.seen, r.until = in.readUvarint(), in.readUvarint()
+		if in.truncated || int(r.profile) >= len(profiles) || n == PartClaims {
 			return nil, ErrDamaged
 		}
 		visit(&profiles[r.profile], value, r)
@@ -121,13 +126,15 @@ type cursor struct {
 
 func (c *cursor) readUvarint() uint32 {
 	n, size := binary.Uvarint(c.rest)
-	c.rest, c.truncated = c.rest[max(size, 0):], c.truncated || size <= 0 || n > math.MaxUint32
+	c.rest = c.rest[max(size, 0):]
+	c.truncated = c.truncated || size <= 0 || n > math.MaxUint32
 	return uint32(n)
 }
 
 func (c *cursor) readBytes() []byte {
 	size := int(c.readUvarint())
 	text := c.rest[:min(size, len(c.rest))]
-	c.rest, c.truncated = c.rest[len(text):], c.truncated || len(text) < size
+	c.rest = c.rest[len(text):]
+	c.truncated = c.truncated || len(text) < size
 	return text
 }

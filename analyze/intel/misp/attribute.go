@@ -33,7 +33,8 @@ func patternOf(kind, value string) string {
 		kind = "filename|md5"
 	}
 	if at := strings.LastIndexByte(value, '|'); at >= 0 && strings.Contains(kind, "|") && !strings.HasSuffix(kind, "|port") {
-		kinds, values = strings.SplitN(kind, "|", 2), []string{value[:at], value[at+1:]}
+		kinds = strings.SplitN(kind, "|", 2)
+		values = []string{value[:at], value[at+1:]}
 	}
 	var terms []string
 	for i, part := range kinds {
@@ -69,7 +70,8 @@ func attributeOf(o threat.Object) (kind, category, value string) {
 	if slices.Contains(o.Texts("indicator_types"), "benign") { // as an attribute it would be treated as malicious
 		return "", "", ""
 	}
-	kind, value = o.Text(mispPropertyPrefix+"type"), o.Text(mispPropertyPrefix+"value")
+	kind = o.Text(mispPropertyPrefix + "type")
+	value = o.Text(mispPropertyPrefix + "value")
 	if kind != "" && value != "" && (o.Type() != "indicator" || patternOf(kind, value) == o.Text("pattern")) {
 		return kind, cmp.Or(o.Text(mispPropertyPrefix+"category"), "Other"), value
 	}

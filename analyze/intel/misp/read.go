@@ -159,7 +159,9 @@ func (r *reader) addOnce(o threat.Object) {
 var severities = map[string]int{"1": 2, "2": 3, "3": 4}
 
 func (r *reader) attribute(n *node, parent threat.Object) {
-	kind, value, detect := n.Text("type"), n.Text("value"), n.Bool("to_ids")
+	kind := n.Text("type")
+	value := n.Text("value")
+	detect := n.Bool("to_ids")
 	if kind == "" || value == "" {
 		r.into.Skip(r.losses, "attribute", "has no type or no value", n.Peek("uuid"))
 		return
@@ -186,7 +188,9 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 			r.losses.Add("attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		}
 	}
-	o[mispPropertyPrefix+"type"], o[mispPropertyPrefix+"value"], o[mispPropertyPrefix+"to_ids"] = kind, value, detect
+	o[mispPropertyPrefix+"type"] = kind
+	o[mispPropertyPrefix+"value"] = value
+	o[mispPropertyPrefix+"to_ids"] = detect
 	if parent.Bool("revoked") {
 		o["revoked"] = true
 	}
@@ -281,7 +285,9 @@ var clusterTypes = map[string]string{
 
 func (r *reader) galaxies(parent *node) (ids []string) {
 	for _, n := range parent.All("Galaxy/GalaxyCluster") {
-		galaxy, name, kind := n.Text("type"), n.Text("value"), "x-misp-galaxy-cluster"
+		galaxy := n.Text("type")
+		name := n.Text("value")
+		kind := "x-misp-galaxy-cluster"
 		for ending, known := range clusterTypes {
 			if strings.HasSuffix("-"+galaxy, "-"+ending) {
 				kind = known

@@ -101,7 +101,9 @@ func (w *writer) event(report threat.Object) Event {
 	if org := w.from.Get(report.Text("created_by_ref")); org != nil {
 		e["Orgc"], w.placed[org.ID()] = record{"name": threat.Brief(org.Text("name")), "uuid": threat.UUID(org.ID())}, true
 	}
-	objects, attributes, parents := map[string]record{}, map[string]record{}, map[string]record{}
+	objects := map[string]record{}
+	attributes := map[string]record{}
+	parents := map[string]record{}
 	for _, o := range members {
 		if o.Type() == "x-misp-object" && o["name"] != nil {
 			object := w.newRecord(o, objectFields)

@@ -72,7 +72,8 @@ func isLetter(r rune) bool { return r == '_' || r >= 'a' && r <= 'z' || r >= 'A'
 // skipBlank skips space and comments.
 func skipBlank(s string) string {
 	for {
-		switch s = strings.TrimLeftFunc(s, unicode.IsSpace); {
+		s = strings.TrimLeftFunc(s, unicode.IsSpace)
+		switch {
 		case strings.HasPrefix(s, "//"):
 			_, s, _ = strings.Cut(s, "\n")
 		case strings.HasPrefix(s, "/*") && strings.Contains(s[2:], "*/"):
@@ -88,12 +89,14 @@ func (l *lexer) quoted(kind Kind, from int) {
 	for i := from; i < len(l.text); i++ {
 		switch l.text[i] {
 		case '\'':
-			if l.token, l.end = (Literal{kind, string(text)}), i+1; !l.token.valid() {
+			l.token, l.end = (Literal{kind, string(text)}), i+1
+			if !l.token.valid() {
 				l.fail("the value is not what its prefix says")
 			}
 			return
 		case '\\':
-			if i++; i == len(l.text) || l.text[i] != '\\' && l.text[i] != '\'' {
+			i++
+			if i == len(l.text) || l.text[i] != '\\' && l.text[i] != '\'' {
 				l.fail("a backslash must be doubled")
 				return
 			}

@@ -59,7 +59,8 @@ type compiler struct {
 // never observed, and the pattern is rejected.
 func Compile(e Expr, property func(path string) int) (*Matcher, error) {
 	c := &compiler{Matcher: Matcher{windowSeconds: defaultWindow.Seconds()}, property: property}
-	if c.root = c.observations(e); len(c.brackets) > 64 {
+	c.root = c.observations(e)
+	if len(c.brackets) > 64 {
 		c.fail("it has more than 64 observations")
 	}
 	return &c.Matcher, c.err
@@ -85,7 +86,8 @@ func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
 	if len(t.seen) == trailMax {
 		t.evictOne()
 	}
-	t.seen, t.stepsLeft = append(t.seen, sighting{at, fits}), stepsMax
+	t.seen = append(t.seen, sighting{at, fits})
+	t.stepsLeft = stepsMax
 	slices.SortStableFunc(t.seen, func(a, b sighting) int { return a.at.Compare(b.at) })
 	return m.root(t, 1<<len(t.seen)-1, func(set) bool { return true })
 }
@@ -93,9 +95,12 @@ func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
 // evictOne drops the oldest observation of the most frequent kind, so that frequent observations cannot push out rare
 // ones.
 func (t *Trail) evictOne() {
-	counts, oldest, maxCount := map[Fits]int{}, 0, 0
+	counts := map[Fits]int{}
+	oldest := 0
+	maxCount := 0
 	for i, s := range slices.Backward(t.seen) {
-		if counts[s.fits]++; counts[s.fits] >= maxCount {
+		counts[s.fits]++
+		if counts[s.fits] >= maxCount {
 			oldest, maxCount = i, counts[s.fits]
 		}
 	}

@@ -87,7 +87,8 @@ func (p *parser) join(ops []string, term func() Expr) Expr {
 
 // group parses the rest of a bracketed expression, after the opening bracket.
 func (p *parser) group(ops []string, term func() Expr, end string) Expr {
-	if p.depth++; p.depth > depthMax {
+	p.depth++
+	if p.depth > depthMax {
 		p.fail(fmt.Sprintf("nested deeper than %d levels", depthMax))
 	}
 	e := p.join(ops, term)

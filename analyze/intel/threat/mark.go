@@ -58,7 +58,8 @@ func lowerLetters(text string) string {
 // sharing is not restricted. For an unrecognized text it returns Red and false.
 func ParseMark(text string) (tlp string, understood bool) {
 	word := lowerLetters(text)
-	switch tlp = tlpByName[strings.TrimPrefix(word, "tlp")]; {
+	tlp = tlpByName[strings.TrimPrefix(word, "tlp")]
+	switch {
 	case tlp != "":
 		return tlp, true
 	case strings.Trim(document.Fold(text), " -/—") == "", slices.Contains(openWords, word):
@@ -96,7 +97,8 @@ func continuesWord(tag string) bool {
 // (do not distribute). It returns "" if there is none.
 func MarkInText(text string) (tlp string) {
 	if strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
-		if text = document.Fold(text); noSharingPattern.MatchString(text) {
+		text = document.Fold(text)
+		if noSharingPattern.MatchString(text) {
 			return Red
 		}
 	}

@@ -78,7 +78,8 @@ func ParseObservable(name, value string) (Observable, bool) {
 	if len(value) > 2*valueBytesMax {
 		return Observable{}, false
 	}
-	if value = Repair(value); len(value) > valueBytesMax {
+	value = Repair(value)
+	if len(value) > valueBytesMax {
 		return Observable{}, false
 	}
 	for _, k := range kinds {

@@ -83,7 +83,8 @@ func observablesOfComparison(c pattern.Comparison) (all []Observable, exact bool
 	if c.Negated || c.Op != "=" && c.Op != "IN" && c.Op != "ISSUBSET" {
 		return nil, false
 	}
-	names, path := endpointPaths[c.Path], strings.Replace(c.Path, "ipv6", "ipv4", 1)
+	names := endpointPaths[c.Path]
+	path := strings.Replace(c.Path, "ipv6", "ipv4", 1)
 	if i := slices.IndexFunc(kinds, func(k kind) bool { return k.path != "" && document.Named(path, k.path) }); i >= 0 {
 		names, exact = []string{kinds[i].name}, true
 	}
@@ -112,7 +113,8 @@ func observablesOfConjunction(terms []pattern.Expr) (all []Observable, exact boo
 			some, _ := Alternatives(term)
 			digests, others = append(digests, some...), others+1
 		case equal && endpointPaths[c.Path] != nil && hosts == nil:
-			if hosts, _ = observablesOfComparison(c); hosts == nil {
+			hosts, _ = observablesOfComparison(c)
+			if hosts == nil {
 				others++
 			}
 			isDestination = c.Path == destination

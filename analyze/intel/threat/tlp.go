@@ -88,7 +88,8 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 // restricts sharing only if it says so.
 func tlpOfDefinition(marking Object) string {
 	definition, _ := marking["definition"].(map[string]any)
-	name, statement := marking.Text("name"), Object(definition).Text("statement")
+	name := marking.Text("name")
+	statement := Object(definition).Text("statement")
 	switch tlp := Object(definition).Text("tlp"); {
 	case tlp != "":
 		label, _ := ParseMark(tlp)

@@ -42,14 +42,16 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 	}
 	if i := slices.IndexFunc(h.Values, func(v value) bool { return v.Text == text }); i >= 0 {
 		v := &h.Values[i]
-		if unusual = v.Owed > 0 && day > v.Day; unusual {
+		unusual = v.Owed > 0 && day > v.Day
+		if unusual {
 			v.Owed--
 		}
 		v.Day = max(v.Day, day)
 		return unusual
 	}
 	fresh := value{Text: text, Day: day}
-	if unusual = h.Days > learnDays; unusual {
+	unusual = h.Days > learnDays
+	if unusual {
 		if slices.ContainsFunc(h.Values, func(v value) bool { return v.Owed == 0 && slices.Contains(near, v.Text) }) {
 			return false
 		}
@@ -107,7 +109,10 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 		if hour/24 > v.Hour/24 && hour/24 != v.OtherHour/24 && v.Peak > 0 {
 			recentMedian = v.closeDay(l.LearnDays)
 		}
-		v.OtherHour, v.OtherSum, v.Hour, v.Sum = v.Hour, v.Sum, hour, 0
+		v.OtherHour = v.Hour
+		v.OtherSum = v.Sum
+		v.Hour = hour
+		v.Sum = 0
 	}
 	*sum += amount
 	v.Peak = max(v.Peak, *sum)
@@ -122,7 +127,8 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 
 // closeDay records the day's peak and returns the median of the last days, or 0 if there are too few.
 func (v *Volume) closeDay(days int) float64 {
-	if v.Peaks, v.Peak = append(v.Peaks, v.Peak), 0; len(v.Peaks) < days {
+	v.Peaks, v.Peak = append(v.Peaks, v.Peak), 0
+	if len(v.Peaks) < days {
 		return 0
 	}
 	v.Peaks = slices.Delete(v.Peaks, 0, len(v.Peaks)-days)

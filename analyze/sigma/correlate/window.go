@@ -73,7 +73,8 @@ func New(c *rule.Correlation) *Window {
 
 // Limit sets how many groups the window holds. The number of hits follows, but always lets one group reach the rule's count.
 func (w *Window) Limit(groups int) {
-	w.groupsMax, w.hitsMax = groups, max(groups*(hitsMax/groupsMax), w.need)
+	w.groupsMax = groups
+	w.hitsMax = max(groups*(hitsMax/groupsMax), w.need)
 }
 
 // Groups is how many groups the window holds.

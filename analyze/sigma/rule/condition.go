@@ -29,7 +29,9 @@ type token struct {
 var words = regexp.MustCompile(`[()|,]|[<>!=]=?|[^\s()|,<>!=]+`)
 
 func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error) {
-	c.source, c.tokens, c.next = n, c.tokens[:0], 0
+	c.source = n
+	c.tokens = c.tokens[:0]
+	c.next = 0
 	for _, w := range words.FindAllStringIndex(n.text, -1) {
 		c.tokens = append(c.tokens, token{n.text[w[0]:w[1]], w[0]})
 	}
@@ -92,7 +94,8 @@ func (c *conditionParser) joined(word string, op Op, part func() (*Expr, error))
 }
 
 func (c *conditionParser) not() (*Expr, error) {
-	if c.depth++; c.depth > 64 {
+	c.depth++
+	if c.depth > 64 {
 		return nil, c.errorf("brackets and nots are nested too deep")
 	}
 	defer func() { c.depth-- }()
@@ -158,7 +161,8 @@ func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
 	types := map[string]CorrelationType{"count": EventCount, "sum": ValueSum, "avg": ValueAverage}
 	w := &Correlation{}
 	var ok bool
-	if w.Type, ok = types[strings.ToLower(c.peek())]; !ok {
+	w.Type, ok = types[strings.ToLower(c.peek())]
+	if !ok {
 		return nil, c.errorf("%q is not known behind |: write count(), or a correlation rule", c.peek())
 	}
 	c.next++

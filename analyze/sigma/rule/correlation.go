@@ -28,23 +28,27 @@ func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 	}
 	w.Type = CorrelationType(t.text)
 	var err error
-	if w.Rules, err = parseStrings(n.get("rules")); err != nil {
+	w.Rules, err = parseStrings(n.get("rules"))
+	if err != nil {
 		return nil, err
 	}
 	if len(w.Rules) == 0 {
 		return nil, n.errorf("correlation names no rules")
 	}
-	if w.GroupBy, err = parseStrings(n.get("group-by")); err != nil {
+	w.GroupBy, err = parseStrings(n.get("group-by"))
+	if err != nil {
 		return nil, err
 	}
-	if w.Aliases, err = parseAliases(firstNonNil(n.get("aliases"), n.get("alias"))); err != nil {
+	w.Aliases, err = parseAliases(firstNonNil(n.get("aliases"), n.get("alias")))
+	if err != nil {
 		return nil, err
 	}
 	span := firstNonNil(n.get("timespan"), n.get("timeframe"))
 	if span == nil {
 		return nil, n.errorf("correlation has no timespan")
 	}
-	if w.Timespan, err = parseTimespan(span); err != nil {
+	w.Timespan, err = parseTimespan(span)
+	if err != nil {
 		return nil, err
 	}
 	if g := firstNonNil(n.get("generate"), doc.get("generate")); g != nil {
@@ -132,7 +136,8 @@ func (co *Correlation) parseCondition(n *node) error {
 			}
 		case e.key == "field":
 			var err error
-			if co.Fields, err = parseStrings(e.value); err != nil {
+			co.Fields, err = parseStrings(e.value)
+			if err != nil {
 				return err
 			}
 		default:

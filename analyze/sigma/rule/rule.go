@@ -207,10 +207,12 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 		return nil, doc.get("level").errorf("level %q is not known: write informational, low, medium, high or critical", out.Level)
 	}
 	var err error
-	if out.Tags, err = parseStrings(doc.get("tags")); err != nil {
+	out.Tags, err = parseStrings(doc.get("tags"))
+	if err != nil {
 		return nil, err
 	}
-	if out.Fields, err = parseStrings(doc.get("fields")); err != nil {
+	out.Fields, err = parseStrings(doc.get("fields"))
+	if err != nil {
 		return nil, err
 	}
 	switch action := doc.get("action"); {
@@ -223,7 +225,8 @@ func (r *reader) rule(doc *node) (*Rule, error) {
 		out.Window, err = r.correlation(doc, doc.get("correlation"))
 		return out, err
 	}
-	if out.Source, err = parseLogSource(doc); err != nil {
+	out.Source, err = parseLogSource(doc)
+	if err != nil {
 		return nil, err
 	}
 	if f := doc.get("filter"); f != nil {
@@ -289,7 +292,8 @@ func (r *reader) filter(out *Rule, f *node) error {
 		return f.errorf("the filter names no rules")
 	}
 	var err error
-	if out.Filters, err = parseStrings(rules); err != nil {
+	out.Filters, err = parseStrings(rules)
+	if err != nil {
 		return err
 	}
 	if len(out.Filters) == 0 {

@@ -49,7 +49,8 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	}
 	if m.groups&gExpand != 0 {
 		var err error
-		if texts, err = r.expand(m, v); err != nil {
+		texts, err = r.expand(m, v)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -59,7 +60,8 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		if err != nil {
 			return nil, err
 		}
-		if all = append(all, forms...); len(all) > formsMax {
+		all = append(all, forms...)
+		if len(all) > formsMax {
 			return nil, v.errorf("this value stands for more than %d others", formsMax)
 		}
 	}
@@ -110,14 +112,16 @@ func (m *modifiers) comparisons(v *node, text string) ([]*Expr, error) {
 	all := []Pattern{parsePattern(text)}
 	if m.groups&gDash != 0 {
 		var ok bool
-		if all, ok = expandDashes(all[0]); !ok {
+		all, ok = expandDashes(all[0])
+		if !ok {
 			return nil, v.errorf("windash makes more than %d values of this one", formsMax)
 		}
 	}
 	cased := m.groups&gCased != 0
 	if len(m.encode) > 0 {
 		var err error
-		if all, err = m.applyEncodings(v, all); err != nil {
+		all, err = m.applyEncodings(v, all)
+		if err != nil {
 			return nil, err
 		}
 		cased = cased || strings.HasPrefix(m.encode[len(m.encode)-1], "base64")

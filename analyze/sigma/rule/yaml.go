@@ -111,7 +111,8 @@ func (t *tree) node(from ast.Node, depth int) (*node, error) {
 	if token := from.GetToken(); token != nil && token.Position != nil {
 		n.line, n.column = token.Position.Line, token.Position.Column
 	}
-	if t.budget--; t.budget < 0 || depth > depthMax {
+	t.budget--
+	if t.budget < 0 || depth > depthMax {
 		return nil, n.errorf("too much YAML: %d levels and %d values are allowed", depthMax, nodesMax)
 	}
 	switch v := from.(type) {

@@ -108,13 +108,17 @@ func parsePortSpan(text string) (portSpan, error) {
 	}
 	s := portSpan{0, 65535}
 	var err error
-	if low = strings.TrimSpace(low); low != "" || !ranged {
-		if s.lo, err = parsePort(low); err != nil {
+	low = strings.TrimSpace(low)
+	if low != "" || !ranged {
+		s.lo, err = parsePort(low)
+		if err != nil {
 			return s, err
 		}
 	}
-	if high = strings.TrimSpace(high); high != "" || !ranged {
-		if s.hi, err = parsePort(high); err != nil {
+	high = strings.TrimSpace(high)
+	if high != "" || !ranged {
+		s.hi, err = parsePort(high)
+		if err != nil {
 			return s, err
 		}
 	}

@@ -31,7 +31,8 @@ func (s *Set) Load(text string, scored bool) error {
 			if !hasScore {
 				return fmt.Errorf("line %d: no score", line)
 			}
-			if reputation, err = strconv.ParseUint(strings.TrimSpace(score), 10, 16); err != nil {
+			reputation, err = strconv.ParseUint(strings.TrimSpace(score), 10, 16)
+			if err != nil {
 				return fmt.Errorf("line %d: score %q is no number", line, score)
 			}
 		}

@@ -74,7 +74,8 @@ func (s *Set) normalize(value []byte, buf *[16]byte) (form []byte, ok bool) {
 		if !ok {
 			return nil, false
 		}
-		if addr = addr.Unmap(); addr.Is4() {
+		addr = addr.Unmap()
+		if addr.Is4() {
 			four := addr.As4()
 			return append(buf[:0], four[:]...), true
 		}

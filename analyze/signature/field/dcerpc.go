@@ -73,7 +73,9 @@ func parseInterface(value string) (func(v *View) bool, error) {
 	if !ok {
 		return nil, fmt.Errorf("%q is no interface UUID", strings.TrimSpace(parts[0]))
 	}
-	anyFragment, compare, version := false, byte(0), uint16(0)
+	anyFragment := false
+	compare := byte(0)
+	version := uint16(0)
 	for i, p := range parts[1:] {
 		p = strings.TrimSpace(p)
 		switch {
@@ -136,7 +138,8 @@ func parseOpnum(value string) (func(v *View) bool, error) {
 		}
 		to := from
 		if ranged {
-			if to, err = strconv.ParseUint(strings.TrimSpace(high), 10, 16); err != nil {
+			to, err = strconv.ParseUint(strings.TrimSpace(high), 10, 16)
+			if err != nil {
 				return nil, fmt.Errorf("operation range %q does not end with a number of 16 bits", p)
 			}
 			if to <= from {

@@ -80,7 +80,9 @@ func withFiles(p *Protocol) {
 		if slices.ContainsFunc(p.Buffers, func(have Buffer) bool { return have.Names[0] == b.Names[0] }) {
 			continue
 		}
-		b.Dirs, b.Multi, b.Grows = p.Files, true, true
+		b.Dirs = p.Files
+		b.Multi = true
+		b.Grows = true
 		p.Buffers = append(p.Buffers, b)
 	}
 }

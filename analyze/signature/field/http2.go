@@ -41,7 +41,10 @@ func numberAt[T uint8 | uint32 | uint64](list []T, i int) (uint64, bool) {
 // http2 returns the table of HTTP/2: the HTTP keywords, which also apply to a stream, and those for its own frames.
 func http2() Protocol {
 	p := http()
-	p.App, p.Events, p.EventPrefix, p.Frames = flow.AppHTTP2, http2proto.Anomalies, "", http2proto.FrameNames
+	p.App = flow.AppHTTP2
+	p.Events = http2proto.Anomalies
+	p.EventPrefix = ""
+	p.Frames = http2proto.FrameNames
 	p.Stages, p.Silent = Stages{}, nil
 	p.Buffers = slices.DeleteFunc(p.Buffers, func(b Buffer) bool { // these exist only in HTTP/1
 		return b.Names[0] == "http.start" || b.Names[0] == "http.response_header"
@@ -79,7 +82,8 @@ func withDNS(p *Protocol) {
 	inner := dns()
 	for _, b := range inner.Buffers {
 		get := b.Get
-		b.Need, b.Get = After(httpproto.Done), func(v *View, i int, scratch []byte) ([]byte, bool) {
+		b.Need = After(httpproto.Done)
+		b.Get = func(v *View, i int, scratch []byte) ([]byte, bool) {
 			if v = carried(v); v == nil {
 				return nil, false
 			}
@@ -89,7 +93,8 @@ func withDNS(p *Protocol) {
 	}
 	for _, n := range inner.Numbers {
 		get := n.Get
-		n.Need, n.Get = After(httpproto.Done), func(v *View, i int) (uint64, bool) {
+		n.Need = After(httpproto.Done)
+		n.Get = func(v *View, i int) (uint64, bool) {
 			if v = carried(v); v == nil {
 				return 0, false
 			}

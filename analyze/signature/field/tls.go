@@ -323,7 +323,8 @@ func tlsCertDate(name string, get func(c *tlsproto.Certificate) time.Time) Test 
 			var err error
 			switch from, to, ranged := strings.Cut(text, "<>"); {
 			case ranged:
-				if low, err = parseDate(from); err == nil {
+				low, err = parseDate(from)
+				if err == nil {
 					high, err = parseDate(to)
 				}
 				if err == nil && !low.Before(high) {

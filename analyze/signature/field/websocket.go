@@ -62,7 +62,8 @@ func parseWebSocketFlags(value string) (func(v *View) bool, error) {
 	c, ok := number.ParseBits(text, webSocketBits)
 	if !ok {
 		var err error
-		if c, err = number.Parse(text, 0xff); err != nil {
+		c, err = number.Parse(text, 0xff)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -76,7 +76,8 @@ func AppendBase64(dst, data []byte, mode Base64Mode) []byte {
 			break
 		}
 		group = group<<6 | v
-		if n++; n == 4 {
+		n++
+		if n == 4 {
 			dst = append(dst, byte(group>>16), byte(group>>8), byte(group))
 			group, n = 0, 0
 		}

@@ -12,7 +12,8 @@ func (p *Program) Placed() bool {
 		var relative bool
 		switch t := step.(type) {
 		case *Content:
-			if relative = !t.HasDepth && !t.HasOffset; relative && !t.Relative() {
+			relative = !t.HasDepth && !t.HasOffset
+			if relative && !t.Relative() {
 				continue
 			}
 		case *DataAt:

@@ -196,7 +196,8 @@ func (j *ByteJump) match(p *Program, at int, s *Scratch, b *Buffer) bool {
 	}
 	// A jump to before the buffer is clamped to its start. A jump to the very end is allowed, and one beyond it does
 	// not match.
-	if to = max(to, 0); to > int64(len(b.Data)) {
+	to = max(to, 0)
+	if to > int64(len(b.Data)) {
 		return false
 	}
 	s.offset = int(to)

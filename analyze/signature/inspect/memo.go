@@ -76,7 +76,8 @@ type failureMemo struct {
 // begin prepares for a program, and returns the values that end needs to resume the enclosing one.
 func (m *failureMemo) begin(steps int) (run, base int) {
 	run, base = m.run, m.base
-	if m.runs++; m.runs == runsMax {
+	m.runs++
+	if m.runs == runsMax {
 		m.runs = 1
 		clear(m.table)
 	}

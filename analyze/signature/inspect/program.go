@@ -147,7 +147,10 @@ func (p *Program) Steps() []Step { return p.steps }
 // Match tries the program on a buffer.
 func (p *Program) Match(s *Scratch, b *Buffer) bool {
 	s.Regex.Reset(len(b.Data))
-	s.offset, s.steps, s.stop, s.length = 0, 0, false, len(b.Data)
+	s.offset = 0
+	s.steps = 0
+	s.stop = false
+	s.length = len(b.Data)
 	s.limit, s.overBudget = stepsMax+len(b.Data), false
 	ok := p.run(s, b)
 	s.Spent += uint64(s.steps)
@@ -186,7 +189,8 @@ func (p *Program) next(at int, s *Scratch, b *Buffer) bool {
 
 // spend counts steps; false means that the search has taken too many and is over.
 func (s *Scratch) spend(steps int) bool {
-	if s.steps += steps; s.steps <= s.limit {
+	s.steps += steps
+	if s.steps <= s.limit {
 		return true
 	}
 	if !s.overBudget {

@@ -49,7 +49,8 @@ func ParseMulti(text string, limit uint64, names, bitNames map[string]uint64) (m
 	if len(parts) > 3 {
 		return m, fmt.Errorf("%q is more than a value, an index and a range", text)
 	}
-	if m.value, err = ParseNamed(parts[0], limit, names); err != nil {
+	m.value, err = ParseNamed(parts[0], limit, names)
+	if err != nil {
 		return m, err
 	}
 	if len(parts) > 1 {
@@ -88,7 +89,8 @@ func (m *Multi) index(word string) (err error) {
 			m.which, word = atIndexOrAbsent, strings.TrimSpace(rest)
 		}
 	}
-	if m.position, err = strconv.Atoi(word); err != nil {
+	m.position, err = strconv.Atoi(word)
+	if err != nil {
 		return fmt.Errorf("index %q is not any, all, all_or_absent, or_absent, nb with a condition, or a place", word)
 	}
 	return nil

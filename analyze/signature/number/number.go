@@ -71,13 +71,15 @@ func ParseNamed(text string, limit uint64, names map[string]uint64) (Condition, 
 		low, high, ranged = strings.Cut(text, "-")
 	}
 	var err error
-	if c.lo, err = parseNumber(low, limit); err != nil {
+	c.lo, err = parseNumber(low, limit)
+	if err != nil {
 		return c, err
 	}
 	if !ranged {
 		return c, nil
 	}
-	if c.hi, err = parseNumber(high, limit); err != nil {
+	c.hi, err = parseNumber(high, limit)
+	if err != nil {
 		return c, err
 	}
 	switch c.mode {
@@ -104,10 +106,12 @@ func parseMask(text string, limit uint64) (c Condition, err error) {
 	if rest, negated := strings.CutSuffix(mask, "!"); negated {
 		c.mode, mask = notMasked, rest
 	}
-	if c.hi, err = parseNumber(mask, limit); err != nil {
+	c.hi, err = parseNumber(mask, limit)
+	if err != nil {
 		return c, err
 	}
-	if c.lo, err = parseNumber(value, limit); err != nil {
+	c.lo, err = parseNumber(value, limit)
+	if err != nil {
 		return c, err
 	}
 	if c.lo&^c.hi != 0 {

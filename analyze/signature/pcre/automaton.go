@@ -254,7 +254,11 @@ func (a *automaton) resetStates(s *Scratch) bool {
 	}
 	a.resets++
 	s.cells -= len(a.table)
-	a.table, a.sets, a.before, a.startStates, a.read = a.table[:0], a.sets[:0], a.before[:0], [4]int32{}, 0
+	a.table = a.table[:0]
+	a.sets = a.sets[:0]
+	a.before = a.before[:0]
+	a.startStates = [4]int32{}
+	a.read = 0
 	clear(a.byKey)
 	return a.restarts <= restartsMax && s.cells+a.stride <= cellsMax
 }

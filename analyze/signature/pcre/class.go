@@ -212,7 +212,9 @@ func (p *parser) posix(s *byteSet) (ok bool, err error) {
 }
 
 func posixHas(name string, c byte) (in, known bool) {
-	lower, upper, digit := c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9'
+	lower := c >= 'a' && c <= 'z'
+	upper := c >= 'A' && c <= 'Z'
+	digit := c >= '0' && c <= '9'
 	graph := c > 0x20 && c < 0x7f
 	switch name {
 	case "alpha":

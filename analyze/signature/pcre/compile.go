@@ -192,7 +192,9 @@ func (c *compiler) look(n *node, yes, no int32) int32 {
 }
 
 func (c *compiler) repeat(n *node, next int32) int32 {
-	sub, low, high := n.subs[0], n.min, n.max
+	sub := n.subs[0]
+	low := n.min
+	high := n.max
 	if high == noMax {
 		high = spanMax
 	}
@@ -211,7 +213,8 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 	}
 	at := next
 	if high == spanMax {
-		if at = c.loop(n, next, minWidth == 0, low > 0); low > 0 {
+		at = c.loop(n, next, minWidth == 0, low > 0)
+		if low > 0 {
 			low--
 		}
 	} else {
@@ -223,7 +226,8 @@ func (c *compiler) repeat(n *node, next int32) int32 {
 		}
 	}
 	for range low {
-		if at = c.build(sub, at); c.err != nil {
+		at = c.build(sub, at)
+		if c.err != nil {
 			return 0
 		}
 	}

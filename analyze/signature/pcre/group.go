@@ -90,7 +90,8 @@ func (p *parser) conditional() (*node, error) {
 		if err != nil {
 			return nil, err
 		}
-		if out.index, err = p.groupNumber(strings.Trim(name, "<>'")); err != nil {
+		out.index, err = p.groupNumber(strings.Trim(name, "<>'"))
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -295,7 +296,8 @@ func (p *parser) backrefG() (*node, error) {
 	var name string
 	if p.consume("{") {
 		var err error
-		if name, err = p.until('}'); err != nil {
+		name, err = p.until('}')
+		if err != nil {
 			return nil, err
 		}
 	} else {

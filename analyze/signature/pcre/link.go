@@ -44,7 +44,8 @@ func (c *compiler) link() {
 			// If no byte that may follow the span is in its set, only the longest run can match.
 			s := &c.spans[o.n]
 			s.set = internSet(*s.set, shared)
-			if s.follow = look[o.x].requiredBytes(shared); s.follow != nil && !s.follow.intersects(s.set) {
+			s.follow = look[o.x].requiredBytes(shared)
+			if s.follow != nil && !s.follow.intersects(s.set) {
 				s.form = possessive
 			}
 		}
@@ -82,7 +83,8 @@ func (c *compiler) firstSetOf(look []firstSet, o *command) (a firstSet) {
 			follow(o.x)
 		}
 	case doAtomic:
-		if a = look[o.n]; a.nullable {
+		a = look[o.n]
+		if a.nullable {
 			a.nullable = false
 			follow(o.x)
 		}

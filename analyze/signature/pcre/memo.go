@@ -66,7 +66,8 @@ func (s *search) span(o *command, pc, at int32) (to int32, ok bool) {
 		}
 		return s.findLazyEnd(o, pc, low, high)
 	}
-	if high = s.runEnd(r, p, at, high); high < low {
+	high = s.runEnd(r, p, at, high)
+	if high < low {
 		return 0, false
 	}
 	if p.form == possessive {

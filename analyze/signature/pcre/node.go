@@ -73,7 +73,8 @@ func (n *node) width() (low, high int) {
 	case kindRepeat:
 		l, h := n.subs[0].width()
 		low = l * n.min
-		if high = h * n.max; n.max == noMax && h > 0 {
+		high = h * n.max
+		if n.max == noMax && h > 0 {
 			high = widthMax
 		}
 	case kindBackref, kindConditional:
@@ -130,7 +131,8 @@ func (s *byteSet) single() (byte, bool) {
 	for c := 0; c < 256; c++ {
 		if s.has(byte(c)) {
 			found = byte(c)
-			if n++; n > 1 {
+			n++
+			if n > 1 {
 				return 0, false
 			}
 		}

@@ -77,7 +77,8 @@ func (p *parser) consume(prefix string) bool {
 }
 
 func (p *parser) alternation() (*node, error) {
-	if p.depth++; p.depth > nestingMax {
+	p.depth++
+	if p.depth > nestingMax {
 		return nil, p.fail("groups nest deeper than 100")
 	}
 	saved := p.opt
@@ -121,7 +122,8 @@ func (p *parser) concat() (*node, error) {
 		if n == nil {
 			continue
 		}
-		if n, err = p.repeats(n); err != nil {
+		n, err = p.repeats(n)
+		if err != nil {
 			return nil, err
 		}
 		out.subs = append(out.subs, n)
@@ -277,7 +279,8 @@ func (p *parser) quantifier() (minimum, maximum int, ok bool) {
 	case high == "":
 		maximum = noMax
 	default:
-		if maximum, err = number(high); err != nil {
+		maximum, err = number(high)
+		if err != nil {
 			return 0, 0, false
 		}
 	}

@@ -124,7 +124,9 @@ func (p *program) build(n *node, next uint16) uint16 {
 }
 
 func (p *program) repeat(n *node, next uint16) uint16 {
-	sub, low, high := n.subs[0], n.min, n.max
+	sub := n.subs[0]
+	low := n.min
+	high := n.max
 	if low > repeatsMax || high > repeatsMax {
 		p.exact = false
 		low, high = min(low, repeatsMax), noMax

@@ -116,7 +116,8 @@ func (r *Regex) find(s *Scratch, subject []byte, from int) (start, end int, ok b
 	if s.checkExhausted() {
 		return 0, 0, false
 	}
-	if start, end, ok = s.search.find(r.code, subject, from, r.anchored || r.opt.Anchored); !ok {
+	start, end, ok = s.search.find(r.code, subject, from, r.anchored || r.opt.Anchored)
+	if !ok {
 		s.checkExhausted()
 	}
 	return start, end, ok
@@ -159,7 +160,8 @@ func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (v verdict, e
 		return unknown, false
 	}
 	v, read := a.run(s, subject, from)
-	if s.search.steps -= read / bytesPerStep; v == unknown {
+	s.search.steps -= read / bytesPerStep
+	if v == unknown {
 		s.cells -= len(a.table)
 		s.automata[r] = nil // too many states: use only the backtracking search from here on
 	}

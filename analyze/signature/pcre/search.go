@@ -53,7 +53,9 @@ type search struct {
 
 // find looks for the first match that begins at from or later.
 func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end int, ok bool) {
-	s.code, s.data, s.from = c, data, int32(from)
+	s.code = c
+	s.data = data
+	s.from = int32(from)
 	s.memoBelow = s.steps - s.memoAfter
 	s.frames = s.frames[:0]
 	s.registers = fill(s.registers, c.registers, noPos)
@@ -65,7 +67,8 @@ func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end
 			for at < len(data) && !c.first.has(data[at]) {
 				at++
 			}
-			if s.steps -= (at - skipped) / bytesPerStep; at == len(data) || anchored && at > from {
+			s.steps -= (at - skipped) / bytesPerStep
+			if at == len(data) || anchored && at > from {
 				break
 			}
 		}
@@ -100,13 +103,15 @@ func fill[T any](list []T, n int, value T) []T {
 func (s *search) run(pc, at int32) (end int32, ok bool) {
 	base, data := len(s.frames), s.data
 	for {
-		if s.steps--; s.steps <= 0 {
+		s.steps--
+		if s.steps <= 0 {
 			return 0, false
 		}
 		o := &s.list[pc]
 		next := int32(noPos)
 		if o.join && s.steps < s.memoBelow && !s.shouldTry(o, pc, at) {
-			if pc, at, ok = s.backtrack(base); !ok {
+			pc, at, ok = s.backtrack(base)
+			if !ok {
 				return 0, false
 			}
 			continue
@@ -145,7 +150,8 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 			}
 		default:
 			var to int32
-			if to, next = s.runRareCommand(o, at); next != noPos {
+			to, next = s.runRareCommand(o, at)
+			if next != noPos {
 				at = to
 			}
 		}
@@ -153,7 +159,8 @@ func (s *search) run(pc, at int32) (end int32, ok bool) {
 			pc = next
 			continue
 		}
-		if pc, at, ok = s.backtrack(base); !ok {
+		pc, at, ok = s.backtrack(base)
+		if !ok {
 			return 0, false
 		}
 	}
@@ -245,7 +252,9 @@ func (s *search) runRareCommand(o *command, at int32) (to int32, next int32) {
 
 // matchBehind reports whether a look-behind matches text that ends at at.
 func (s *search) matchBehind(o *command, at int32) bool {
-	outer, base, found := s.origin, len(s.frames), false
+	outer := s.origin
+	base := len(s.frames)
+	found := false
 	s.origin = at
 	for width := int32(o.low); width <= min(int32(o.high), at) && !found; width++ {
 		_, found = s.run(o.n, at-width)
@@ -269,7 +278,8 @@ func (s *search) commit(base int) {
 }
 
 func (s *search) backref(o *command, at int32) (to int32, next int32) {
-	from, end := s.registers[o.n+groupBegin], s.registers[o.n+groupEnd]
+	from := s.registers[o.n+groupBegin]
+	end := s.registers[o.n+groupEnd]
 	if end == noPos || int(at+end-from) > len(s.data) {
 		return at, noPos
 	}

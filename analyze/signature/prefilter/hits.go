@@ -31,7 +31,8 @@ func (h *Hits) Reset(n int) {
 		h.round = 0
 		clear(h.done[:])
 	}
-	if h.round++; h.round == 0 {
+	h.round++
+	if h.round == 0 {
 		clear(h.stamp)
 		clear(h.done[:])
 		h.round = 1

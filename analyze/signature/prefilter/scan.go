@@ -82,7 +82,8 @@ func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16
 		if p.stride == 2 {
 			found |= p.look((*[blockSize]byte)(block[2:])) << 8
 		}
-		if hits[i] = uint16(found); found != 0 {
+		hits[i] = uint16(found)
+		if found != 0 {
 			some |= 1 << (63 - i)
 		}
 	}
@@ -91,7 +92,9 @@ func (p *pass) lookPlain(data []byte, blocks int, hits *[vector.BlocksMax]uint16
 
 // look returns a bit for each of the eight windows of a block.
 func (p *pass) look(block *[blockSize]byte) (hits uint32) {
-	table, mask, shift := p.bits, p.mask, p.shift
+	table := p.bits
+	mask := p.mask
+	shift := p.shift
 	for at := blockSize - 4; at >= 0; at -= 4 {
 		word, a, b := bitPositions((binary.LittleEndian.Uint32(block[at:at+4])|foldBits)&mask, shift)
 		hits = hits<<1 | (table[word]>>a)&(table[word]>>b)&1

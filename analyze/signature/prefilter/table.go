@@ -188,7 +188,8 @@ func buildZone(group []pattern, few *teddy, c *Cache) zone {
 	}
 	rest := slices.DeleteFunc(group, isSingle)
 	if z.limit > splitMin { // without its short patterns, the rest is found at every fourth position
-		if z.teddy = fastTeddy(filter(rest, isShort)); z.teddy != nil {
+		z.teddy = fastTeddy(filter(rest, isShort))
+		if z.teddy != nil {
 			rest = slices.DeleteFunc(rest, isShort)
 		}
 	}

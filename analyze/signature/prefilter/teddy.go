@@ -104,7 +104,8 @@ func newTeddy(patterns []pattern) *teddy {
 		buckets[b] = buckets[b].with(lower[at:])
 		admitted[b] += added[b]
 		t.members[b] |= 1 << n
-		if total += added[b]; total > maxTeddyFrequency {
+		total += added[b]
+		if total > maxTeddyFrequency {
 			return nil
 		}
 	}

@@ -114,7 +114,12 @@ func (r *reader) parse() (*Rule, *Problem) {
 	}
 	out.Pos = words[0].Pos
 	words[0].Text, words[1].Text = strings.ToLower(words[0].Text), strings.ToLower(words[1].Text)
-	out.Action, out.Proto, out.Src, out.SrcPorts, out.Dst, out.DstPorts = words[0], words[1], words[2], words[3], words[5], words[6]
+	out.Action = words[0]
+	out.Proto = words[1]
+	out.Src = words[2]
+	out.SrcPorts = words[3]
+	out.Dst = words[5]
+	out.DstPorts = words[6]
 	switch words[4].Text {
 	case "->":
 		out.Direction = OneWay

@@ -22,7 +22,8 @@ const (
 // was decompressed is used.
 func parseInflate(argument string, open func(io.Reader) (io.ReadCloser, error)) (Func, error) {
 	limit := uint64(inflatedDefault)
-	if argument = strings.TrimSpace(argument); argument != "" {
+	argument = strings.TrimSpace(argument)
+	if argument != "" {
 		value, ok := strings.CutPrefix(argument, "max-size ")
 		cond, err := number.Parse(value, inflatedMax)
 		if !ok || err != nil || cond.Number() == 0 {

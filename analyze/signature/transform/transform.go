@@ -230,7 +230,9 @@ func parsePcre(argument string) (Func, error) {
 }
 
 func parseBase64(argument string) (Func, error) {
-	bytesMax, offset, mode := 0, 0, inspect.Base64RFC4648
+	bytesMax := 0
+	offset := 0
+	mode := inspect.Base64RFC4648
 	for _, part := range strings.Split(argument, ",") {
 		fields := strings.Fields(part)
 		if len(fields) == 0 {
@@ -272,7 +274,8 @@ func parseBase64(argument string) (Func, error) {
 			if bytesMax > 0 {
 				data = data[:bytesMax]
 			}
-			if data = decodableBase64Prefix(data, mode); len(data) > 0 {
+			data = decodableBase64Prefix(data, mode)
+			if len(data) > 0 {
 				dst = inspect.AppendBase64(dst, data, mode)
 			}
 		}
@@ -290,7 +293,8 @@ func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
 	for i, c := range data {
 		switch {
 		case c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '+', c == '/', c == '=' && n > 0:
-			if n++; n%4 == 0 {
+			n++
+			if n%4 == 0 {
 				groupsEnd = i + 1
 			}
 		case mode == inspect.Base64RFC4648 || c == '=':

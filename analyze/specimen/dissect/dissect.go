@@ -166,7 +166,8 @@ func (p *Part) addFactIf(fact string, condition bool) {
 }
 
 func (p *Part) markUnread(reason string) {
-	if p.addFactIf("encrypted", reason == Encrypted); p.Unread == "" {
+	p.addFactIf("encrypted", reason == Encrypted)
+	if p.Unread == "" {
 		p.Unread = reason
 	}
 }
@@ -190,7 +191,8 @@ func (p *Part) canAddPart() bool {
 func (p *Part) unpack(r io.Reader) []byte {
 	limit := max(0, min(BytesMax, p.job.bytesLeft))
 	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
-	if p.job.bytesLeft -= len(data); len(data) > limit {
+	p.job.bytesLeft -= len(data)
+	if len(data) > limit {
 		p.markUnread(TooLarge)
 		if (unpackedMax-p.job.bytesLeft)/200 > p.job.size && len(data) > 1<<20 {
 			p.addFactIf("bomb", true)

@@ -106,7 +106,8 @@ func (p *Part) readOfficeXML(name string, data []byte) bool {
 			for _, a := range t.Attr {
 				attr[a.Name.Local] = strings.ToLower(a.Value)
 			}
-			if inField = t.Name.Local == "instrText"; strings.HasPrefix(t.Name.Local, "fld") {
+			inField = t.Name.Local == "instrText"
+			if strings.HasPrefix(t.Name.Local, "fld") {
 				fields.WriteString(" " + attr["instr"])
 			}
 			if target := attr["Target"]; attr["TargetMode"] == "external" {
@@ -153,7 +154,9 @@ func readRTF(p *Part) error {
 // unhex decodes hexadecimal digits up to the end of their group, skipping the control words and inner groups that are
 // inserted for obfuscation.
 func unhex(text []byte) (out []byte) {
-	depth, half, inWord := 0, false, false
+	depth := 0
+	half := false
+	inWord := false
 	for _, c := range text {
 		letter := c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9'
 		inWord = c == '\\' || inWord && letter
@@ -161,7 +164,8 @@ func unhex(text []byte) (out []byte) {
 		case c == '{':
 			depth++
 		case c == '}':
-			if depth--; depth < 0 {
+			depth--
+			if depth < 0 {
 				return out
 			}
 		case inWord || depth > 0 || !letter || digit < 0:

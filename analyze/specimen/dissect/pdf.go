@@ -29,7 +29,8 @@ func readPDF(p *Part) error {
 		if !slices.Contains(names, "Filter") {
 			data = bytes.TrimSuffix(bytes.TrimSuffix(data, []byte("\n")), []byte("\r"))
 		}
-		switch data = p.pdfFilters(names, data); {
+		data = p.pdfFilters(names, data)
+		switch {
 		case slices.Contains(names, "ObjStm"):
 			p.pdfNames(data)
 		case slices.Contains(names, "EmbeddedFile") || Worth("", data[:min(len(data), 1024)]):
@@ -52,7 +53,8 @@ func nextStream(b []byte) (before, data, rest []byte) {
 		if at < 0 {
 			return b, nil, nil
 		}
-		if from += at; bytes.HasSuffix(bytes.TrimRight(b[:from], " \t\r\n"), []byte(">>")) {
+		from += at
+		if bytes.HasSuffix(bytes.TrimRight(b[:from], " \t\r\n"), []byte(">>")) {
 			data, rest, _ = bytes.Cut(bytes.TrimLeft(b[from+len("stream"):], "\r\n"), []byte("endstream"))
 			return b[:from], data, rest
 		}

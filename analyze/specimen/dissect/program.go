@@ -55,7 +55,8 @@ func readPE(p *Part) error {
 	}
 	entryInCode := h.Entry == 0 // a resource-only library has no entry point
 	for _, s := range sections {
-		code, writable := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0, s.Characteristics&pe.IMAGE_SCN_MEM_WRITE != 0
+		code := s.Characteristics&pe.IMAGE_SCN_MEM_EXECUTE != 0
+		writable := s.Characteristics&pe.IMAGE_SCN_MEM_WRITE != 0
 		p.addFactIf("writable-code", code && writable)
 		p.addFactIf("packed", code && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0) // space for the unpacked code
 		if h.Entry >= s.VirtualAddress && h.Entry-s.VirtualAddress < max(s.VirtualSize, s.SizeOfRawData) {

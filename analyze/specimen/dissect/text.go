@@ -28,7 +28,8 @@ func readText(p *Part) error {
 	var decoded []byte
 	for at := 0; at < len(p.Text); at++ {
 		run := base64Run(p.Text[at:])
-		if at += len(run); len(run) < encodedMin {
+		at += len(run)
+		if len(run) < encodedMin {
 			continue
 		}
 		data, _ := base64.RawStdEncoding.AppendDecode(nil, run) // an extra final digit does not spoil the data before it

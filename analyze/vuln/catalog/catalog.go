@@ -99,11 +99,16 @@ func (e *Entry) merge(more *Entry) {
 		return
 	}
 	e.ID, e.Alias = more.ID, cmp.Or(more.Alias, e.Alias)
-	e.Title, e.TitleZH = cmp.Or(more.Title, e.Title), cmp.Or(more.TitleZH, e.TitleZH)
-	e.Description, e.DescriptionZH = cmp.Or(more.Description, e.Description), cmp.Or(more.DescriptionZH, e.DescriptionZH)
-	e.Solution, e.Vector = cmp.Or(more.Solution, e.Solution), cmp.Or(more.Vector, e.Vector)
-	e.Score, e.EPSS = cmp.Or(more.Score, e.Score), cmp.Or(more.EPSS, e.EPSS)
-	e.Severity, e.Exploited = max(e.Severity, more.Severity, vuln.SeverityOf(more.Score)), e.Exploited || more.Exploited
+	e.Title = cmp.Or(more.Title, e.Title)
+	e.TitleZH = cmp.Or(more.TitleZH, e.TitleZH)
+	e.Description = cmp.Or(more.Description, e.Description)
+	e.DescriptionZH = cmp.Or(more.DescriptionZH, e.DescriptionZH)
+	e.Solution = cmp.Or(more.Solution, e.Solution)
+	e.Vector = cmp.Or(more.Vector, e.Vector)
+	e.Score = cmp.Or(more.Score, e.Score)
+	e.EPSS = cmp.Or(more.EPSS, e.EPSS)
+	e.Severity = max(e.Severity, more.Severity, vuln.SeverityOf(more.Score))
+	e.Exploited = e.Exploited || more.Exploited
 	if e.Affects == nil {
 		e.Affects = slices.Clip(more.Affects)
 	} else {
@@ -179,7 +184,8 @@ func (c *Catalog) readPackage(text []byte) error {
 	}
 	for i := range p.Flaws {
 		e := &p.Flaws[i]
-		switch e.ID = strings.ToUpper(e.ID); {
+		e.ID = strings.ToUpper(e.ID)
+		switch {
 		case !vulnIDPattern.MatchString(e.ID):
 			return fmt.Errorf("flaw %d: %.50q is no number such as CVE-2021-44228; make one up for a flaw that has none", i+1, e.ID)
 		case e.EPSS < 0 || e.EPSS > 1 || e.Score < 0 || e.Score > 10:

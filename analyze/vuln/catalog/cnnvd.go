@@ -67,7 +67,8 @@ func element(entry string, names ...string) string {
 		} else {
 			text = html.UnescapeString(text)
 		}
-		if text = strings.TrimSpace(text); text != "" {
+		text = strings.TrimSpace(text)
+		if text != "" {
 			return strings.Clone(text)
 		}
 	}

@@ -30,7 +30,8 @@ func parseCPE(text string) (cpe, bool) {
 		if plain, err := url.PathUnescape(field); err == nil {
 			field = plain
 		}
-		if f[i] = strings.ReplaceAll(field, `\`, ""); field == "*" {
+		f[i] = strings.ReplaceAll(field, `\`, "")
+		if field == "*" {
 			f[i] = ""
 		}
 	}
@@ -90,7 +91,8 @@ var versionParts = regexp.MustCompile(`\d+|[a-z]+`)
 
 // compareVersions orders 1.0rc1 < 1.0 = 1.0.0 < 1.0a < 1.0.1 < 1.0.10.
 func compareVersions(a, b string) int {
-	x, y := versionParts.FindAllString(strings.ToLower(a), 32), versionParts.FindAllString(strings.ToLower(b), 32)
+	x := versionParts.FindAllString(strings.ToLower(a), 32)
+	y := versionParts.FindAllString(strings.ToLower(b), 32)
 	for i := range max(len(x), len(y)) {
 		p, pRank := versionPart(x, i)
 		q, qRank := versionPart(y, i)

@@ -95,7 +95,8 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 		return nil
 	}
 	if parts := packageVersion.FindStringSubmatch(p.Version); parts != nil {
-		if seen.version = cmp.Or(seen.version, strings.ToLower(parts[1])); parts[2] != "" {
+		seen.version = cmp.Or(seen.version, strings.ToLower(parts[1]))
+		if parts[2] != "" {
 			caveat = "; its distribution may have mended it"
 		}
 	}

@@ -221,7 +221,8 @@ func (s *nvdStream) list() error {
 		case !isCVE(e.ID):
 			s.losses.Add("record", "has no CVE number", fmt.Sprint("record ", s.records))
 		default:
-			if s.keptBytes += e.size(); s.keptBytes > nvdKeptMax {
+			s.keptBytes += e.size()
+			if s.keptBytes > nvdKeptMax {
 				return fmt.Errorf("%w: more than %d MiB after condensing; take a year at a time", document.ErrTooLarge, nvdKeptMax>>20)
 			}
 			s.catalog.put(e)

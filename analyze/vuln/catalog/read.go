@@ -56,8 +56,10 @@ func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 // gunzipAndPeek decompresses r if it is gzip, and returns its first bytes without consuming them.
 func gunzipAndPeek(r io.Reader) (in *bufio.Reader, head []byte, err error) {
 	in = bufio.NewReader(r)
-	if head, err = in.Peek(in.Size()); bytes.HasPrefix(head, []byte("\x1f\x8b")) {
-		if r, err = gzip.NewReader(in); err == nil {
+	head, err = in.Peek(in.Size())
+	if bytes.HasPrefix(head, []byte("\x1f\x8b")) {
+		r, err = gzip.NewReader(in)
+		if err == nil {
 			in = bufio.NewReader(r)
 			head, err = in.Peek(in.Size())
 		}
@@ -91,13 +93,15 @@ func (c *Catalog) readFeed(file *document.File) error {
 			e.Exploited, e.Title = true, n.Text("vulnerabilityName")
 		case n.Has("epss"):
 			var ok bool
-			if e.EPSS, ok = number(n, "epss", 1); !ok {
+			e.EPSS, ok = number(n, "epss", 1)
+			if !ok {
 				file.Losses.Add("EPSS", "not between 0 and 1", e.ID)
 				continue
 			}
 		case n.Has("descriptions"):
 			var parseErr error
-			if e, parseErr = nvdEntry(n, &file.Losses); parseErr != nil || !isCVE(e.ID) {
+			e, parseErr = nvdEntry(n, &file.Losses)
+			if parseErr != nil || !isCVE(e.ID) {
 				file.Losses.Add("record", "is not in the form of JSON 2.0", e.ID)
 				continue
 			}

@@ -34,10 +34,12 @@ func (r *reader) addTruncationHint(what, reason, example string) {
 func countLoss(list []document.Loss, what, reason, example string) []document.Loss {
 	i := slices.IndexFunc(list, func(l document.Loss) bool { return l.What == what && l.Why == reason })
 	if i < 0 {
-		i, list = len(list), append(list, document.Loss{What: what, Why: reason})
+		i = len(list)
+		list = append(list, document.Loss{What: what, Why: reason})
 	}
 	l := &list[i]
-	if l.Count++; l.Count <= maxGapExamples && example != "" {
+	l.Count++
+	if l.Count <= maxGapExamples && example != "" {
 		l.Example = strings.TrimPrefix(fmt.Sprintf("%s; %.120s", l.Example, example), "; ")
 	}
 	return list

@@ -97,7 +97,9 @@ func locateURL(f *vuln.Finding, text string) bool {
 	if !ok {
 		return false
 	}
-	f.Port, f.Host.Address, f.Host.Name = cmp.Or(f.Port, t.port), cmp.Or(f.Host.Address, t.Address), cmp.Or(f.Host.Name, t.Name)
+	f.Port = cmp.Or(f.Port, t.port)
+	f.Host.Address = cmp.Or(f.Host.Address, t.Address)
+	f.Host.Name = cmp.Or(f.Host.Name, t.Name)
 	return t.Address != "" && t.Address == f.Host.Address || t.Name != "" && t.Name == f.Host.Name
 }
 
@@ -131,11 +133,13 @@ func parseTargets(text string) (all []target) {
 	text = remark.ReplaceAllStringFunc(text, func(s string) string { return listSeparator.ReplaceAllString(s, " ") })
 	short := 0
 	for _, item := range listSeparator.Split(text, -1) {
-		if item = strings.TrimSpace(item); item == "" {
+		item = strings.TrimSpace(item)
+		if item == "" {
 			continue
 		}
 		targets := parseItem(item)
-		if all = append(all, targets...); targets == nil || len(all) > hostsPerCellMax {
+		all = append(all, targets...)
+		if targets == nil || len(all) > hostsPerCellMax {
 			return nil
 		}
 		if targets[0].Address == "" && !strings.Contains(targets[0].Name, ".") {

@@ -114,7 +114,11 @@ func (r *reader) definitions(nodes []*node, l layout) map[string]vuln.Finding {
 
 // withLocation returns f with the host, port, service and time of another finding.
 func withLocation(f, at vuln.Finding) vuln.Finding {
-	f.Host, f.Port, f.Protocol, f.Service, f.Seen = at.Host, at.Port, at.Protocol, at.Service, at.Seen
+	f.Host = at.Host
+	f.Port = at.Port
+	f.Protocol = at.Protocol
+	f.Service = at.Service
+	f.Seen = at.Seen
 	return f
 }
 
@@ -167,7 +171,8 @@ func references(s string) []string {
 	}
 	var all []string
 	for line := range strings.Lines(s) {
-		if line = strings.TrimPrefix(strings.TrimSpace(line), "- "); line != "" {
+		line = strings.TrimPrefix(strings.TrimSpace(line), "- ")
+		if line != "" {
 			all = append(all, line)
 		}
 	}

@@ -46,11 +46,13 @@ func (r *reader) lines(text string) {
 	}
 	number, running := 0, false
 	for line := range strings.Lines(text) {
-		if number++; r.err != nil || r.Tool == "" && number > 50 {
+		number++
+		if r.err != nil || r.Tool == "" && number > 50 {
 			break
 		}
 		r.place = fmt.Sprint("line ", number)
-		switch line = strings.TrimSpace(line); {
+		line = strings.TrimSpace(line)
+		switch {
 		case openingComment.MatchString(line):
 			if running {
 				r.markTruncated()
@@ -101,7 +103,9 @@ func newFinding(when, port string, hosts ...string) (f vuln.Finding) {
 // masscanLine reads state, protocol, port, address, time, service and banner.
 func masscanLine(r *reader, parts []string) {
 	f := newFinding(parts[4], parts[2], parts[3])
-	f.Protocol, f.Service, f.Evidence = parts[1], parts[5], parts[6]
+	f.Protocol = parts[1]
+	f.Service = parts[5]
+	f.Evidence = parts[6]
 	r.addPort(f, strings.Replace(parts[0], "banner", "open", 1))
 }
 
@@ -128,7 +132,9 @@ func grepableLine(r *reader, parts []string) {
 	for entry := range strings.SplitSeq(parts[4], "/, ") {
 		if m := grepablePort.FindStringSubmatch(entry); m != nil {
 			f.Port, _ = parsePort(m[1])
-			f.Protocol, f.Service, f.Component = m[3], m[4], m[5]
+			f.Protocol = m[3]
+			f.Service = m[4]
+			f.Component = m[5]
 			r.addPort(f, m[2])
 		} else if entry != "" {
 			r.addUnreadable("port", "not understood", entry)
@@ -143,7 +149,10 @@ func grepableLine(r *reader, parts []string) {
 func nucleiLine(r *reader, parts []string) {
 	f := newFinding(parts[0], "")
 	locateURL(&f, parts[4])
-	f.Check, f.Service, f.URLs, f.Evidence = parts[1], parts[2], parts[4:5], parts[5]
+	f.Check = parts[1]
+	f.Service = parts[2]
+	f.URLs = parts[4:5]
+	f.Evidence = parts[5]
 	if severity, ok := nucleiResult.parseSeverity(parts[3]); ok {
 		f.Severity = severity
 	}
@@ -158,6 +167,10 @@ func niktoLine(r *reader, parts []string) {
 		r.addPort(f, "open")
 		return
 	}
-	f.References, f.IDs, f.Evidence, f.Path, f.Title = references(parts[3]), publicIDs(parts[3]), parts[4], parts[5], parts[6]
+	f.References = references(parts[3])
+	f.IDs = publicIDs(parts[3])
+	f.Evidence = parts[4]
+	f.Path = parts[5]
+	f.Title = parts[6]
 	r.add(f)
 }

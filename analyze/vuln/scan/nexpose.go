@@ -21,7 +21,8 @@ var nexposeTest = layout{check: "id", status: "status", component: "key", eviden
 
 func nexposeXML(r *reader, top *node) {
 	nodes := top.All("*/VulnerabilityDefinitions/vulnerability")
-	defined, exploitable := r.definitions(nodes, nexposeDefinition), map[string]bool{}
+	defined := r.definitions(nodes, nexposeDefinition)
+	exploitable := map[string]bool{}
 	for _, n := range nodes {
 		exploitable[strings.ToLower(n.Peek("id"))] = n.First("exploits/exploit") != nil
 	}

@@ -78,12 +78,15 @@ func (r *reader) plainTable(data []byte, o Options) error {
 	if missing := missingColumn(t, o.Columns); missing != "" {
 		return fmt.Errorf("%w. As a table of vulnerabilities it lacks a column for %s; name it with --column HEADING=FIELD", ErrUnknown, missing)
 	}
-	r.Tool, r.Syntax = cmp.Or(strings.ToLower(o.Tool), ToolTable), t.Summary.Format
+	r.Tool = cmp.Or(strings.ToLower(o.Tool), ToolTable)
+	r.Syntax = t.Summary.Format
 	for _, row := range t.Rows {
-		if r.place = row.Place(); r.err != nil {
+		r.place = row.Place()
+		if r.err != nil {
 			break
 		}
-		if r.checkWidth(row); row.Fault != "" {
+		r.checkWidth(row)
+		if row.Fault != "" {
 			r.addUnreadable("row", "cannot be read", row.Fault)
 		} else {
 			r.plainRow(row)
@@ -154,7 +157,8 @@ func isRated(row table.Row) bool {
 
 func plainSeverity(s string) (vuln.Severity, bool) {
 	s, _, _ = strings.Cut(strings.Trim(document.FoldName(document.Fold(s)), "[]【】"), "(")
-	if s = strings.TrimSuffix(s, "漏洞"); s == "未定级" {
+	s = strings.TrimSuffix(s, "漏洞")
+	if s == "未定级" {
 		return vuln.Unrated, true
 	}
 	return (&layout{}).parseSeverity(s)
@@ -260,7 +264,8 @@ func (r *reader) plainRow(row table.Row) {
 	r.countExpansion(len(ports))
 	for _, p := range ports {
 		at := f
-		at.Port, at.Protocol = cmp.Or(p.number, f.Port), cmp.Or(p.protocol, f.Protocol)
+		at.Port = cmp.Or(p.number, f.Port)
+		at.Protocol = cmp.Or(p.protocol, f.Protocol)
 		r.add(at)
 	}
 }

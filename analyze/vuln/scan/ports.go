@@ -75,7 +75,9 @@ func nmapScript(r *reader, at vuln.Finding, script *node) {
 func nmapOutput(r *reader, at vuln.Finding, output string) {
 	at.Evidence, at.Severity = output, vuln.Info
 	if at.Check == "vulners" || at.Check == "vulscan" || strings.Contains(at.Evidence, "State: VULNERABLE") {
-		at.IDs, at.Severity, at.Status = publicIDs(at.Evidence), vuln.Unrated, vuln.Potential
+		at.IDs = publicIDs(at.Evidence)
+		at.Severity = vuln.Unrated
+		at.Status = vuln.Potential
 	}
 	r.add(at)
 }
@@ -83,7 +85,8 @@ func nmapOutput(r *reader, at vuln.Finding, output string) {
 var masscanPort = layout{port: "port", protocol: "proto", service: "service/name|data/service_name", evidence: "service/banner|data/banner"}
 
 func masscanJSON(r *reader, record *node) {
-	host, ports := r.fill(vuln.Finding{}, record, layout{host: "ip", seen: "timestamp"}), record.All("ports")
+	host := r.fill(vuln.Finding{}, record, layout{host: "ip", seen: "timestamp"})
+	ports := record.All("ports")
 	r.addHost(host.Host)
 	if record.Text("rec_type") != "" {
 		ports = []*node{record}

@@ -30,23 +30,28 @@ func nmapText(r *reader, text string) {
 	var output strings.Builder
 	number, aboutRun := 0, false
 	for line := range strings.SplitSeq(text+"\n", "\n") {
-		if number++; r.err != nil {
+		number++
+		if r.err != nil {
 			return
 		}
-		line, r.place = strings.TrimSpace(line), fmt.Sprint("line ", number)
+		line = strings.TrimSpace(line)
+		r.place = fmt.Sprint("line ", number)
 		if at.Check != "" && !strings.HasPrefix(line, "|") {
 			r.addUnreadable("script", "its output breaks off", at.Check)
 			at.Check = ""
 		}
 		if m := nmapHostLine.FindStringSubmatch(line); m != nil {
-			if at = newFinding("", "", m[1], m[2]); m[3] == "" {
+			at = newFinding("", "", m[1], m[2])
+			if m[3] == "" {
 				r.addHost(at.Host)
 			} else {
 				r.losses.Add("host", "did not answer", m[1])
 			}
 		} else if m := nmapPortLine.FindStringSubmatch(line); m != nil {
 			at.Port, _ = parsePort(m[1])
-			at.Protocol, at.Service, at.Component = m[2], m[4], m[5]
+			at.Protocol = m[2]
+			at.Service = m[4]
+			at.Component = m[5]
 			r.addPort(at, m[3])
 		} else if at.Check != "" {
 			output.WriteString("\n" + strings.TrimLeft(line, "|_"))
@@ -86,10 +91,12 @@ func niktoText(r *reader, text string) {
 	var at vuln.Finding
 	number := 0
 	for line := range strings.Lines(text) {
-		if number++; r.err != nil {
+		number++
+		if r.err != nil {
 			return
 		}
-		line, r.place = strings.TrimSpace(line), fmt.Sprint("line ", number)
+		line = strings.TrimSpace(line)
+		r.place = fmt.Sprint("line ", number)
 		if host, ok := strings.CutPrefix(line, "+ Target Host: "); ok {
 			at = newFinding("", "", host)
 			r.addHost(at.Host)
@@ -98,7 +105,11 @@ func niktoText(r *reader, text string) {
 		} else if m := niktoItemLine.FindStringSubmatch(line); m != nil {
 			f := at
 			title, see, _ := strings.Cut(m[4], " See: ")
-			f.References, f.IDs, f.Evidence, f.Path, f.Title = references(m[1]+"\n"+strings.TrimSuffix(see, ":")), publicIDs(line), m[2], m[3], title
+			f.References = references(m[1] + "\n" + strings.TrimSuffix(see, ":"))
+			f.IDs = publicIDs(line)
+			f.Evidence = m[2]
+			f.Path = m[3]
+			f.Title = title
 			r.add(f)
 		} else if line != "" && !strings.HasPrefix(line, "- Nikto") {
 			r.addUnreadable("line", "not understood", "")

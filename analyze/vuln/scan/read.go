@@ -65,7 +65,8 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	in := bufio.NewReader(from)
 	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" { // the next read repeats any error
-		if from, err = gzip.NewReader(in); err != nil {
+		from, err = gzip.NewReader(in)
+		if err != nil {
 			return nil, nil, fmt.Errorf("unpacking: %w", err)
 		}
 		in = bufio.NewReader(from)
@@ -73,7 +74,8 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	source := from
 	from = in
 	if magic, _ := in.Peek(4); string(magic) == "PK\x03\x04" {
-		if workbook, err = io.ReadAll(io.LimitReader(in, table.BytesMax+1)); err != nil {
+		workbook, err = io.ReadAll(io.LimitReader(in, table.BytesMax+1))
+		if err != nil {
 			return nil, nil, err
 		} else if len(workbook) > table.BytesMax {
 			return nil, nil, fmt.Errorf("%w: a workbook of more than %d MiB; split it", document.ErrTooLarge, table.BytesMax>>20)
@@ -86,7 +88,8 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	}
 	limits := document.Foreign()
 	limits.Rows = table.RowsDefault
-	if file, err = document.ReadText(from, limits); err != nil {
+	file, err = document.ReadText(from, limits)
+	if err != nil {
 		return nil, nil, err
 	}
 	if err := checkSize(file.Text, limits.Values); err != nil {
@@ -174,12 +177,15 @@ var (
 func (r *reader) tryLineFormats(file *document.File, tableErr error) {
 	asTable := r.Report
 	r.Table = nil
-	if r.lines(string(file.Text)); !errors.Is(r.err, ErrUnknown) {
+	r.lines(string(file.Text))
+	if !errors.Is(r.err, ErrUnknown) {
 		return
 	}
 	switch {
 	case asTable.Table != nil && len(asTable.Table.Columns) > 1:
-		r.Report, r.err, r.truncationHints = asTable, nil, nil
+		r.Report = asTable
+		r.err = nil
+		r.truncationHints = nil
 		r.refusal = tableErr
 	case !errors.Is(tableErr, ErrUnknown):
 		r.err = tableErr
@@ -203,7 +209,8 @@ func (r *reader) scannerTable(file *document.File) bool {
 		return known
 	}
 	found, err := file.Table(isHeader)
-	if r.Table = file.Summary; err != nil || r.err != nil {
+	r.Table = file.Summary
+	if err != nil || r.err != nil {
 		r.err = errors.Join(r.err, err)
 		return true
 	} else if !found {
@@ -211,7 +218,8 @@ func (r *reader) scannerTable(file *document.File) bool {
 	}
 	r.Tool, r.Syntax = first.tool, file.Summary.Format
 	for _, row := range file.Root.All(".") {
-		if r.place = row.Place(); r.err != nil {
+		r.place = row.Place()
+		if r.err != nil {
 			return true
 		}
 		if startsAnotherReport(row) {

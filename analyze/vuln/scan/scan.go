@@ -119,14 +119,16 @@ const maxExpanded = 100_000
 
 // countExpansion accounts for a list of n hosts or ports.
 func (r *reader) countExpansion(n int) {
-	if r.expanded += max(n-1, 0); r.expanded > maxExpanded && r.err == nil {
+	r.expanded += max(n-1, 0)
+	if r.expanded > maxExpanded && r.err == nil {
 		r.err = fmt.Errorf("%w: its lists of hosts and ports come to more than %d entries; split it", document.ErrTooLarge, maxExpanded)
 	}
 }
 
 // spend deducts size from the memory budget, and reports whether reading can continue.
 func (r *reader) spend(size int) bool {
-	if r.bytesLeft -= size; r.bytesLeft < 0 && r.err == nil {
+	r.bytesLeft -= size
+	if r.bytesLeft < 0 && r.err == nil {
 		r.err = fmt.Errorf("%w: its findings come to more than %d MiB; export it in parts", document.ErrTooLarge, bytesMax>>20)
 	}
 	return r.err == nil
@@ -152,7 +154,8 @@ func (r *reader) addHost(h vuln.Host) {
 		return
 	}
 	targets := r.targets(h)
-	if r.countExpansion(len(targets)); targets == nil {
+	r.countExpansion(len(targets))
+	if targets == nil {
 		r.addBadHost(h, "")
 	}
 	for _, t := range targets {
@@ -177,7 +180,8 @@ func (r *reader) add(f vuln.Finding) {
 	for _, t := range targets {
 		r.keepHost(t.Host)
 	}
-	if f.Title = strings.Join(strings.Fields(cmp.Or(f.Title, f.Check)), " "); f.Title == "" {
+	f.Title = strings.Join(strings.Fields(cmp.Or(f.Title, f.Check)), " ")
+	if f.Title == "" {
 		r.addUnreadable("entry", "names neither a test nor a finding", f.Host.String())
 		return
 	}
@@ -197,7 +201,9 @@ func (r *reader) add(f vuln.Finding) {
 			return
 		}
 		at := f
-		at.Host, at.Port, at.Protocol = t.Host, cmp.Or(f.Port, t.port), cmp.Or(strings.ToLower(f.Protocol), "tcp")
+		at.Host = t.Host
+		at.Port = cmp.Or(f.Port, t.port)
+		at.Protocol = cmp.Or(strings.ToLower(f.Protocol), "tcp")
 		if at.Port == 0 {
 			at.Protocol = ""
 		}
@@ -214,7 +220,9 @@ func (r *reader) addPort(f vuln.Finding, state string) {
 		r.losses.Add("port", "not open but "+state, fmt.Sprint(f.Port))
 		return
 	}
-	f.Check, f.Title, f.Severity = vuln.OpenPort, fmt.Sprintf("Open port %d/%s", f.Port, cmp.Or(f.Protocol, "tcp")), vuln.Info
+	f.Check = vuln.OpenPort
+	f.Title = fmt.Sprintf("Open port %d/%s", f.Port, cmp.Or(f.Protocol, "tcp"))
+	f.Severity = vuln.Info
 	r.add(f)
 }
 

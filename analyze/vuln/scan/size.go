@@ -27,11 +27,14 @@ func checkSize(text []byte, limit int) error {
 
 // countJSON counts the values at the top, and the members of objects and lists.
 func countJSON(text []byte) (n int) {
-	depth, quoted, opened := 0, false, false
+	depth := 0
+	quoted := false
+	opened := false
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		if opened && c > ' ' {
-			if opened = false; c != '}' && c != ']' {
+			opened = false
+			if c != '}' && c != ']' {
 				n++
 			}
 		}
@@ -66,7 +69,8 @@ func countXML(text []byte) (n int) {
 			_, text, found = bytes.Cut(text, []byte("-->"))
 		default:
 			var tag []byte
-			if tag, text, found = bytes.Cut(text, []byte(">")); len(tag) > 0 && tag[0] >= 'A' {
+			tag, text, found = bytes.Cut(text, []byte(">"))
+			if len(tag) > 0 && tag[0] >= 'A' {
 				n += 1 + bytes.Count(tag, []byte(`"`))/2
 			}
 		}
@@ -76,7 +80,9 @@ func countXML(text []byte) (n int) {
 
 // countCells counts the rows and filled cells of CSV. A line without a comma, as printed output has them, counts nothing.
 func countCells(text []byte) (n int) {
-	quoted, filled, row := false, false, false
+	quoted := false
+	filled := false
+	row := false
 	for _, c := range text {
 		switch {
 		case c == '"':

@@ -88,7 +88,11 @@ func zapAPI(r *reader, top *node) {
 		r.err = ErrUnknown
 	}
 	fields := zapAlert
-	fields.host, fields.url, fields.severity, fields.description, fields.evidence = "url", "url", "risk", "description|other", "method|param|attack|evidence"
+	fields.host = "url"
+	fields.url = "url"
+	fields.severity = "risk"
+	fields.description = "description|other"
+	fields.evidence = "method|param|attack|evidence"
 	for _, alert := range top.All("alerts") {
 		f := r.fill(vuln.Finding{}, alert, fields)
 		if alert.Peek("confidence") == "False Positive" {

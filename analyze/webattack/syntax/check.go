@@ -178,9 +178,12 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 		if !h.found() {
 			continue
 		}
-		if h.Class = k.class; c.isQuotedInProse(h) {
-			if h.Doubtful = true; h.Class == XSS {
-				if h = c.checkXSSInProse(h); !h.found() {
+		h.Class = k.class
+		if c.isQuotedInProse(h) {
+			h.Doubtful = true
+			if h.Class == XSS {
+				h = c.checkXSSInProse(h)
+				if !h.found() {
 					continue
 				}
 			}
@@ -267,7 +270,8 @@ func isNameIn(name string, set map[string]bool) bool {
 		return false
 	}
 	for i := range len(name) {
-		if low[i] = name[i]; isLetter(name[i]) {
+		low[i] = name[i]
+		if isLetter(name[i]) {
 			low[i] |= 0x20
 		}
 	}

@@ -72,7 +72,8 @@ func (c *Checker) findDangerousCall() Hit {
 
 // findDangerousCall returns the start of the dangerous call whose opening parenthesis is at index open, or -1.
 func findDangerousCall(s string, open int) (begin int, sure bool) {
-	if begin = findIndirectCall(s, open); begin >= 0 {
+	begin = findIndirectCall(s, open)
+	if begin >= 0 {
 		return begin, true
 	}
 	near := max(0, open-32)

@@ -38,7 +38,8 @@ var (
 func (c *Checker) checkExpression() Hit {
 	s := c.lower
 	if i := strings.Index(s, "classloader"); i > 0 {
-		if i = indexAny(s, loaderPaths); i >= 0 && !strings.Contains(s[:i], " ") {
+		i = indexAny(s, loaderPaths)
+		if i >= 0 && !strings.Contains(s[:i], " ") {
 			return Hit{Form: formClassLoader, At: i}
 		}
 	}
@@ -79,7 +80,8 @@ func (c *Checker) findTemplateExpression() Hit {
 			if d.open != "{" && d.open != "<#" {
 				whole, _, _ = strings.Cut(whole, d.close)
 			}
-			if read = i + len(whole); indexAny(whole, runtimeAccessMarkers) >= 0 || d.open == "<%" && strings.Count(whole, "`") == 2 {
+			read = i + len(whole)
+			if indexAny(whole, runtimeAccessMarkers) >= 0 || d.open == "<%" && strings.Count(whole, "`") == 2 {
 				return Hit{Form: formRuntimeAccess, At: i, Expect: expectedMD5(c.Text, s)}
 			}
 			break
@@ -101,7 +103,8 @@ func (c *Checker) indexIgnoringSpace(needles []string) int {
 	n := indexAny(unsafeString(packed), needles)
 	for i := 0; n >= 0; i++ {
 		if !isBlank(c.lower[i]) {
-			if n--; n < 0 {
+			n--
+			if n < 0 {
 				return i
 			}
 		}
@@ -123,7 +126,8 @@ func evalArithmetic(body string) (result string, is bool) {
 	if i < 0 {
 		return "", false
 	}
-	left, right := strings.Trim(body[:i], ` '"`), strings.Trim(body[i+1:], ` '"`)
+	left := strings.Trim(body[:i], ` '"`)
+	right := strings.Trim(body[i+1:], ` '"`)
 	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 || body[i] == '-' && len(left) < 5 {
 		return "", false
 	}

@@ -27,7 +27,8 @@ func (c *Checker) checkJNDI() Hit {
 				depth = copy(open[:], open[1:])
 			}
 			open[depth].out, open[depth].at = len(out), i
-			if depth++; s[i] == '$' {
+			depth++
+			if s[i] == '$' {
 				i++
 			}
 		case depth == 0:

@@ -32,7 +32,8 @@ func (c *Checker) checkTraversal() Hit {
 	if s == "" || len(s) > 8192 {
 		return Hit{}
 	}
-	lead, isFreeText := strings.Index(c.lower, s[:1]), isNameIn(c.Name, freeTextParams)
+	lead := strings.Index(c.lower, s[:1])
+	isFreeText := isNameIn(c.Name, freeTextParams)
 	if c.Marks&Colon != 0 && c.Place != Path {
 		if hasAnyPrefix(s, wrapperSchemes...) || strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9") {
 			return Hit{Form: formWrapper, At: lead, Doubtful: isFreeText && !containsAny(s, "resource=", ",")}

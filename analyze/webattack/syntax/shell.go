@@ -171,7 +171,8 @@ func (c *Checker) checkChainedCommand(k shellCall, from int, separator string) H
 			closer = separator
 		}
 		// SQL also quotes names with backquotes, as in `id`.
-		if h.Form = formSubstitution; !strings.Contains(k.rest, closer) || separator == "`" && !k.hasCommandArgs && containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
+		h.Form = formSubstitution
+		if !strings.Contains(k.rest, closer) || separator == "`" && !k.hasCommandArgs && containsAny(c.lower, "`,", "`=", "` =", "`.", ".`", "select ", " by ") {
 			return Hit{}
 		}
 		ends = strings.HasPrefix(rest, closer)
@@ -266,7 +267,8 @@ scan:
 	} else if cut := strings.Index(path, "system32"); cut >= 0 {
 		base, k.disguised = base[cut+8:], true
 	}
-	if k.traits |= programs[strings.TrimSuffix(strings.TrimPrefix(unsafeString(base), "/"), ".exe")]; k.traits != 0 {
+	k.traits |= programs[strings.TrimSuffix(strings.TrimPrefix(unsafeString(base), "/"), ".exe")]
+	if k.traits != 0 {
 		k.hasCommandArgs = k.looksLikeCommandArgs(braces)
 	}
 	return k

@@ -91,7 +91,8 @@ func (c *Checker) checkUnquotedSQL() Hit {
 // classifyBare names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the text
 // of its first token, and lone means that it is a single operand.
 func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool) Hit {
-	s, number := p.features, first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
+	s := p.features
+	number := first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
 	h := Hit{Form: conclusiveForm(s), Delay: p.delay}
 	switch {
 	case h.found():
@@ -111,8 +112,10 @@ func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool)
 
 func (c *Checker) checkQuotedSQL(quote int) Hit {
 	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quote + 1}, constant: true, features: featureLiteral}
-	if p.next(); p.accept(".") || p.kind == '(' || sqlProbeFuncs[p.text] { // a plus sign after the quote was decoded to a space
-		if p.parseOperand(); p.features&(featureProbe|featureSubquery) == 0 {
+	p.next()
+	if p.accept(".") || p.kind == '(' || sqlProbeFuncs[p.text] { // a plus sign after the quote was decoded to a space
+		p.parseOperand()
+		if p.features&(featureProbe|featureSubquery) == 0 {
 			return Hit{}
 		}
 		return Hit{Form: cmp.Or(conclusiveForm(p.features), formSubquery), At: quote, Delay: p.delay}
@@ -125,7 +128,9 @@ func (c *Checker) checkQuotedSQL(quote int) Hit {
 
 // classifyQuoted names the injection in a value whose text after the quote at this index has parsed as SQL.
 func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
-	s, lead, rest := p.features, c.lower[:quote], c.lower[quote+1:]
+	s := p.features
+	lead := c.lower[:quote]
+	rest := c.lower[quote+1:]
 	cut := p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:])
 	h := Hit{Form: conclusiveForm(s), At: quote, Delay: p.delay}
 	switch {
@@ -201,7 +206,8 @@ func expectedMD5(text, low string) string {
 		return ""
 	}
 	argument, _, closed := strings.Cut(window(text, i+4, 64), ")")
-	if argument = strings.Trim(argument, `'"`); !closed || !allOf(argument, isWordByte) {
+	argument = strings.Trim(argument, `'"`)
+	if !closed || !allOf(argument, isWordByte) {
 		return ""
 	}
 	sum := md5.Sum([]byte(argument))

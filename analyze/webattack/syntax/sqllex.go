@@ -132,7 +132,8 @@ func numberEnd(s string, i int) int {
 	if s[i] == '0' && oneOf(byteAt(s, i+1), "xb") && isHexDigit(byteAt(s, i+2)) {
 		return skipWhile(s, i+2, isHexDigit)
 	}
-	if i = skipWhile(s, i, isDigit); byteAt(s, i) == '.' {
+	i = skipWhile(s, i, isDigit)
+	if byteAt(s, i) == '.' {
 		i = skipWhile(s, i+1, isDigit)
 	}
 	if byteAt(s, i) == 'e' && isDigit(byteAt(s, i+1)) {

@@ -75,14 +75,16 @@ func (p *sqlParser) parseOperators() bool {
 		case "and", "or", "xor":
 			p.features, p.inCondition = p.features|featureLogic, true
 		case "&&", "||":
-			p.features, p.inCondition = p.features|featureSymbolicLogic, true
+			p.features = p.features | featureSymbolicLogic
+			p.inCondition = true
 		case "=", "==", "<", ">", "<=", ">=", "<>", "!=", "<=>", "like", "rlike", "regexp", "ilike", "glob", "in", "between", "is", "~":
 			compare = true
 		case "not", "sounds":
 			p.next()
 			continue
 		case "+", "-", "*", "/", "%", "|", "&", "^", "<<", ">>", "div", "mod", "collate", "escape", "::", ":=", "->", "->>":
-			if p.next(); !p.parseOperand() {
+			p.next()
+			if !p.parseOperand() {
 				return false
 			}
 			p.constant = p.constant && left
@@ -90,14 +92,16 @@ func (p *sqlParser) parseOperators() bool {
 		default:
 			return true
 		}
-		if p.next(); compare && p.accept("boolean") && p.accept("mode") {
+		p.next()
+		if compare && p.accept("boolean") && p.accept("mode") {
 			continue
 		}
 		if !p.parseOperand() {
 			return false
 		}
 		if compare {
-			if p.features |= featureCompare; left && p.constant && p.inCondition {
+			p.features |= featureCompare
+			if left && p.constant && p.inCondition {
 				p.features |= featureTautology
 			}
 		}
@@ -106,7 +110,8 @@ func (p *sqlParser) parseOperators() bool {
 }
 
 func (p *sqlParser) parseOperand() bool {
-	if p.depth++; p.depth > sqlDepthMax {
+	p.depth++
+	if p.depth > sqlDepthMax {
 		return false
 	}
 	for p.accept("-", "+", "!", "~", "not", "binary") {
@@ -118,7 +123,8 @@ func (p *sqlParser) parseOperand() bool {
 		constant, p.features = true, p.features|featureLiteral
 		p.next()
 	case tokenVariable:
-		if p.features |= featureLiteral; len(p.text) > 5 && p.text[1] == '@' {
+		p.features |= featureLiteral
+		if len(p.text) > 5 && p.text[1] == '@' {
 			p.features |= featureServerInfo
 		}
 		p.next()
@@ -169,7 +175,8 @@ func (p *sqlParser) parseName() bool {
 		return p.parseCase()
 	}
 	last, quoteFollows := first, byteAt(p.s, p.pos) == '\''
-	if p.next(); quoteFollows && (len(first) == 1 && oneOf(first[0], "nxbe") || first[0] == '_') {
+	p.next()
+	if quoteFollows && (len(first) == 1 && oneOf(first[0], "nxbe") || first[0] == '_') {
 		p.next()
 		return true
 	}
@@ -205,7 +212,8 @@ func (p *sqlParser) parseName() bool {
 	switch {
 	case last == "sleep" && (argument == ")" || qualified): // a method in another language
 	case sqlProbeFuncs[last] || hasAnyPrefix(first, "dbms_", "utl_", "ctxsys", "xp_") || first == "sys" && qualified:
-		if p.features |= featureProbe; strings.HasSuffix(last, "sleep") {
+		p.features |= featureProbe
+		if strings.HasSuffix(last, "sleep") {
 			p.delay = parseSeconds(argument)
 		}
 	case sqlInfoFuncs[last] && !qualified && (argument == ")" || len(last) > 8 || last == "md5"):
@@ -238,11 +246,13 @@ func (p *sqlParser) parseArguments() bool {
 }
 
 func (p *sqlParser) parseCase() bool {
-	if p.next(); p.text != "when" && !p.parseExpr() {
+	p.next()
+	if p.text != "when" && !p.parseExpr() {
 		return false
 	}
 	for p.accept("when") {
-		if p.inCondition = true; !p.parseExpr() || !p.accept("then") || !p.parseExpr() {
+		p.inCondition = true
+		if !p.parseExpr() || !p.accept("then") || !p.parseExpr() {
 			return false
 		}
 	}
@@ -273,7 +283,8 @@ func isJoinModifier(word string) bool {
 
 func (p *sqlParser) parseSelect() bool {
 	p.next()
-	if p.accept("all", "distinct", "distinctrow"); p.accept("top") && !p.parseOperand() {
+	p.accept("all", "distinct", "distinctrow")
+	if p.accept("top") && !p.parseOperand() {
 		return false
 	}
 	return p.parseAliasedList() && p.parseClauses()
@@ -281,7 +292,8 @@ func (p *sqlParser) parseSelect() bool {
 
 // parseClauses parses the clauses that may follow the columns of a query, in any order.
 func (p *sqlParser) parseClauses() bool {
-	if p.depth++; p.depth > sqlDepthMax {
+	p.depth++
+	if p.depth > sqlDepthMax {
 		return false
 	}
 	ok := true
@@ -292,7 +304,8 @@ func (p *sqlParser) parseClauses() bool {
 		case isJoinModifier(word):
 			p.next()
 		case p.accept("where", "on", "having"):
-			if p.inCondition = true; word == "having" {
+			p.inCondition = true
+			if word == "having" {
 				p.features |= featureOrder
 			}
 			ok = p.parseExpr()
@@ -350,7 +363,8 @@ func (p *sqlParser) parseUnion() bool {
 }
 
 func (p *sqlParser) parseWaitfor() bool {
-	if p.next(); !p.accept("delay", "time") || p.kind != tokenString && p.kind != tokenVariable {
+	p.next()
+	if !p.accept("delay", "time") || p.kind != tokenString && p.kind != tokenVariable {
 		return false
 	}
 	clock := strings.Trim(p.text, `'"`)
@@ -421,11 +435,13 @@ func (p *sqlParser) parseTail() bool {
 		from := p.pos
 		switch {
 		case p.accept(")"):
-			if p.features |= featureClosesParen; p.accept("as") {
+			p.features |= featureClosesParen
+			if p.accept("as") {
 				p.next()
 			}
 		case p.accept(","):
-			if p.features |= featureExtendsList; !p.parseExpr() {
+			p.features |= featureExtendsList
+			if !p.parseExpr() {
 				return false
 			}
 		case p.accept(";"):

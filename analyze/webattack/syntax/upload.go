@@ -22,7 +22,10 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 	c.reset(Value{Text: name})
 	base := c.lower[strings.LastIndexAny(c.lower, `/\`)+1:]
 	ext := strings.TrimLeft(base[strings.LastIndexByte(base, '.')+1:], " ")
-	script, image, text, ambiguous := scriptTypes[ext] && ext != base, imageTypes[ext], textTypes[ext], ambiguousScriptTypes[ext]
+	script := scriptTypes[ext] && ext != base
+	image := imageTypes[ext]
+	text := textTypes[ext]
+	ambiguous := ambiguousScriptTypes[ext]
 	config := base == ".htaccess" || base == ".user.ini" || base == "web.config"
 	hidden, double := hiddenScriptExtension(base)
 	tag := indexServerTag(content)

@@ -102,7 +102,8 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		if n < 0 {
 			break
 		}
-		if i += n; !isLetter(byteAt(s, i+1)) {
+		i += n
+		if !isLetter(byteAt(s, i+1)) {
 			continue
 		}
 		end := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '/' && c != '>' && c != '<' })
@@ -127,7 +128,8 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 			return Hit{Form: form, At: i, Expect: strings.Clone(window(c.Text, i, min(max(next-i, 24), 80)))}
 		}
 		// Search inside a tag that contains "<", because an unclosed quote would hide the tags that follow.
-		if i = end - 1; strings.IndexByte(s[end:next], '<') < 0 || next-end > 512 {
+		i = end - 1
+		if strings.IndexByte(s[end:next], '<') < 0 || next-end > 512 {
 			i = next - 1
 		}
 	}
@@ -167,17 +169,20 @@ func closesEnclosingTag(prefix string) bool {
 // and the number of attributes with values.
 func (c *Checker) checkAttributes(s string, i int, threshold scriptThreshold) (form Form, end, count int) {
 	for {
-		if i = skipWhile(s, i, func(c byte) bool { return isBlank(c) || c == '/' }); i >= len(s) || s[i] == '>' {
+		i = skipWhile(s, i, func(c byte) bool { return isBlank(c) || c == '/' })
+		if i >= len(s) || s[i] == '>' {
 			return form, min(i+1, len(s)), count
 		}
 		nameEnd := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '=' && c != '>' && c != '/' })
 		name := s[i:nameEnd]
-		if i = skipWhile(s, nameEnd, isBlank); byteAt(s, i) != '=' {
+		i = skipWhile(s, nameEnd, isBlank)
+		if byteAt(s, i) != '=' {
 			continue
 		}
 		var value string
 		value, i = attributeValue(s, i+1)
-		if count++; form.EN == "" {
+		count++
+		if form.EN == "" {
 			form = c.checkAttribute(name, value, threshold)
 		}
 	}

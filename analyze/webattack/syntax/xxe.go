@@ -47,7 +47,8 @@ func (c *Checker) checkXXE() Hit {
 		case external && isUnpublishedDTD(rest):
 			return Hit{Form: formDTD, At: i}
 		case entity && strings.Count(rest, "&") > 4 && !strings.Contains(rest, "&#"):
-			if nested++; nested == 2 {
+			nested++
+			if nested == 2 {
 				return Hit{Form: formExpansion, At: i}
 			}
 		}

@@ -54,41 +54,56 @@ func Read(list string) ([]Case, error) {
 // cannot be percent-decoded for it.
 func Request(place, value string) string {
 	kind, detail, _ := strings.Cut(place, ":")
-	name, method, target, contentType, body, extra := cmp.Or(detail, "item"), "POST", "/app/view", "", "", ""
+	name := cmp.Or(detail, "item")
+	method := "POST"
+	target := "/app/view"
+	contentType := ""
+	body := ""
+	extra := ""
 	agent := "User-Agent: Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/126.0.0.0 Safari/537.36\r\n"
 	const boundary, multipart = "--FormBoundary7MA4YWxk", "multipart/form-data; boundary=FormBoundary7MA4YWxk"
 	switch kind {
 	case "query":
-		method, target = "GET", target+"?"+name+"="+url.QueryEscape(value)
+		method = "GET"
+		target = target + "?" + name + "=" + url.QueryEscape(value)
 	case "target":
 		method, target = "GET", value
 	case "header":
-		if method, extra = "GET", name+": "+value+"\r\n"; name == "User-Agent" {
+		method, extra = "GET", name+": "+value+"\r\n"
+		if name == "User-Agent" {
 			agent = ""
 		}
 	case "cookie":
-		method, extra = "GET", "Cookie: lang=zh; "+name+"="+url.PathEscape(value)+"\r\n"
+		method = "GET"
+		extra = "Cookie: lang=zh; " + name + "=" + url.PathEscape(value) + "\r\n"
 	case "form":
-		contentType, body = "application/x-www-form-urlencoded", "page=1&"+name+"="+url.QueryEscape(value)
+		contentType = "application/x-www-form-urlencoded"
+		body = "page=1&" + name + "=" + url.QueryEscape(value)
 	case "json":
 		b, _ := json.Marshal(map[string]any{"page": 1, "data": map[string]string{name: value}}) // marshalling strings cannot fail
 		contentType, body = "application/json", string(b)
 	case "xml":
 		var b bytes.Buffer
 		_ = xml.EscapeText(&b, []byte(value)) // writing to a buffer cannot fail
-		contentType, body = "application/xml", `<?xml version="1.0"?><request><item>`+b.String()+"</item></request>"
+		contentType = "application/xml"
+		body = `<?xml version="1.0"?><request><item>` + b.String() + "</item></request>"
 	case "field":
-		contentType, body = multipart, boundary+"\r\nContent-Disposition: form-data; name=\""+name+"\"\r\n\r\n"+value+"\r\n"+boundary+"--\r\n"
+		contentType = multipart
+		body = boundary + "\r\nContent-Disposition: form-data; name=\"" + name + "\"\r\n\r\n" + value + "\r\n" + boundary + "--\r\n"
 	case "file":
 		contentType = multipart
 		body = boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"" + name + "\"\r\nContent-Type: application/octet-stream\r\n\r\n" + value + "\r\n" + boundary + "--\r\n"
 	case "put":
-		method, target, contentType, body = "PUT", name, "text/plain", value
+		method = "PUT"
+		target = name
+		contentType = "text/plain"
+		body = value
 	case "body":
 		contentType, body = name, value
 	case "bytes":
 		var err error
-		if body, err = url.PathUnescape(value); err != nil {
+		body, err = url.PathUnescape(value)
+		if err != nil {
 			return ""
 		}
 		contentType = name

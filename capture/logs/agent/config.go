@@ -82,7 +82,8 @@ func loadTokens(path string) (map[[32]byte]string, error) {
 		if token == "" || token[0] == '#' {
 			continue
 		}
-		if name = strings.TrimSpace(name); name == "" {
+		name = strings.TrimSpace(name)
+		if name == "" {
 			return nil, fmt.Errorf("%s: a token has no host: write its name behind it", path)
 		}
 		out[sha256.Sum256([]byte(token))] = name

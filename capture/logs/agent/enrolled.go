@@ -26,12 +26,14 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 	if c.running == nil {
 		return errors.New("the input of agents does not run")
 	}
-	from, out := c.running.Sender(host, netip.Addr{}), c.running.Open(logs.Wait)
+	from := c.running.Sender(host, netip.Addr{})
+	out := c.running.Open(logs.Wait)
 	from.Ends() // an idle host still checks in, and missed check-ins reveal its absence
 	var r event.Reader
 	for rest, unpacked := bytes.NewReader(batches), 0; ; {
 		text, err := readEvents(rest)
-		if unpacked += len(text); unpacked > maxDecompressedBytes {
+		unpacked += len(text)
+		if unpacked > maxDecompressedBytes {
 			err = errors.New("the events unpack to too much")
 		}
 		if err != nil {

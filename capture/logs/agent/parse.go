@@ -82,7 +82,11 @@ func parseEvent(r *event.Reader, e *event.Event, line []byte, from *logs.Sender)
 	if err := r.Object(e, line); err != nil {
 		return err
 	}
-	e.Kind, e.Class, e.Severity, e.Sequence, e.Ingest = from.Kind, event.ClassLog, event.SeverityNone, 0, 0
+	e.Kind = from.Kind
+	e.Class = event.ClassLog
+	e.Severity = event.SeverityNone
+	e.Sequence = 0
+	e.Ingest = 0
 	file, raw := e.Text(event.Sender), e.Text(event.Raw)
 	e.Disown()
 	e.Str(event.Sender, file)

@@ -159,7 +159,8 @@ type stickyErrorReader struct {
 
 func (r *stickyErrorReader) Read(p []byte) (n int, err error) {
 	if r.err == nil {
-		if n, r.err = r.r.Read(p); r.err != nil && !errors.Is(r.err, io.EOF) {
+		n, r.err = r.r.Read(p)
+		if r.err != nil && !errors.Is(r.err, io.EOF) {
 			r.err = wrapDamaged(r.format, r.err)
 		}
 	}
@@ -232,7 +233,8 @@ func zipMembers(source, buffered io.Reader) (func() (string, io.Reader, error), 
 	return func() (string, io.Reader, error) {
 		for len(files) > 0 {
 			f := files[0]
-			if files = files[1:]; !f.Mode().IsRegular() || isResourceFork(f.Name) {
+			files = files[1:]
+			if !f.Mode().IsRegular() || isResourceFork(f.Name) {
 				continue
 			}
 			if f.Flags&1 != 0 {

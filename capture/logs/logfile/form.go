@@ -64,7 +64,8 @@ func Detect(head []byte) (Form, error) {
 	if isBinary(text) {
 		return Form{}, fmt.Errorf("%w: it holds binary data", ErrUnreadable)
 	}
-	f.xml, f.bareCR = windowsXML.Match(text), bytes.IndexByte(bytes.TrimLeft(text, "\n"), '\n') < 0
+	f.xml = windowsXML.Match(text)
+	f.bareCR = bytes.IndexByte(bytes.TrimLeft(text, "\n"), '\n') < 0
 	return f, nil
 }
 
@@ -95,7 +96,9 @@ func encodingOf(head []byte) Form {
 // isBinary reports whether text is binary data: it has many control characters, or short fields between NUL bytes, as
 // in wtmp. Separators and terminal colour codes count as text.
 func isBinary(text []byte) bool {
-	controls, fields, nonNUL := 0, 0, 0
+	controls := 0
+	fields := 0
+	nonNUL := 0
 	for i, c := range text {
 		if c == 0 {
 			if i > 0 && text[i-1] != 0 && text[i-1] != '\n' {
@@ -103,7 +106,8 @@ func isBinary(text []byte) bool {
 			}
 			continue
 		}
-		if nonNUL++; c > 1 && c < 7 || c > '\r' && c < 0x1b {
+		nonNUL++
+		if c > 1 && c < 7 || c > '\r' && c < 0x1b {
 			controls++
 		}
 	}
@@ -136,7 +140,8 @@ func (f Form) decode(dst, b []byte) []byte {
 	for i := 0; i+1 < len(b); i += 2 {
 		r := f.codeUnitAt(b, i)
 		if utf16.IsSurrogate(r) && i+3 < len(b) {
-			if r = utf16.DecodeRune(r, f.codeUnitAt(b, i+2)); r != utf8.RuneError {
+			r = utf16.DecodeRune(r, f.codeUnitAt(b, i+2))
+			if r != utf8.RuneError {
 				i += 2
 			}
 		}

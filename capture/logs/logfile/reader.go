@@ -56,7 +56,12 @@ func (r *Reader) openNext() error {
 		}
 		text, form, err := detectForm(src)
 		if err == nil {
-			r.name, r.src, r.splitter, r.buf, r.offset, r.readErr = name, text, Splitter{Form: form}, r.buf[:0], 0, nil
+			r.name = name
+			r.src = text
+			r.splitter = Splitter{Form: form}
+			r.buf = r.buf[:0]
+			r.offset = 0
+			r.readErr = nil
 			return nil
 		}
 		if !errors.Is(err, ErrUnreadable) {
@@ -110,7 +115,8 @@ func (r *Reader) Next() ([]byte, error) {
 		case r.readErr != nil:
 			return nil, wrapMemberError(r.name, r.readErr)
 		default:
-			r.buf, r.offset = slices.Grow(append(r.buf[:0], r.buf[r.offset:]...), readBytes), 0
+			r.buf = slices.Grow(append(r.buf[:0], r.buf[r.offset:]...), readBytes)
+			r.offset = 0
 			n, r.readErr = r.src.Read(r.buf[len(r.buf):cap(r.buf)])
 			r.buf = r.buf[:len(r.buf)+n]
 		}
@@ -125,7 +131,8 @@ func (r *Reader) Cut() bool { return r.truncated }
 // decompressed.
 func Unpack(r io.Reader) (io.Reader, error) {
 	u := &unpacker{archive: NewArchive(r), buf: make([]byte, readBytes)}
-	if u.err = u.openNext(); u.err != nil && !errors.Is(u.err, io.EOF) {
+	u.err = u.openNext()
+	if u.err != nil && !errors.Is(u.err, io.EOF) {
 		return nil, u.err
 	}
 	return u, nil
@@ -146,10 +153,12 @@ func (u *unpacker) openNext() error {
 		return err
 	}
 	text, form, err := detectForm(src)
-	if u.raw = errors.Is(err, errEVTX); err != nil && !u.raw {
+	u.raw = errors.Is(err, errEVTX)
+	if err != nil && !u.raw {
 		return wrapMemberError(name, err)
 	}
-	if u.src = text; !u.raw {
+	u.src = text
+	if !u.raw {
 		u.src = form.newTextReader(text)
 	}
 	return nil
@@ -162,12 +171,15 @@ func (u *unpacker) Read(p []byte) (int, error) {
 			return 0, u.err
 		}
 		n, err := u.src.Read(u.buf)
-		if u.out = u.buf[:n]; !u.raw {
+		u.out = u.buf[:n]
+		if !u.raw {
 			u.replaceNULRuns()
 		}
-		if u.err = err; errors.Is(err, io.EOF) {
+		u.err = err
+		if errors.Is(err, io.EOF) {
 			raw := u.raw
-			if u.err = u.openNext(); u.err == nil && !raw {
+			u.err = u.openNext()
+			if u.err == nil && !raw {
 				u.out = append(u.out, '\n')
 			}
 		}

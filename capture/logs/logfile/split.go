@@ -40,19 +40,22 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 	if len(data) < w && atEOF {
 		return len(data), nil, false
 	}
-	if data = data[:len(data)/w*w]; len(data) == 0 {
+	data = data[:len(data)/w*w]
+	if len(data) == 0 {
 		return 0, nil, false
 	}
 	if s.Skip {
 		return s.skipRest(data, atEOF), nil, false
 	}
-	if n = s.separatorLen(data); n > 0 {
+	n = s.separatorLen(data)
+	if n > 0 {
 		return n, nil, false
 	}
 	maxLen := cmp.Or(s.Max, logs.FrameMax)
 	var complete, element bool
 	if s.Form.xml {
-		if n = s.wrapperLen(data); n > 0 {
+		n = s.wrapperLen(data)
+		if n > 0 {
 			return n, nil, false
 		}
 		element = s.startsWithTag(data, "<Event")
@@ -62,7 +65,8 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 	} else if n, complete = s.lineEnd(data); complete && s.First != nil && !s.Form.xml {
 		n, complete = s.multilineEnd(data, n, maxLen*w, atEOF)
 	}
-	if complete = complete || atEOF; !complete && n <= (maxLen+len(eventEnd))*w {
+	complete = complete || atEOF
+	if !complete && n <= (maxLen+len(eventEnd))*w {
 		return 0, nil, false
 	}
 	record = data[:n]
@@ -74,7 +78,8 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 		s.line = appendAsOneLine(s.line[:0], record)
 		record = s.line
 	}
-	if s.Skip = !complete; s.Skip && element {
+	s.Skip = !complete
+	if s.Skip && element {
 		n -= len(eventEnd) * w // the data may end inside the end tag
 	}
 	record, cut = truncateRecord(bytes.TrimRight(record, "\r\n\x00"), maxLen)
@@ -228,7 +233,8 @@ func (s *Splitter) elementEnd(data []byte) (int, bool) {
 		if next < 0 {
 			return len(data), false
 		}
-		switch at += next; {
+		at += next
+		switch {
 		case s.hasPrefix(data[at:], eventEnd):
 			return at + len(eventEnd)*w, true
 		case s.startsWithTag(data[at:], "<Event") && s.hasPrefix(data[at+len("<Event ")*w:], "xmlns"):

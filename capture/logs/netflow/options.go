@@ -84,7 +84,8 @@ func statedRate(list []netflow.DataField) uint64 {
 // are dropped once it is reached.
 func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.OptionsDataRecord) {
 	if s.rates == nil {
-		s.rates, s.bootTimes = map[samplerKey]uint64{}, map[uint32]time.Time{}
+		s.rates = map[samplerKey]uint64{}
+		s.bootTimes = map[uint32]time.Time{}
 	}
 	if ms, _ := findElement(r.OptionsValues, elementSystemInit); ms > 0 {
 		if _, known := s.bootTimes[domain]; known || s.reserveMemory(optionCost) == nil {

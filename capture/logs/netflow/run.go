@@ -63,7 +63,8 @@ func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, te
 	if 2*empty >= len(fields) {
 		return errors.New("a template whose records have no length")
 	}
-	key, cost := templateKey{version, id, domain}, templateCost+fieldCost*len(fields)
+	key := templateKey{version, id, domain}
+	cost := templateCost + fieldCost*len(fields)
 	if err := s.reserveMemory(cost - s.costs[key]); err != nil {
 		return err
 	}
@@ -121,7 +122,8 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 	switch version := binary.BigEndian.Uint16(b); {
 	case version == 5:
 		var p netflowlegacy.PacketNetFlowV5
-		if decodeErr = netflowlegacy.DecodeMessageVersion(r, &p); decodeErr == nil {
+		decodeErr = netflowlegacy.DecodeMessageVersion(r, &p)
+		if decodeErr == nil {
 			for i := range p.Records {
 				add(func(e *event.Event) { fillFlowV5(e, &p, &p.Records[i]) })
 			}

@@ -87,7 +87,8 @@ func (d *decoder) decodeFlowSample(s *wordReader, rate uint32, add func(func(*ev
 		head := r.readBytes(r.next())
 		p := &d.packet
 		*p = packet.Packet{}
-		if p.Decode(time.Time{}, head, int(length), packet.LinkEthernet); !p.Src.IsValid() {
+		p.Decode(time.Time{}, head, int(length), packet.LinkEthernet)
+		if !p.Src.IsValid() {
 			continue
 		}
 		add(func(e *event.Event) {

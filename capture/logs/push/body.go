@@ -95,7 +95,8 @@ func (b *body) Read(p []byte) (int, error) {
 	}
 	n, err := b.src.Read(p)
 	_, _ = b.sum.Write(p[:n]) // it never fails
-	switch b.size += int64(n); {
+	b.size += int64(n)
+	switch {
 	case b.size > unpackedMax:
 		err = fmt.Errorf("%w: more than %d MiB when unpacked; send smaller batches", errTooLarge, unpackedMax>>20)
 	case err != nil && !errors.Is(err, io.EOF):
@@ -127,7 +128,8 @@ func (b *body) readAllFrom(r io.Reader) ([]byte, error) {
 			text = append(make([]byte, 0, size), text...)
 		}
 		n, err := r.Read(text[len(text):cap(text)])
-		switch text = text[:len(text)+n]; {
+		text = text[:len(text)+n]
+		switch {
 		case len(text) > bufferedBodyMax:
 			return nil, fmt.Errorf("%w: more than %d MiB; send smaller batches", errTooLarge, bufferedBodyMax>>20)
 		case errors.Is(err, io.EOF):
@@ -168,7 +170,8 @@ func (b *body) readLine() ([]byte, error) {
 	if errors.Is(err, bufio.ErrBufferFull) {
 		b.docBuf = append(b.docBuf[:0], line...)
 		for errors.Is(err, bufio.ErrBufferFull) {
-			if line, err = b.ReadSlice('\n'); len(b.docBuf) <= documentMax {
+			line, err = b.ReadSlice('\n')
+			if len(b.docBuf) <= documentMax {
 				b.docBuf = append(b.docBuf, line...)
 			}
 		}
@@ -211,7 +214,11 @@ func (b *body) readValue() ([]byte, error) {
 // with a brace that cannot belong to it.
 func (b *body) readObject() ([]byte, error) {
 	b.docBuf = append(b.docBuf[:0], '{')
-	depth, inString, escaped, long, last := 1, false, false, false, byte('{')
+	depth := 1
+	inString := false
+	escaped := false
+	long := false
+	last := byte('{')
 	for depth > 0 {
 		c, err := b.ReadByte()
 		if err != nil && !errors.Is(err, io.EOF) {
@@ -220,7 +227,8 @@ func (b *body) readObject() ([]byte, error) {
 		if err != nil || c == '\n' && (inString || last != ':' && last != ',' && last != '[') && b.atBrace() {
 			break // the JSON parser will report the error
 		}
-		if long = len(b.docBuf) == documentMax; !long {
+		long = len(b.docBuf) == documentMax
+		if !long {
 			b.docBuf = append(b.docBuf, c)
 		}
 		if c > ' ' {

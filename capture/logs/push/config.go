@@ -77,7 +77,8 @@ func (t tokens) authenticate(r *http.Request) (name string, ok bool) {
 	kind, value, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	value = strings.TrimSpace(value)
 	candidates := []string{value}
-	if kind = strings.ToLower(kind); kind == "basic" || kind == "apikey" { // the token is the password, the second half of the key, or the whole value
+	kind = strings.ToLower(kind)
+	if kind == "basic" || kind == "apikey" { // the token is the password, the second half of the key, or the whole value
 		if b, err := base64.StdEncoding.DecodeString(value); err == nil {
 			_, second, _ := strings.Cut(string(b), ":")
 			candidates = append(candidates, second, strings.TrimSuffix(string(b), ":"))
@@ -102,7 +103,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 	s := newServer(in, t)
 	if c.TLS {
-		if s.http.TLSConfig, err = logs.ServerTLS(in, c.Clients); err != nil {
+		s.http.TLSConfig, err = logs.ServerTLS(in, c.Clients)
+		if err != nil {
 			return err
 		}
 	}

@@ -20,7 +20,8 @@ const (
 
 // chargeSharedLabels counts bytes of shared labels against sharedLabelBytesMax.
 func (re *request) chargeSharedLabels(bytes int) error {
-	if re.sharedLabelBytes += int64(bytes); re.sharedLabelBytes > sharedLabelBytesMax {
+	re.sharedLabelBytes += int64(bytes)
+	if re.sharedLabelBytes > sharedLabelBytesMax {
 		return fmt.Errorf("%w: too many logs with too many labels; send smaller batches", errTooLarge)
 	}
 	return nil

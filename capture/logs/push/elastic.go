@@ -119,7 +119,8 @@ func readBulk(q *request) error {
 		switch {
 		case action != "":
 			sawAction, orphan = true, false
-			if reason, err = q.readBulkDocument(action); err != nil {
+			reason, err = q.readBulkDocument(action)
+			if err != nil {
 				return err
 			}
 		case orphan:

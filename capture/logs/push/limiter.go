@@ -42,7 +42,8 @@ func (re *reservation) acquire(delta usage) error {
 	r := re.limiter
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	total, perAddr := r.total.plus(delta), r.byAddr[re.addr].plus(delta)
+	total := r.total.plus(delta)
+	perAddr := r.byAddr[re.addr].plus(delta)
 	if total.requests > requestsMax || perAddr.requests > requestsPerAddrMax || total.memory > memoryMax || perAddr.memory > memoryPerAddrMax {
 		return logs.ErrFull
 	}

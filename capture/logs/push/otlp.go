@@ -36,7 +36,8 @@ func readOTLPLogs(q *request) error {
 		err = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(text, &data)
 	} else {
 		var cost int
-		if cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0); err != nil {
+		cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0)
+		if err != nil {
 			return err
 		}
 		if err := q.reservation.reserveMemory(len(text) + cost); err != nil {

@@ -67,7 +67,8 @@ func readOTLPMetrics(q *request) error {
 						}
 						continue
 					}
-					if q.rejected++; firstErr == nil {
+					q.rejected++
+					if firstErr == nil {
 						firstErr = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i, j, k, n, pointErr)
 					}
 					q.from.Malformed("metric", []byte(firstErr.Error()), time.Now())
@@ -90,7 +91,8 @@ func (re *request) decodeMetrics(data *metrics.MetricsData) error {
 	decode, cost := proto.Unmarshal, 0
 	if isJSONRequest(re) {
 		objects, others := countJSON(text)
-		decode, cost = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal, objects*nodeCost+others*itemCost
+		decode = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal
+		cost = objects*nodeCost + others*itemCost
 	} else if cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0); err != nil {
 		return err
 	} else {

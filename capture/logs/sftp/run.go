@@ -39,7 +39,8 @@ func (c *Config) connect(ctx context.Context) (*remoteFiles, error) {
 	}
 	_ = raw.SetDeadline(time.Time{})
 	s := &remoteFiles{conn: ssh.NewClient(conn, channels, requests), paths: c.Paths}
-	if s.client, err = sftp.NewClient(s.conn); err != nil {
+	s.client, err = sftp.NewClient(s.conn)
+	if err != nil {
 		_ = s.conn.Close()
 		return nil, fmt.Errorf("begin SFTP with %s: %w", c.Address, err)
 	}

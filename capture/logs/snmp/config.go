@@ -134,7 +134,8 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 		if !ok {
 			return nil, errors.New("the authentication is one of MD5, SHA, SHA224, SHA256, SHA384, SHA512")
 		}
-		u.AuthenticationProtocol, u.AuthenticationPassphrase = p, words[2]
+		u.AuthenticationProtocol = p
+		u.AuthenticationPassphrase = words[2]
 	}
 	if len(words) > 4 {
 		known := map[string]gosnmp.SnmpV3PrivProtocol{"DES": gosnmp.DES, "AES": gosnmp.AES, "AES192": gosnmp.AES192, "AES256": gosnmp.AES256}

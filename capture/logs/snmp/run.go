@@ -45,7 +45,9 @@ func (r *receiver) datagramHandler(out logs.Out) logs.DatagramHandler {
 		if err := out.Event(from, func(e *event.Event) error { fillTrap(e, from.Name, p); return nil }); err != nil || p.PDUType != gosnmp.InformRequest {
 			return err
 		}
-		p.PDUType, p.Error, p.ErrorIndex = gosnmp.GetResponse, gosnmp.NoError, 0
+		p.PDUType = gosnmp.GetResponse
+		p.Error = gosnmp.NoError
+		p.ErrorIndex = 0
 		if answer, err := p.MarshalMsg(); err != nil || d.Answer(answer) != nil {
 			from.Malformed("inform without answer", nil, time.Now())
 		}
@@ -118,7 +120,8 @@ func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target 
 func (p *Poll) pollOnce(ctx context.Context, s *secrets, host string, port uint16, from *logs.Sender, out logs.Out) error {
 	client := &gosnmp.GoSNMP{Target: host, Port: port, Transport: "udp", Timeout: responseTimeout, Retries: 1, MaxOids: gosnmp.MaxOids, Context: ctx, Version: gosnmp.Version2c}
 	if len(s.users) > 0 {
-		client.Version, client.SecurityModel = gosnmp.Version3, gosnmp.UserSecurityModel
+		client.Version = gosnmp.Version3
+		client.SecurityModel = gosnmp.UserSecurityModel
 		client.SecurityParameters, client.MsgFlags = s.users[0].Copy(), securityFlags(s.users[0])
 	}
 	for name := range s.communities {
@@ -128,10 +131,13 @@ func (p *Poll) pollOnce(ctx context.Context, s *secrets, host string, port uint1
 		return fmt.Errorf("reach %s: %w", host, err)
 	}
 	defer client.Conn.Close()
-	rows, order, count := map[string][]gosnmp.SnmpPDU{}, []string(nil), 0
+	rows := map[string][]gosnmp.SnmpPDU{}
+	order := []string(nil)
+	count := 0
 	for _, object := range p.Objects {
 		err := client.BulkWalk("."+strings.Trim(object, "."), func(v gosnmp.SnmpPDU) error {
-			if count++; count > valuesMax {
+			count++
+			if count > valuesMax {
 				return errors.New("it has more than 100000 values: ask for smaller subtrees")
 			}
 			_, row := splitOID(v.Name)

@@ -107,7 +107,13 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 		return sql.Open("sqlite", file.String())
 	case MySQL:
 		m := mysql.NewConfig()
-		m.Net, m.Addr, m.DBName, m.User, m.Passwd, m.ParseTime, m.Loc = "tcp", c.Address, c.Database, c.User, password, true, zone
+		m.Net = "tcp"
+		m.Addr = c.Address
+		m.DBName = c.Database
+		m.User = c.User
+		m.Passwd = password
+		m.ParseTime = true
+		m.Loc = zone
 		if c.TLS {
 			m.TLSConfig = "true"
 		}
@@ -131,12 +137,16 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 // selectQuery returns the SQL statement that reads the next rows. If hasLowerBound is true, the statement takes the
 // lowest column value as a parameter.
 func (c *Config) selectQuery(hasLowerBound bool) string {
-	open, end, placeholder := `"`, `"`, "?"
+	open := `"`
+	end := `"`
+	placeholder := "?"
 	switch c.Driver {
 	case MySQL:
 		open, end = "`", "`"
 	case SQLServer:
-		open, end, placeholder = "[", "]", "@p1"
+		open = "["
+		end = "]"
+		placeholder = "@p1"
 	case PostgreSQL:
 		placeholder = "$1"
 	}

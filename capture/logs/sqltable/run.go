@@ -61,7 +61,8 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		}
 		if err == nil && fresh > 0 {
 			if err = out.Commit(ctx); err == nil {
-				if text, err = json.Marshal(&p); err == nil {
+				text, err = json.Marshal(&p)
+				if err == nil {
 					err = in.Keep(positionKey, text)
 				}
 			}
@@ -113,7 +114,8 @@ func (c *Config) pollOnce(ctx context.Context, db *sql.DB, p *position, from *lo
 	for _, d := range p.Seen {
 		seen[d] = true
 	}
-	values, into := make([]any, len(names)), make([]any, len(names))
+	values := make([]any, len(names))
+	into := make([]any, len(names))
 	for i := range into {
 		into[i] = &values[i]
 	}

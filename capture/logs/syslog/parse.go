@@ -35,7 +35,8 @@ func (r *reader) buffered() int { return r.r.Buffered() }
 
 func (r *reader) next() (f frame, err error) {
 	var end byte
-	if f.number, end, err = r.readNumber(); err != nil {
+	f.number, end, err = r.readNumber()
+	if err != nil {
 		return f, err
 	}
 	if end != ' ' {
@@ -65,12 +66,14 @@ func (r *reader) next() (f frame, err error) {
 		if err != nil {
 			return f, unexpectedEOF(err)
 		}
-		if end, err = r.r.ReadByte(); err != nil {
+		end, err = r.r.ReadByte()
+		if err != nil {
 			return f, unexpectedEOF(err)
 		}
 	}
 	if end == ' ' { // some senders write "0 " before the line feed of an empty frame
-		if end, err = r.r.ReadByte(); err != nil {
+		end, err = r.r.ReadByte()
+		if err != nil {
 			return f, unexpectedEOF(err)
 		}
 	}

@@ -12,7 +12,8 @@ import (
 
 // serveTCP reads plain syslog from a TCP connection.
 func serveTCP(_ context.Context, in logs.Intake, conn net.Conn, from *logs.Sender) error {
-	out, frames := in.Open(logs.Wait), logs.NewFrames(conn, logs.Unknown)
+	out := in.Open(logs.Wait)
+	frames := logs.NewFrames(conn, logs.Unknown)
 	for {
 		line, truncated, err := frames.Next()
 		switch {

@@ -28,7 +28,8 @@ func (m *memberReader) ReadAt(p []byte, at int64) (n int, err error) {
 	if m.r == nil || at < m.start {
 		archive := logfile.NewArchive(io.NewSectionReader(m.file, 0, m.size))
 		for range m.index + 1 {
-			if _, m.r, err = archive.Next(); err != nil {
+			_, m.r, err = archive.Next()
+			if err != nil {
 				return 0, err
 			}
 		}
@@ -37,7 +38,8 @@ func (m *memberReader) ReadAt(p []byte, at int64) (n int, err error) {
 	}
 	m.start += int64(len(m.window.Next(int(min(at-m.start, int64(m.window.Len()))))))
 	skipped, err := io.CopyN(io.Discard, m.r, at-m.start)
-	if m.start += skipped; err != nil {
+	m.start += skipped
+	if err != nil {
 		return 0, err
 	}
 	_, err = io.CopyN(&m.window, m.r, int64(max(0, len(p)-m.window.Len())))
@@ -61,7 +63,8 @@ func listMembers(s *source) (parts []*filePart, err error) {
 		k := &filePart{Mark: Mark{Packed: s.Size}, member: name, index: len(parts)}
 		k.size, err = io.Copy(io.Discard, r)
 		k.partial = err != nil
-		if parts = append(parts, k); err != nil {
+		parts = append(parts, k)
+		if err != nil {
 			return parts, err
 		}
 	}

@@ -25,7 +25,8 @@ func (s *Scope) locate(path string) (dir, name string, err error) {
 		return "", "", err
 	}
 	below := func(d string) bool {
-		if dir, err = filepath.EvalSymlinks(d); err != nil {
+		dir, err = filepath.EvalSymlinks(d)
+		if err != nil {
 			return false
 		}
 		name, err = filepath.Rel(dir, target)

@@ -22,7 +22,8 @@ func (f *follower) startFollowing(e Entry) (err error) {
 	if f.adoptFinishedArchive(s) {
 		return nil
 	}
-	if s.file, err = f.place.Open(e.Path); err != nil {
+	s.file, err = f.place.Open(e.Path)
+	if err != nil {
 		return err
 	}
 	defer func() {
@@ -39,8 +40,10 @@ func (f *follower) startFollowing(e Entry) (err error) {
 	}
 	s.Entry = stat(s.file, e)
 	s.parts = []*filePart{{size: s.Size}}
-	if s.packed = logfile.Packing(head) != ""; s.packed {
-		if s.parts, err = listMembers(s); err != nil {
+	s.packed = logfile.Packing(head) != ""
+	if s.packed {
+		s.parts, err = listMembers(s)
+		if err != nil {
 			if w, ok := f.waiting[e.ID]; !ok || !w.sameSizeAndTime(e) {
 				f.waiting[e.ID] = waitingFile{Entry: e}
 				return errReplaced // the archive may still be being written
@@ -55,7 +58,9 @@ func (f *follower) startFollowing(e Entry) (err error) {
 		}
 		return err
 	}
-	f.known[e.ID], f.dirty, f.hasUnsavedFile = s, true, true
+	f.known[e.ID] = s
+	f.dirty = true
+	f.hasUnsavedFile = true
 	return nil
 }
 
@@ -86,7 +91,9 @@ func (f *follower) adoptFinishedArchive(s *source) bool {
 func (f *follower) locateParts(s *source) error {
 	var parts []*filePart
 	for _, k := range s.parts {
-		k.Path, k.ID, k.Modified = s.Path, s.ID, s.Modified.UnixNano()
+		k.Path = s.Path
+		k.ID = s.ID
+		k.Modified = s.Modified.UnixNano()
 		head, err := k.readHead(s.content(k))
 		if errors.Is(err, logfile.ErrUnreadable) && s.packed {
 			f.reportContent(s.Path, k.name(), err)
@@ -112,7 +119,8 @@ func (f *follower) locateParts(s *source) error {
 func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 	lead := p.Lead
 	for n := headBytes; ; n = readBytes {
-		if head, err = readAt(r, lead, n); err != nil {
+		head, err = readAt(r, lead, n)
+		if err != nil {
 			return nil, err
 		}
 		hole := logfile.Hole(head)
@@ -122,7 +130,8 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 		lead += int64(hole)
 	}
 	head = head[:min(len(head), headBytes)]
-	if p.form, err = logfile.Detect(head); err != nil {
+	p.form, err = logfile.Detect(head)
+	if err != nil {
 		return nil, err
 	}
 	written := bytes.TrimRight(head, "\x00") // some writers allocate a file before they fill it
@@ -215,7 +224,9 @@ func (f *follower) resume(s *source, k *filePart, head []byte) error {
 	if from.Offset == 0 {
 		return nil
 	}
-	k.Skip, k.Fields, k.Checks = from.Skip, from.Fields, from.Checks
+	k.Skip = from.Skip
+	k.Fields = from.Fields
+	k.Checks = from.Checks
 	if from.Tail == 0 && bytes.Contains(bytes.ReplaceAll(head, []byte{0}, nil), []byte(fieldsLine)) {
 		k.Fields = lastFields(io.NewSectionReader(r, 0, from.Offset))
 	}
@@ -242,7 +253,8 @@ func (f *follower) isAlreadyReadCopy(s *source, k *filePart, head []byte, matche
 			if err != nil {
 				return false, err
 			}
-			if verified = m.checkpoint(i); checksum(b) != m.Checks[i*checkDigits:][:checkDigits] {
+			verified = m.checkpoint(i)
+			if checksum(b) != m.Checks[i*checkDigits:][:checkDigits] {
 				verified = 0
 				break
 			}
@@ -287,7 +299,8 @@ func lastFields(r io.Reader) (last string) {
 	records, err := logfile.NewReader(r)
 	for err == nil {
 		var record []byte
-		if record, err = records.Next(); bytes.HasPrefix(record, []byte(fieldsLine)) {
+		record, err = records.Next()
+		if bytes.HasPrefix(record, []byte(fieldsLine)) {
 			last = string(record)
 		}
 	}

@@ -118,7 +118,8 @@ func (m *Mark) matches(r io.ReaderAt) (bool, error) {
 // loadPosition reads the stored position, and finds the lines that were stored after it was written.
 func (f *follower) loadPosition() error {
 	text, err := f.in.Position(positionKey)
-	if f.firstRun = text == nil; err != nil || f.firstRun {
+	f.firstRun = text == nil
+	if err != nil || f.firstRun {
 		return err
 	}
 	var all []positionEntry
@@ -190,6 +191,8 @@ func (f *follower) savePosition(more bool) error {
 	if err != nil {
 		return fmt.Errorf("write where files were left: %w", err)
 	}
-	f.dirty, f.hasUnsavedFile, f.journalPointSaved = false, false, state.From != 0
+	f.dirty = false
+	f.hasUnsavedFile = false
+	f.journalPointSaved = state.From != 0
 	return f.in.Keep(positionKey, text)
 }

@@ -37,7 +37,8 @@ func (f *follower) recordProblem(name string, p problem, err error) {
 	}
 	p.reason, p.seenInPoll = err.Error(), true
 	known := f.problems[name].reason == p.reason
-	if f.problems[name] = p; known {
+	f.problems[name] = p
+	if known {
 		return
 	}
 	f.in.Log().Warn("a file cannot be read", "path", name, "error", err)

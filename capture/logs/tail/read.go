@@ -86,7 +86,8 @@ func (f *follower) read(s *source, k *filePart, last bool) (more bool, err error
 			return false, nil
 		}
 		split.Quiet = end && s.idlePolls >= maxIdlePolls
-		if at, err = f.emitRecords(k, &split, window{f.buf[:n], start}, at, end && final); err != nil || end {
+		at, err = f.emitRecords(k, &split, window{f.buf[:n], start}, at, end && final)
+		if err != nil || end {
 			return false, err
 		}
 	}
@@ -118,7 +119,10 @@ func (f *follower) refreshHead(s *source, k *filePart) error {
 		return err
 	}
 	if err == nil {
-		k.form, k.Lead, k.Length, k.Head = now.form, now.Lead, now.Length, now.Head
+		k.form = now.form
+		k.Lead = now.Lead
+		k.Length = now.Length
+		k.Head = now.Head
 	}
 	return nil
 }
@@ -138,7 +142,8 @@ func (f *follower) emitRecords(k *filePart, split *logfile.Splitter, w window, a
 				return at, fatalError{err}
 			}
 		}
-		if at += int64(n); len(record) > 0 || skipping {
+		at += int64(n)
+		if len(record) > 0 || skipping {
 			done = at
 		}
 	}

@@ -237,7 +237,8 @@ func (f *follower) handleError(s *source, err error) error {
 func (f *follower) update(s *source, listed map[string]Entry) error {
 	e := listed[s.ID]
 	changed := !s.sameSizeAndTime(e)
-	if s.idlePolls++; changed {
+	s.idlePolls++
+	if changed {
 		s.idlePolls = 0
 	}
 	if s.packed && (changed || e.ID == "") {
@@ -247,12 +248,15 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		return f.drain(s, listed)
 	}
 	if e.Path != s.Path {
-		s.unrotatedPath, s.moved, f.dirty = unrotatedPath(e.Path), true, true
+		s.unrotatedPath = unrotatedPath(e.Path)
+		s.moved = true
+		f.dirty = true
 		for _, k := range s.parts {
 			k.Path, k.sender = e.Path, nil
 		}
 	}
-	if s.Entry = e; s.packed {
+	s.Entry = e
+	if s.packed {
 		return nil
 	}
 	k := s.parts[0]
@@ -379,19 +383,23 @@ func (f *follower) readBatch(s *source) (more bool, err error) {
 		} else if err != nil {
 			return false, err
 		}
-		if s.file = file; !sameFile(file, s.Entry) || !s.sameSizeAndTime(stat(file, s.Entry)) {
+		s.file = file
+		if !sameFile(file, s.Entry) || !s.sameSizeAndTime(stat(file, s.Entry)) {
 			return false, errReplaced
 		}
 	}
 	k := s.parts[i]
 	if k.Offset < k.size {
-		if more, err = f.read(s, k, false); err != nil {
+		more, err = f.read(s, k, false)
+		if err != nil {
 			k.unpacked = nil
 			return false, err
 		}
 	}
 	if !more {
-		k.Done, k.unpacked, f.dirty = true, nil, true
+		k.Done = true
+		k.unpacked = nil
+		f.dirty = true
 	}
 	return true, nil
 }
@@ -412,6 +420,7 @@ func (f *follower) forget(s *source) {
 			f.retired = append(f.retired, k.Mark)
 		}
 	}
-	f.retired, f.dirty = f.retired[max(0, len(f.retired)-maxRetiredMarks):], true
+	f.retired = f.retired[max(0, len(f.retired)-maxRetiredMarks):]
+	f.dirty = true
 	maps.DeleteFunc(f.waiting, func(_ string, w waitingFile) bool { return w.parked })
 }

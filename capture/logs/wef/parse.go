@@ -33,7 +33,8 @@ type envelope struct {
 // parse reads a message in UTF-16, as Windows writes it, or in UTF-8.
 func parse(body []byte) (e envelope, err error) {
 	if bytes.HasPrefix(body, []byte("\xff\xfe")) || bytes.HasPrefix(body, []byte("<\x00")) {
-		if body, err = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Bytes(body); err != nil {
+		body, err = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Bytes(body)
+		if err != nil {
 			return e, err
 		}
 	}

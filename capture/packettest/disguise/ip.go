@@ -82,7 +82,8 @@ func commonFragmentScripts(v string) []script {
 		name     string
 		from, to int
 	}{{"same", 24, 40}, {"before", 16, 32}, {"after", 32, 48}, {"inside", 32, 40}, {"start", 24, 32}, {"cover", 16, 48}, {"longer", 24, 48}, {"earlier", 16, 40}} {
-		bad, equal := frag{from: o.from, to: o.to, junk: 'x', more: 1}, frag{from: o.from, to: o.to}
+		bad := frag{from: o.from, to: o.to, junk: 'x', more: 1}
+		equal := frag{from: o.from, to: o.to}
 		name := v + "-overlap-" + o.name
 		list = append(list,
 			fragmentScript(name+"-decoy-first", three[0], bad, three[1], three[2]), fragmentScript(name+"-decoy-last", three[0], three[1], bad, three[2]),
@@ -91,7 +92,9 @@ func commonFragmentScripts(v string) []script {
 		)
 	}
 	decoy := frag{from: 24, to: 40, junk: 'x', more: 1}
-	ttl, other, late := decoy, decoy, three[1]
+	ttl := decoy
+	other := decoy
+	late := three[1]
 	ttl.ttl, other.otherProto = 2, true
 	late.wait = 20 * time.Second
 	later := three[1]

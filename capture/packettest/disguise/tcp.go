@@ -122,7 +122,8 @@ func overlapScripts() []script {
 	}{{"same", 4, 20}, {"before", 2, 14}, {"after", 10, 26}, {"inside", 8, 14}, {"cover", 2, 26}, {"start", 4, 12}, {"end", 12, 20}, {"longer", 4, 26}, {"earlier", 2, 20}}
 	var list []script
 	for _, o := range places {
-		bad, equal := junk(o.at, o.to-o.at, "x"), attackPart(o.at, o.to)
+		bad := junk(o.at, o.to-o.at, "x")
+		equal := attackPart(o.at, o.to)
 		name := "overlap-" + o.name
 		list = append(list,
 			segmentScript(name+"-decoy-first-direct", three[0], bad, three[1], three[2]),

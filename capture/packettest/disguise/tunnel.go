@@ -152,7 +152,8 @@ func ipv4Encapsulations(p *sessionBuilder) []encapsulation {
 		{"vxlan-in-vxlan", func(b []byte) []byte { return ethernet(p.outerUDP(4789, join(vxlan, vx(4789, vxlan)(b)))) }},
 		{"vxlan-gpe", ip(func(b []byte) []byte { return p.outerUDP(4790, join([]byte{0x0c, 0, 0, 1, 0, 0, 7, 0}, b)) })},
 		{"vxlan-over-6", func(b []byte) []byte {
-			s, d := netip.MustParseAddrPort("[fd00:9::1]:50000"), netip.MustParseAddrPort("[fd00:9::2]:4789")
+			s := netip.MustParseAddrPort("[fd00:9::1]:50000")
+			d := netip.MustParseAddrPort("[fd00:9::2]:4789")
 			return ethernet(packettest.IP6(s.Addr(), d.Addr(), 17, packettest.UDP(s, d, join(vxlan, ethernet(b)))))
 		}},
 		{"geneve", ip(func(b []byte) []byte {

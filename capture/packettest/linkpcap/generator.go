@@ -70,7 +70,9 @@ func (g *generator) randomBytes(n int) []byte {
 }
 
 func (g *generator) resolve(c *packettest.Capture, client netip.Addr, name string, address netip.Addr) {
-	from, resolver, id := g.ephemeralPort(client), netip.MustParseAddrPort("10.20.255.53:53"), g.randomBytes(2)
+	from := g.ephemeralPort(client)
+	resolver := netip.MustParseAddrPort("10.20.255.53:53")
+	id := g.randomBytes(2)
 	var question []byte
 	for label := range strings.SplitSeq(name, ".") {
 		question = append(append(question, byte(len(label))), label...)
@@ -112,7 +114,8 @@ func (g *generator) appDataRecords(n int) (records []byte) {
 // 20 MB.
 func (g *generator) tlsSession(c *packettest.Capture, v *packettest.Conversation, name string) {
 	extension := func(kind byte, body ...[]byte) []byte { return append([]byte{0, kind}, lengthPrefixed(body...)...) }
-	x25519, changeCipher := []byte{0, 29}, []byte{20, 3, 3, 0, 1, 1}
+	x25519 := []byte{0, 29}
+	changeCipher := []byte{20, 3, 3, 0, 1, 1}
 	v.Handshake()
 	send(v, packet.ToServer, g.hello(1, append(lengthPrefixed([]byte{0x13, 1, 0x13, 2, 0x13, 3, 0xc0, 0x2b, 0xc0, 0x2f}), 1, 0),
 		extension(0, lengthPrefixed([]byte{0}, lengthPrefixed([]byte(name)))), extension(10, lengthPrefixed(x25519, []byte{0, 23})), extension(13, lengthPrefixed([]byte{4, 3, 8, 4, 4, 1})),

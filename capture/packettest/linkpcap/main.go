@@ -67,7 +67,8 @@ func write(out io.Writer, seed uint64, size int) error {
 		var due packettest.Capture
 		for i, frames := range open {
 			n, _ := slices.BinarySearchFunc(frames, second.Add(time.Second), func(f source.Frame, t time.Time) int { return f.Time.Compare(t) })
-			due.Frames, open[i] = append(due.Frames, frames[:n]...), frames[n:]
+			due.Frames = append(due.Frames, frames[:n]...)
+			open[i] = frames[n:]
 		}
 		open = slices.DeleteFunc(open, func(frames []source.Frame) bool { return len(frames) == 0 })
 		slices.SortStableFunc(due.Frames, func(a, b source.Frame) int { return a.Time.Compare(b.Time) })

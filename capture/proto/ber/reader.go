@@ -120,7 +120,9 @@ func Head(b []byte) (e Element, size int, err error) {
 	if len(b) < 2 {
 		return Element{}, 0, ErrShort
 	}
-	e.ID, e.Tag, e.Header = b[0], uint32(b[0]&tagBits), 1
+	e.ID = b[0]
+	e.Tag = uint32(b[0] & tagBits)
+	e.Header = 1
 	if e.Tag == tagBits {
 		e.Tag = 0
 		for {
@@ -213,7 +215,8 @@ func endOfContents(b []byte, depth int) (int, error) {
 		}
 		if b[at] == 0 && b[at+1] == 0 {
 			at += 2
-			if open--; open == 0 {
+			open--
+			if open == 0 {
 				return at, nil
 			}
 			continue
@@ -223,7 +226,8 @@ func endOfContents(b []byte, depth int) (int, error) {
 			return 0, err
 		}
 		if e.Indefinite {
-			if open++; depth+open > DepthMax {
+			open++
+			if depth+open > DepthMax {
 				return 0, ErrDepth
 			}
 			at += e.Header

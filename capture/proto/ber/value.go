@@ -79,7 +79,8 @@ func (e *Element) AppendOID(dst []byte) ([]byte, bool) {
 		dst = append(dst, '.')
 		dst = strconv.AppendUint(dst, n, 10)
 		n = 0
-		if arcs++; arcs >= arcsMax {
+		arcs++
+		if arcs >= arcsMax {
 			return dst, false
 		}
 	}

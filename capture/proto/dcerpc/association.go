@@ -165,7 +165,8 @@ func (a *Association) forget(call *Call) {
 
 // callForResponse returns the call that a PDU answers, or a new call if the request was not seen.
 func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call, isNew bool) {
-	if call = a.find(h.call); call != nil && call.Sides[dir].Done {
+	call = a.find(h.call)
+	if call != nil && call.Sides[dir].Done {
 		a.forget(call)
 		call = nil
 	}
@@ -194,7 +195,8 @@ func (a *Association) request(dir flow.Direction, h *header, b []byte, visit Vis
 	fixed := requestBytes
 	if h.flags&flagObject != 0 && len(b) >= requestBytes+16 {
 		fixed += 16
-		call.Object, call.HasObject = readUUID(b[requestBytes:], h.little), true
+		call.Object = readUUID(b[requestBytes:], h.little)
+		call.HasObject = true
 	}
 	if isNew {
 		call.ContextID, call.Opnum = h.order.Uint16(b[20:]), h.order.Uint16(b[22:])

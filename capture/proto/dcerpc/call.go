@@ -74,7 +74,9 @@ func (c *Call) storedStubBytes() int { return len(c.Sides[0].Stub) + len(c.Sides
 
 // recordHeader updates the side from the header of a fragment.
 func (s *Side) recordHeader(h *header) {
-	s.Seen, s.Kind, s.Little = true, h.kind, h.little
+	s.Seen = true
+	s.Kind = h.kind
+	s.Little = h.little
 	s.First = s.First || h.flags&flagFirst != 0
 	s.Done = s.Done || h.flags&flagLast != 0
 	s.Fragments++

@@ -34,7 +34,8 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if kind != Request && kind != Response && kind != Fault && kind != Reject {
 		return
 	}
-	activity, sequence := readUUID(b[40:], little), o.Uint32(b[64:])
+	activity := readUUID(b[40:], little)
+	sequence := o.Uint32(b[64:])
 	if p.isAnswered(activity, sequence) {
 		return // a retransmission
 	}
@@ -59,7 +60,10 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 		}
 	}
 	s := &t.Call.Sides[dir]
-	s.Seen, s.Kind, s.Little, s.AuthType = true, kind, little, b[78]
+	s.Seen = true
+	s.Kind = kind
+	s.Little = little
+	s.AuthType = b[78]
 	fragment := o.Uint16(b[76:])
 	s.First = s.First || flags&flagDGFragment == 0 || fragment == 0
 	s.Done = flags&flagDGFragment == 0 || flags&flagDGLast != 0

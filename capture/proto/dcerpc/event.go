@@ -23,7 +23,8 @@ func (t *Transaction) Event(e *event.Event) {
 
 // Event adds the call's fields to e, under the given names.
 func (c *Call) Event(e *event.Event, names *Fields) {
-	request, response := &c.Sides[flow.ToServer], &c.Sides[flow.ToClient]
+	request := &c.Sides[flow.ToServer]
+	response := &c.Sides[flow.ToClient]
 	if request.Seen {
 		e.Str(names.Request, TypeName(request.Kind))
 	} else {
@@ -50,7 +51,9 @@ func (c *Call) Event(e *event.Event, names *Fields) {
 		e.Str(names.Object, c.Object.String())
 	}
 	if len(c.Interfaces) > 0 {
-		uuids, versions, results := make([]string, 0, len(c.Interfaces)), make([]string, 0, len(c.Interfaces)), make([]int64, 0, len(c.Interfaces))
+		uuids := make([]string, 0, len(c.Interfaces))
+		versions := make([]string, 0, len(c.Interfaces))
+		results := make([]int64, 0, len(c.Interfaces))
 		for i := range c.Interfaces {
 			f := &c.Interfaces[i]
 			uuids = append(uuids, f.UUID.String())

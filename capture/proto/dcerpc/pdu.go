@@ -153,7 +153,9 @@ func readHeader(b []byte) (h header, ok bool) {
 	}
 	h.kind, h.flags = b[2], b[3]
 	h.order, h.little = byteOrder(b[4])
-	h.fragment, h.auth, h.call = int(h.order.Uint16(b[8:])), int(h.order.Uint16(b[10:])), h.order.Uint32(b[12:])
+	h.fragment = int(h.order.Uint16(b[8:]))
+	h.auth = int(h.order.Uint16(b[10:]))
+	h.call = h.order.Uint32(b[12:])
 	return h, h.fragment >= fragBytesMin
 }
 

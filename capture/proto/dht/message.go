@@ -54,11 +54,13 @@ func cutValue(b []byte, depth int) (value, rest []byte, ok bool) {
 		rest := b[1:]
 		for len(rest) > 0 && rest[0] != 'e' {
 			if c == 'd' {
-				if _, rest, ok = cutString(rest); !ok {
+				_, rest, ok = cutString(rest)
+				if !ok {
 					return nil, b, false
 				}
 			}
-			if _, rest, ok = cutValue(rest, depth+1); !ok {
+			_, rest, ok = cutValue(rest, depth+1)
+			if !ok {
 				return nil, b, false
 			}
 		}
@@ -223,7 +225,8 @@ func (m *Message) parseError(b []byte) bool {
 	if !ok {
 		return false
 	}
-	if m.ErrorCode, ok = integer(code); !ok {
+	m.ErrorCode, ok = integer(code)
+	if !ok {
 		return false
 	}
 	m.Error = boundedString(rest)

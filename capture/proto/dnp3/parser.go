@@ -66,7 +66,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if h.lost {
 			n := findFrameStart(rest)
 			done += n
-			if h.lost = n == len(rest) || len(b)-done < linkHead; h.lost {
+			h.lost = n == len(rest) || len(b)-done < linkHead
+			if h.lost {
 				return done, proto.Continue
 			}
 			continue
@@ -161,8 +162,10 @@ func (p *Parser) parseFragment(c *proto.Context, dir flow.Direction, from, to ui
 	body := f.Data[2:]
 	short := false
 	if dir == flow.ToClient {
-		if short = len(body) < 2; !short {
-			f.Indications, body = binary.LittleEndian.Uint16(body), body[2:]
+		short = len(body) < 2
+		if !short {
+			f.Indications = binary.LittleEndian.Uint16(body)
+			body = body[2:]
 		}
 	}
 	var end outcome

@@ -145,7 +145,10 @@ func (t *Transaction) Event(e *event.Event) {
 	if n == 0 {
 		return
 	}
-	names, types, data, ttls := make([]string, n), make([]string, n), make([]string, n), make([]int64, n)
+	names := make([]string, n)
+	types := make([]string, n)
+	data := make([]string, n)
+	ttls := make([]int64, n)
 	var ips []string
 	for i := range t.Answers {
 		r := &t.Answers[i]

@@ -74,7 +74,8 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	sections := [3]*[]Record{&m.Answers, &m.Authorities, &m.Additionals}
 	for i, s := range sections {
 		n := int(binary.BigEndian.Uint16(b[6+2*i:]))
-		if off, err = p.records(s, off, n); err != nil {
+		off, err = p.records(s, off, n)
+		if err != nil {
 			p.sectionAnomaly = [3]string{"malformed_data", "invalid_authorities", "invalid_additionals"}[i]
 			break
 		}
@@ -186,11 +187,14 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 			if next < 0 {
 				next = off + 2
 			}
-			if jumps++; jumps > jumpsMax {
-				p.pointerLoop, p.tooManyLabels = true, p.tooManyLabels || len(p.arena) > at
+			jumps++
+			if jumps > jumpsMax {
+				p.pointerLoop = true
+				p.tooManyLabels = p.tooManyLabels || len(p.arena) > at
 				return p.arena[at:len(p.arena):len(p.arena)], next, true
 			}
-			if off = c&0x3f<<8 | int(p.msg[off+1]); off < headerBytes {
+			off = c&0x3f<<8 | int(p.msg[off+1])
+			if off < headerBytes {
 				p.malformations |= malformedPointer
 			}
 		case c&0xc0 != 0:
@@ -286,7 +290,8 @@ func (p *parser) soa(off int) ([]byte, bool) {
 		return nil, false
 	}
 	p.arena = append(p.arena, ' ')
-	if _, next, ok = p.name(next); !ok || next+20 > len(p.msg) {
+	_, next, ok = p.name(next)
+	if !ok || next+20 > len(p.msg) {
 		return nil, false
 	}
 	for i := range 5 {
@@ -302,8 +307,10 @@ func isPlausible(b []byte, strict bool) bool {
 		return false
 	}
 	flags := binary.BigEndian.Uint16(b[2:])
-	qd, an := int(binary.BigEndian.Uint16(b[4:])), int(binary.BigEndian.Uint16(b[6:]))
-	ns, ar := int(binary.BigEndian.Uint16(b[8:])), int(binary.BigEndian.Uint16(b[10:]))
+	qd := int(binary.BigEndian.Uint16(b[4:]))
+	an := int(binary.BigEndian.Uint16(b[6:]))
+	ns := int(binary.BigEndian.Uint16(b[8:]))
+	ar := int(binary.BigEndian.Uint16(b[10:]))
 	declared := an + ns + ar
 	if !strict && qd == 1 && declared == 1 { // lenient servers answer a query whose single extra record is missing
 		declared = 0

@@ -88,7 +88,9 @@ func (t *Transaction) Event(e *event.Event) {
 				continue
 			}
 			services = append(services, int64(m.Service))
-			classes, instances, attributes = appendInt64s(classes, m.Classes), appendInt64s(instances, m.Instances), appendInt64s(attributes, m.Attributes)
+			classes = appendInt64s(classes, m.Classes)
+			instances = appendInt64s(instances, m.Instances)
+			attributes = appendInt64s(attributes, m.Attributes)
 			symbols = append(symbols, m.Symbols...)
 		}
 	}

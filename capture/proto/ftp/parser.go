@@ -181,7 +181,8 @@ func parseExtendedAddress(b []byte, addr netip.Addr) (at netip.AddrPort, ok bool
 		return at, false
 	}
 	if len(parts[1]) > 0 {
-		if addr, err = netip.ParseAddr(string(parts[1][:min(len(parts[1]), 64)])); err != nil {
+		addr, err = netip.ParseAddr(string(parts[1][:min(len(parts[1]), 64)]))
+		if err != nil {
 			return at, false
 		}
 	}
@@ -201,7 +202,8 @@ func (p *Parser) parseReply(c *proto.Context, l line.Line) proto.Verdict {
 	code, last := parseReplyCode(l.Text)
 	r := Reply{Text: l.Text}
 	if code != nil {
-		r.Code, r.Text = bytes.Clone(code), l.Text[min(codeDigits+1, len(l.Text)):]
+		r.Code = bytes.Clone(code)
+		r.Text = l.Text[min(codeDigits+1, len(l.Text)):]
 	}
 	if len(t.Replies) < repliesMax && t.replyBytes < replyBytesMax {
 		r.Text, _ = line.Clip(r.Text, lineBytesMax)

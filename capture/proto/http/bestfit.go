@@ -34,7 +34,8 @@ func bestFit(r rune) (c byte, ok bool) {
 	case r >= 0xff01 && r <= 0xff5e:
 		return byte(r - 0xff00 + 0x20), true
 	}
-	if c, ok = bestFits[r]; ok {
+	c, ok = bestFits[r]
+	if ok {
 		return c, true
 	}
 	return '?', false

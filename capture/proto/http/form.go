@@ -137,7 +137,8 @@ func (f *form) findBoundary(b []byte) int {
 		if i < 0 {
 			return -1
 		}
-		if i += at; i == 0 && !f.begun || i > 0 && b[i-1] == '\n' {
+		i += at
+		if i == 0 && !f.begun || i > 0 && b[i-1] == '\n' {
 			return i
 		}
 		at = i + 1

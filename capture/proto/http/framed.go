@@ -95,7 +95,9 @@ func (t *Transaction) framedRequest(protocol string) {
 	t.RequestSeen = true
 	r := &t.Request
 	r.Method, r.RawURI = r.Get(":method"), r.Get(":path")
-	r.URI, r.Host, r.HostRaw = nil, nil, nil
+	r.URI = nil
+	r.Host = nil
+	r.HostRaw = nil
 	if r.RawURI != nil {
 		_, path, query, fragment := splitURI(r.RawURI, false)
 		r.URI = normalURI(make([]byte, 0, len(r.RawURI)+1), path, query, fragment, func(string) {})
@@ -116,7 +118,9 @@ func (t *Transaction) framedRequest(protocol string) {
 func (t *Transaction) framedResponse(protocol string) {
 	t.ResponseSeen = true
 	r := &t.Response
-	r.StatCode, r.StatMsg, r.Status = r.Get(":status"), []byte{}, 0
+	r.StatCode = r.Get(":status")
+	r.StatMsg = []byte{}
+	r.Status = 0
 	if n, ok := parseUint16(r.StatCode); ok && len(r.StatCode) == 3 {
 		r.Status = n
 		r.Line = strconv.AppendInt(append([]byte(protocol), ' '), int64(n), 10)

@@ -85,7 +85,8 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 			}
 			continue
 		}
-		if total++; total > l.HeadersMax {
+		total++
+		if total > l.HeadersMax {
 			t.Anomaly(side + "_too_many_headers")
 			break
 		}
@@ -112,7 +113,8 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 		if len(name) > 0 && isSpace(name[0]) { // a continuation without a preceding line
 			t.Anomaly("invalid_" + side + "_field_folding")
 		}
-		if name = trim(name); dir == flow.ToServer && !isToken(name) {
+		name = trim(name)
+		if dir == flow.ToServer && !isToken(name) {
 			t.Anomaly("request_header_invalid")
 		}
 		list = t.addField(list, name, value, side)
@@ -247,7 +249,8 @@ func contentLength(b []byte) (int64, bool) {
 	clean := i == 0
 	n, digits := int64(0), 0
 	for ; i < len(b) && b[i] >= '0' && b[i] <= '9'; i++ {
-		if digits++; digits > 18 {
+		digits++
+		if digits > 18 {
 			return -1, false
 		}
 		n = n*10 + int64(b[i]-'0')

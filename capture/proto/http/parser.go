@@ -249,7 +249,8 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 		w := &p.waiting[0]
 		if w.tx == nil {
 			w.tx = &Transaction{RequestSeen: true, progress: [2]int{Done, NotStarted}}
-			w.tx.Request.Method, w.tx.Request.ContentLength = []byte(w.method), -1
+			w.tx.Request.Method = []byte(w.method)
+			w.tx.Request.ContentLength = -1
 			c.Begin(w.tx)
 		}
 		h.tx = w.tx
@@ -313,7 +314,9 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 		}
 	}
 	h.truncated, h.expectRejected = false, false
-	h.stage, h.tx, h.scanned = atStart, nil, 0
+	h.stage = atStart
+	h.tx = nil
+	h.scanned = 0
 	if h.midLine {
 		h.stage = atLost
 	}

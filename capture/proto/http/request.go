@@ -53,7 +53,8 @@ func (t *Transaction) splitTarget(rest []byte) {
 	r := &t.Request
 	i := bytes.IndexByte(rest, ' ')
 	if i < 0 {
-		if i = bytes.IndexAny(rest, "\t\v\f\r"); i >= 0 {
+		i = bytes.IndexAny(rest, "\t\v\f\r")
+		if i >= 0 {
 			t.Anomaly("uri_delim_non_compliant")
 		}
 	}

@@ -25,7 +25,8 @@ func upgradeProtocol(m *Message) flow.App {
 	for v := m.Get("upgrade"); len(v) > 0; {
 		var word []byte
 		word, v, _ = bytes.Cut(v, []byte{','})
-		switch word = bytes.TrimSpace(word); {
+		word = bytes.TrimSpace(word)
+		switch {
 		case equalFold(word, "websocket"):
 			return flow.AppWebSocket
 		case equalFold(word, "h2c"):

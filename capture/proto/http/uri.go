@@ -235,7 +235,8 @@ func validHost(b []byte) bool {
 		default:
 			return false
 		}
-		if label++; label > 63 {
+		label++
+		if label > 63 {
 			return false
 		}
 	}

@@ -40,7 +40,9 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 		}
 		b = b[1 : len(b)-int(b[0])]
 	}
-	h.block, h.pushed, h.headersEndStream = s, false, flags&flagEndStream != 0
+	h.block = s
+	h.pushed = false
+	h.headersEndStream = flags&flagEndStream != 0
 	switch {
 	case kind == FramePush:
 		if len(b) < 4 {
@@ -54,7 +56,9 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 			promised = t.Stream
 		}
 		t.Touch(dir)
-		h.block, h.pushed, h.headersEndStream = p.stream(c, dir, promised), true, true
+		h.block = p.stream(c, dir, promised)
+		h.pushed = true
+		h.headersEndStream = true
 		h.block.tx.Frames[dir].recordType(kind)
 	case flags&flagPriority != 0:
 		if len(b) < 5 {
@@ -64,7 +68,11 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, s *stream, kind, 
 		t.Frames[dir].Priorities = appendBounded(t.Frames[dir].Priorities, b[4])
 		b = b[5:]
 	}
-	h.blockOpen, h.failed, h.first, h.fields, h.size = true, false, true, nil, 0
+	h.blockOpen = true
+	h.failed = false
+	h.first = true
+	h.fields = nil
+	h.size = 0
 	p.decodeFragment(c, dir, flags, b)
 }
 
@@ -137,7 +145,9 @@ func (p *Parser) endBlock(c *proto.Context, dir flow.Direction) {
 		}
 	}
 	endsStream, pushed := h.headersEndStream, h.pushed
-	h.blockOpen, h.block, h.fields = false, nil, nil
+	h.blockOpen = false
+	h.block = nil
+	h.fields = nil
 	side := dir
 	if pushed {
 		side = flow.ToServer // a promise is the request the client would have sent

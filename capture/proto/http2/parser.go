@@ -186,7 +186,8 @@ func (p *Parser) beginConnectionTx(c *proto.Context, dir flow.Direction) *Transa
 	t := &Transaction{}
 	t.Request.ContentLength, t.Response.ContentLength = -1, -1
 	c.Begin(t)
-	t.Request.Protocol, t.Response.Protocol = []byte(protocolName), []byte(protocolName)
+	t.Request.Protocol = []byte(protocolName)
+	t.Response.Protocol = []byte(protocolName)
 	t.Response.StatMsg = []byte{}
 	t.Advance(dir, http.Done)
 	t.Advance(dir.Other(), http.Done)
@@ -210,7 +211,9 @@ func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int,
 		h.lost = false
 	}
 	n := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
-	kind, flags, id := b[3], b[4], binary.BigEndian.Uint32(b[5:])&^(1<<31)
+	kind := b[3]
+	flags := b[4]
+	id := binary.BigEndian.Uint32(b[5:]) &^ (1 << 31)
 	c.Frames.Record("pdu", "hdr", "data", b, frameHeaderBytes, frameHeaderBytes+n)
 	if kind == FrameData && id > 0 {
 		return p.beginData(c, dir, b, n, flags, id)
@@ -246,7 +249,9 @@ func (p *Parser) beginData(c *proto.Context, dir flow.Direction, b []byte, n int
 		s.tx.Anomaly("invalid_frame_data")
 		h.padding = n
 	}
-	h.data, h.left, h.dataEndsStream = s, n-h.padding, flags&flagEndStream != 0
+	h.data = s
+	h.left = n - h.padding
+	h.dataEndsStream = flags&flagEndStream != 0
 	s.tx.Touch(dir)
 	if h.left == 0 {
 		p.endData(c, dir)
@@ -336,7 +341,13 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 	if h.block != nil {
 		h.block.tx.Side(dir).Gap = true
 	}
-	h.data, h.left, h.padding, h.skip, h.blockOpen, h.block, h.fields = nil, 0, 0, 0, false, nil, nil
+	h.data = nil
+	h.left = 0
+	h.padding = 0
+	h.skip = 0
+	h.blockOpen = false
+	h.block = nil
+	h.fields = nil
 	h.prefaceDone, h.lost = true, true
 	p.resetTable(dir)
 	return proto.Continue

@@ -194,11 +194,13 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 	case FramePing:
 		bad = len(b) != 8
 	case FrameGoAway:
-		if bad = len(b) < 8; !bad {
+		bad = len(b) < 8
+		if !bad {
 			f.ErrorCodes = appendBounded(f.ErrorCodes, be32(b[4:]))
 		}
 	case FrameWindow:
-		if bad = len(b) != 4; !bad {
+		bad = len(b) != 4
+		if !bad {
 			f.Windows = appendBounded(f.Windows, be32(b)&^(1<<31))
 		}
 	case FrameData:

@@ -54,7 +54,8 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Bool(event.IKEEncrypted, t.Encrypted)
 	names := make([]string, len(t.Payloads))
 	for i, p := range t.Payloads {
-		if names[i] = payloadNames[p]; names[i] == "" {
+		names[i] = payloadNames[p]
+		if names[i] == "" {
 			names[i] = strconv.Itoa(int(p))
 		}
 	}

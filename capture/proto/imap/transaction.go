@@ -116,7 +116,8 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "email")
 	e.Bytes(event.IMAPTag, t.Tag)
 	e.Bytes(event.IMAPCommand, t.Command)
-	requests, responses := make([]string, len(t.Requests)), make([]string, len(t.Responses))
+	requests := make([]string, len(t.Requests))
+	responses := make([]string, len(t.Responses))
 	for i := range t.Requests {
 		requests[i] = t.maskedRequest(i)
 	}

@@ -79,7 +79,8 @@ func forEachField(r ber.Reader, visit func(tag uint32, e *ber.Element) bool) boo
 	var e ber.Element // outside the loop, because it escapes
 	for r.More() {
 		var err error
-		if e, err = r.Next(); err != nil {
+		e, err = r.Next()
+		if err != nil {
 			return false
 		}
 		if !visit(e.Tag, &e) {

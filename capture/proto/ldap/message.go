@@ -116,7 +116,8 @@ func parseEnvelope(b []byte) (id uint64, op ber.Element, err error) {
 		return 0, op, ErrMalformed
 	}
 	id, ok := n.Uint()
-	if op, err = in.Next(); err != nil || !ok || op.ID&0xc0 != 0x40 {
+	op, err = in.Next()
+	if err != nil || !ok || op.ID&0xc0 != 0x40 {
 		return 0, op, ErrMalformed
 	}
 	if _, known := isRequest(op.Tag); !known {

@@ -69,7 +69,8 @@ func parseHeader(b []byte) (op uint32, ok, more bool) {
 	if !known || o.ID&0xc0 != 0x40 || o.Constructed() == primitive || size < 0 || at+size > total {
 		return 0, false, false
 	}
-	if at += size; at < len(b) && at < total && b[at] != ber.Explicit(0) { // only controls may follow
+	at += size
+	if at < len(b) && at < total && b[at] != ber.Explicit(0) { // only controls may follow
 		return 0, false, false
 	}
 	return o.Tag, true, false

@@ -42,12 +42,14 @@ func unwrapSigned(token []byte) ([]byte, bool) {
 	if token[0] != 5 || token[2]&wrapSealed != 0 {
 		return nil, false
 	}
-	checksum, rotated := int(binary.BigEndian.Uint16(token[4:])), int(binary.BigEndian.Uint16(token[6:]))
+	checksum := int(binary.BigEndian.Uint16(token[4:]))
+	rotated := int(binary.BigEndian.Uint16(token[6:]))
 	b := token[wrapBytes:]
 	if len(b) == 0 || checksum > len(b) {
 		return nil, false
 	}
-	if rotated %= len(b); rotated != 0 && rotated != checksum {
+	rotated %= len(b)
+	if rotated != 0 && rotated != checksum {
 		b = append(append(make([]byte, 0, len(b)), b[rotated:]...), b[:rotated]...)
 		rotated = 0
 	}

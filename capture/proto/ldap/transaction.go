@@ -67,7 +67,8 @@ func (t *Transaction) Event(e *event.Event) {
 		return
 	}
 	e.Uint(event.LDAPResponseCount, t.Count)
-	ops, dns := make([]string, 0, len(t.Responses)), make([]string, 0, len(t.Responses))
+	ops := make([]string, 0, len(t.Responses))
+	dns := make([]string, 0, len(t.Responses))
 	for i := range t.Responses {
 		ops = append(ops, OperationName(t.Responses[i].Op))
 		dns = append(dns, string(t.Responses[i].DN))

@@ -30,7 +30,8 @@ func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 		case v < 64:
 			d.pad = false
 			d.acc = d.acc<<6 | uint32(v)
-			if d.n++; d.n == 4 {
+			d.n++
+			if d.n == 4 {
 				dst = append(dst, byte(d.acc>>16), byte(d.acc>>8), byte(d.acc))
 				d.acc, d.n = 0, 0
 			}

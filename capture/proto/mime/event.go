@@ -47,7 +47,9 @@ func (m *Mail) fieldText(name string) string {
 func (m *Mail) addresses(name string) []string {
 	var list []string
 	s := m.fieldText(name)
-	quoted, comment, from := false, 0, 0
+	quoted := false
+	comment := 0
+	from := 0
 	for i := 0; i < len(s); i++ {
 		switch c := s[i]; {
 		case c == '\\':
@@ -68,7 +70,8 @@ func (m *Mail) addresses(name string) []string {
 }
 
 func appendTrimmed(list []string, s string) []string {
-	if s = strings.TrimSpace(s); s != "" {
+	s = strings.TrimSpace(s)
+	if s != "" {
 		list = append(list, s)
 	}
 	return list

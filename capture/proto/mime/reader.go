@@ -175,7 +175,8 @@ func (r *Reader) finishHeader() {
 		r.mail.Fields = r.head.fields
 	}
 	r.state = inBody
-	contentType, disposition := r.head.get("content-type"), r.head.get("content-disposition")
+	contentType := r.head.get("content-type")
+	disposition := r.head.get("content-disposition")
 	mediaType := mainValue(contentType)
 	switch mainValue(r.head.get("content-transfer-encoding")) {
 	case "base64":
@@ -274,7 +275,8 @@ func (r *Reader) handleDelimiter(b []byte) bool {
 		r.state = inPreamble
 		return true
 	}
-	if r.parts++; r.parts > partsMax {
+	r.parts++
+	if r.parts > partsMax {
 		r.opts.Anomaly("mime_malformed_msg")
 		r.state = inPreamble
 	}
@@ -286,7 +288,8 @@ func (r *Reader) readContent(b, end []byte, first bool) {
 	if r.coding == base64 && r.inner != nil && !r.innerStarted && len(b) > 0 {
 		// RFC 2046 5.2.1 forbids base64 for a nested mail, so mail clients also open one that declares base64 but is
 		// plain text. A colon identifies a plain header line.
-		if r.innerStarted = true; bytes.IndexByte(b, ':') > 0 {
+		r.innerStarted = true
+		if bytes.IndexByte(b, ':') > 0 {
 			r.coding = plain
 		}
 	}
@@ -297,7 +300,8 @@ func (r *Reader) readContent(b, end []byte, first bool) {
 		if r.lineLen > encodedLineMax {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
-		if out, ok = r.b64.write(out, b); !ok {
+		out, ok = r.b64.write(out, b)
+		if !ok {
 			r.opts.Anomaly("mime_invalid_base64")
 		}
 	case quotedPrintable:
@@ -305,7 +309,8 @@ func (r *Reader) readContent(b, end []byte, first bool) {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
 		out = append(out, r.eol...)
-		if out, ok = r.quoted.write(out, b, end); !ok {
+		out, ok = r.quoted.write(out, b, end)
+		if !ok {
 			r.opts.Anomaly("mime_invalid_qp")
 		}
 		r.eol = r.eol[:0]
@@ -388,7 +393,13 @@ func (r *Reader) closePart() {
 	if r.uu != nil {
 		r.uu.Abort()
 	}
-	r.file, r.uu, r.inner, r.eol, r.quoted, r.coding, r.isText = nil, nil, nil, r.eol[:0], quotedPrintableDecoder{}, plain, false
+	r.file = nil
+	r.uu = nil
+	r.inner = nil
+	r.eol = r.eol[:0]
+	r.quoted = quotedPrintableDecoder{}
+	r.coding = plain
+	r.isText = false
 }
 
 // finish parses the buffered bytes and closes the current part.

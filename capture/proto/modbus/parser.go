@@ -113,7 +113,10 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // parseMessage parses one complete message.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
-	number, unit, code, body := binary.BigEndian.Uint16(b), b[6], b[headBytes], b[headBytes+1:]
+	number := binary.BigEndian.Uint16(b)
+	unit := b[6]
+	code := b[headBytes]
+	body := b[headBytes+1:]
 	if binary.BigEndian.Uint16(b[2:]) != 0 {
 		c.Malformed++
 		t := p.begin(c, number, unit)

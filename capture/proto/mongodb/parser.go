@@ -123,7 +123,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 }
 
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame) {
-	h, body, compression := parseHeader(f.Bytes), f.Bytes[headerBytes:], ""
+	h := parseHeader(f.Bytes)
+	body := f.Bytes[headerBytes:]
+	compression := ""
 	readable := true
 	if h.op == opCompressed {
 		h.op, body, compression, readable = decompress(body)
@@ -163,7 +165,9 @@ func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compress
 		c.Malformed++
 		t.Anomaly("malformed_request")
 	default:
-		t.Database, t.Mechanism, t.login = q.database, q.mechanism, q.user
+		t.Database = q.database
+		t.Mechanism = q.mechanism
+		t.login = q.user
 		t.SetCommand(q.name, q.text)
 		t.Cut = t.Cut || truncated
 		if q.collection != "" {

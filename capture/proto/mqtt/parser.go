@@ -79,7 +79,8 @@ func canResync(_ flow.Direction, b []byte) bool {
 		if n <= 0 || n > int64(len(b)) || b[0]>>4 == 0 || b[0]&6 == 6 {
 			return false
 		}
-		if b = b[n:]; len(b) == 0 {
+		b = b[n:]
+		if len(b) == 0 {
 			break
 		}
 	}

@@ -86,14 +86,19 @@ func parseLogin(b []byte) (l login7, ok bool) {
 	l.integrated = b[25]&0x80 != 0
 	ok = true
 	field := func(at int) string {
-		from, n := int(binary.LittleEndian.Uint16(b[at:])), 2*int(binary.LittleEndian.Uint16(b[at+2:]))
+		from := int(binary.LittleEndian.Uint16(b[at:]))
+		n := 2 * int(binary.LittleEndian.Uint16(b[at+2:]))
 		if from+n > len(b) {
 			ok = false
 			return ""
 		}
 		return string(utf16ToUTF8(b[from : from+min(n, 2*textMax)]))
 	}
-	l.host, l.user, l.program, l.server, l.database = field(36), field(40), field(48), field(52), field(68)
+	l.host = field(36)
+	l.user = field(40)
+	l.program = field(48)
+	l.server = field(52)
+	l.database = field(68)
 	return l, ok
 }
 
@@ -102,7 +107,8 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 	if len(b) < 10 {
 		return b, false
 	}
-	total, first := binary.LittleEndian.Uint32(b), binary.LittleEndian.Uint32(b[4:])
+	total := binary.LittleEndian.Uint32(b)
+	first := binary.LittleEndian.Uint32(b[4:])
 	kind := binary.LittleEndian.Uint16(b[8:])
 	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || first < 6 || first+4 > total || kind < 1 || kind > 3 {
 		return b, false
@@ -115,7 +121,8 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	r := wire.NewReader(b)
 	if n := r.LE16(); n == null16 {
 		id := r.LE16()
-		if procedure = procedures[id]; procedure == "" {
+		procedure = procedures[id]
+		if procedure == "" {
 			procedure = "procedure " + strconv.Itoa(int(id))
 		}
 	} else {
@@ -147,7 +154,8 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 		if !c.isUTF16() && !c.isCodePageText() {
 			continue
 		}
-		if want--; want < 0 {
+		want--
+		if want < 0 {
 			if c.isUTF16() {
 				v = utf16ToUTF8(v)
 			}

@@ -211,7 +211,9 @@ func (p *Parser) handleClientMessage(c *proto.Context, s *messageBuffer) {
 	case msgPrelogin:
 		if p.prelogin {
 			t := p.begin(c)
-			t.Login, t.Requested, t.Operation = true, false, "LOGIN"
+			t.Login = true
+			t.Requested = false
+			t.Operation = "LOGIN"
 		} else if t := p.current; t != nil {
 			t.Encrypted = true
 		}
@@ -271,8 +273,14 @@ func (p *Parser) handleLogin(c *proto.Context, s *messageBuffer) {
 		c.Malformed++
 		t.Anomaly("malformed_request")
 	}
-	p.user, p.database, p.tds72 = l.user, l.database, l.tds72
-	t.User, t.Database, t.Host, t.Program, t.Target = l.user, l.database, l.host, l.program, l.server
+	p.user = l.user
+	p.database = l.database
+	p.tds72 = l.tds72
+	t.User = l.user
+	t.Database = l.database
+	t.Host = l.host
+	t.Program = l.program
+	t.Target = l.server
 	t.Auth = "sql"
 	if l.integrated {
 		t.Auth = "integrated"

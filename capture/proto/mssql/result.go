@@ -57,7 +57,8 @@ func (re *result) parseTokens(b []byte) {
 			r.Skip(4)
 		case tokColumns:
 			var ok bool
-			if columns, ok = re.parseColumns(&r); !ok {
+			columns, ok = re.parseColumns(&r)
+			if !ok {
 				return
 			}
 		case tokRow:
@@ -182,7 +183,9 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 		r.Skip(2)
 		text := utf16ToUTF8(r.Bytes(2 * int(r.LE16())))
 		if !r.Short() && !re.failed {
-			re.failed, re.errCode, re.errText = true, strconv.FormatUint(uint64(number), 10), text
+			re.failed = true
+			re.errCode = strconv.FormatUint(uint64(number), 10)
+			re.errText = text
 		}
 	case tokLoginAck:
 		r.Skip(1)

@@ -114,7 +114,8 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 	case atHead:
 		return p.handleResultHeader(c, t, body)
 	case atColumns:
-		if a.remaining--; a.remaining > 0 {
+		a.remaining--
+		if a.remaining > 0 {
 			return false
 		}
 		if a.endsAfterColumns {

@@ -190,7 +190,9 @@ func (p *Parser) handleHandshakeResponse(c *proto.Context, body []byte) proto.Ve
 		return proto.Restart
 	}
 	p.user, p.database = truncateName(r.user), truncateName(r.database)
-	t.User, t.Database, t.Program = p.user, p.database, r.program
+	t.User = p.user
+	t.Database = p.database
+	t.Program = r.program
 	if r.plugin != "" {
 		t.Auth = truncateName(r.plugin)
 	}

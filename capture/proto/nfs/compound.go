@@ -115,7 +115,10 @@ func (p *Parser) parseCompoundCall(c *proto.Context, k *call, r *reader) {
 		return
 	}
 	k.tx = p.begin(c, k)
-	k.tx.Operations, k.tx.Name, k.tx.NewName, k.tx.Handle = ops, t.Name, t.NewName, t.Handle
+	k.tx.Operations = ops
+	k.tx.Name = t.Name
+	k.tx.NewName = t.NewName
+	k.tx.Handle = t.Handle
 	if k.tx.Name == nil {
 		k.tx.Name = p.nameOf(t.Handle)
 	}

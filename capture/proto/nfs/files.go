@@ -91,7 +91,9 @@ func (p *Parser) transferFor(c *proto.Context, k *call, dir flow.Direction, hand
 func (p *Parser) detachTransfer(w *transfer) {
 	for d := range p.dirs {
 		if h := &p.dirs[d]; h.transfer == w {
-			h.transfer, h.skip, h.data = nil, h.remaining, 0
+			h.transfer = nil
+			h.skip = h.remaining
+			h.data = 0
 		}
 	}
 }

@@ -24,7 +24,9 @@ func markRPC(c *proto.Context, reply bool, b []byte, lead, size int) {
 // markNFS marks the frames of the arguments or results at r's position. size is the length of the whole message if r
 // holds only its beginning.
 func markNFS(c *proto.Context, reply bool, version uint32, r *reader, size int) {
-	b, left, status := r.b[r.pos:], max(size, len(r.b))-r.pos, "nfs.status"
+	b := r.b[r.pos:]
+	left := max(size, len(r.b)) - r.pos
+	status := "nfs.status"
 	if version == 4 {
 		c.Frames.Record("nfs4.pdu", "nfs4.hdr", "nfs4.ops", b, compoundHeadBytes, left)
 		status = "nfs4.status"

@@ -181,7 +181,8 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 		return markBytes
 	}
 	markRPC(c, dir == flow.ToClient, b, markBytes, int(n))
-	h.remaining, h.moreFragments = int(n), mark&lastFragmentBit == 0
+	h.remaining = int(n)
+	h.moreFragments = mark&lastFragmentBit == 0
 	return markBytes
 }
 
@@ -241,7 +242,8 @@ func (p *Parser) resync(h *directionState, dir flow.Direction, b []byte) int {
 // startRecord begins the record whose mark is at the start of b.
 func (p *Parser) startRecord(h *directionState, b []byte) int {
 	mark := binary.BigEndian.Uint32(b)
-	h.remaining, h.moreFragments = int(mark&^lastFragmentBit), false
+	h.remaining = int(mark &^ lastFragmentBit)
+	h.moreFragments = false
 	return markBytes
 }
 
@@ -278,7 +280,9 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	h := &p.dirs[dir]
 	if h.remaining == 0 && !h.outOfSync && len(rest) >= markBytes {
 		mark := binary.BigEndian.Uint32(rest)
-		h.remaining, h.moreFragments, rest = int(mark&^lastFragmentBit), false, rest[markBytes:]
+		h.remaining = int(mark &^ lastFragmentBit)
+		h.moreFragments = false
+		rest = rest[markBytes:]
 	}
 	miss := n + int64(len(rest))
 	h.fragments = nil

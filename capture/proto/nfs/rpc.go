@@ -94,7 +94,9 @@ func (p *Parser) parseCredentials(r *reader) {
 	if !bytes.Equal(machine, p.creds.machine) {
 		p.creds.machine = bytes.Clone(machine)
 	}
-	p.creds.known, p.creds.uid, p.creds.gid = true, uid, gid
+	p.creds.known = true
+	p.creds.uid = uid
+	p.creds.gid = gid
 }
 
 // beginWithHandle begins the transaction of a call that carries no file data.
@@ -212,7 +214,9 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 	status = r.u32()
 	if denied || status != 0 {
 		if k.tx != nil {
-			k.tx.Answered, k.tx.Rejected, k.tx.Status = true, true, status
+			k.tx.Answered = true
+			k.tx.Rejected = true
+			k.tx.Status = status
 			k.tx.advance(flow.ToClient, Done)
 		}
 		return

@@ -115,7 +115,10 @@ func (t *Transaction) parse(b []byte) bool {
 	case ModePrivate:
 		t.Response, t.Request = b[0]&0x80 != 0, b[3]
 	default:
-		t.Leap, t.Stratum, t.Poll, t.Precision = b[0]>>6, b[1], int8(b[2]), int8(b[3])
+		t.Leap = b[0] >> 6
+		t.Stratum = b[1]
+		t.Poll = int8(b[2])
+		t.Precision = int8(b[3])
 		t.ReferenceID = append([]byte(nil), b[12:16]...)
 		t.Transmit = binary.BigEndian.Uint64(b[40:])
 		t.parseKeyID(b[headerBytes:])

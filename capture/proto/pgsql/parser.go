@@ -110,7 +110,8 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
-	n, code := binary.BigEndian.Uint32(b), binary.BigEndian.Uint32(b[4:])
+	n := binary.BigEndian.Uint32(b)
+	code := binary.BigEndian.Uint32(b[4:])
 	found := n == 8 && (code == codeSSL || code == codeGSS) || n == 16 && code == codeCancel ||
 		code>>16 == 3 && n >= 9 && n <= 10000 && len(b) > 8 && (b[8] >= 'a' && b[8] <= 'z' || b[8] == '_')
 	switch {
@@ -151,7 +152,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 func (p *Parser) begin(c *proto.Context, kind Kind, operation string) *Transaction {
 	t := &Transaction{Kind: kind, Exchange: database.Exchange{Requested: true}}
-	t.User, t.Database, t.Operation = p.user, p.database, operation
+	t.User = p.user
+	t.Database = p.database
+	t.Operation = operation
 	c.Begin(t)
 	t.Touch(flow.ToServer)
 	return t
@@ -203,7 +206,8 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 		}
 		p.parsed, p.hasParsed = text, true
 	case 'B':
-		portal, name := boundedString(r.Text()), boundedString(r.Text())
+		portal := boundedString(r.Text())
+		name := boundedString(r.Text())
 		if r.Short() && !f.Cut() {
 			return p.reportMalformed(c, flow.ToServer)
 		}

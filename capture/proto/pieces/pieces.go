@@ -124,7 +124,8 @@ func (f *File) Lost(n int) {
 	}
 	skip := min(f.overlap, uint64(n))
 	f.overlap -= skip
-	if n -= int(skip); n > 0 {
+	n -= int(skip)
+	if n > 0 {
 		f.F.Gap(int64(n))
 		f.Next += uint64(n)
 	}

@@ -86,7 +86,8 @@ func (s *sideKeys) set(key, iv, hp []byte) bool {
 	if err != nil {
 		return false
 	}
-	if s.aead, err = cipher.NewGCM(block); err != nil {
+	s.aead, err = cipher.NewGCM(block)
+	if err != nil {
 		return false
 	}
 	copy(s.iv[:], iv)

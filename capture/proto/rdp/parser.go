@@ -174,7 +174,8 @@ func (t *Transaction) parseRequest(b []byte) {
 		}
 	}
 	if len(b) >= negBytes && b[0] == negRequest {
-		t.Requested, t.Negotiates = binary.LittleEndian.Uint32(b[4:]), true
+		t.Requested = binary.LittleEndian.Uint32(b[4:])
+		t.Negotiates = true
 	}
 }
 
@@ -186,7 +187,8 @@ func (t *Transaction) parseConfirm(b []byte) {
 	}
 	switch b[0] {
 	case negResponse:
-		t.Supports, t.Selected = b[1], binary.LittleEndian.Uint32(b[4:])
+		t.Supports = b[1]
+		t.Selected = binary.LittleEndian.Uint32(b[4:])
 	case negFailure:
 		t.Failure = binary.LittleEndian.Uint32(b[4:])
 	}

@@ -69,7 +69,9 @@ func (t *Transaction) parseSettings(dir flow.Direction, b []byte) bool {
 func (t *Transaction) parseClientCore(b []byte) {
 	r := wire.NewReader(b)
 	var c Core
-	c.Version, c.Width, c.Height = r.LE32(), r.LE16(), r.LE16()
+	c.Version = r.LE32()
+	c.Width = r.LE16()
+	c.Height = r.LE16()
 	depths := [...]uint16{4, 8}
 	if n := int(r.LE16()) - 0xca00; n >= 0 && n < len(depths) {
 		c.Depth = depths[n]

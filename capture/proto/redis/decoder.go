@@ -122,7 +122,9 @@ func (d *decoder) parseLine(line []byte) (complete, ok bool) {
 			d.current.null = d.current.null || len(d.remaining) == 0
 			return d.finishElement(), true
 		}
-		d.bulkRemaining, d.word, d.wordTruncated = n+2, d.word[:0], false
+		d.bulkRemaining = n + 2
+		d.word = d.word[:0]
+		d.wordTruncated = false
 		return false, true
 	case '*', '~', '>', '%', '|':
 		return d.beginAggregate(kind, rest)
@@ -144,7 +146,9 @@ func (d *decoder) beginAggregate(kind byte, rest []byte) (complete, ok bool) {
 		return false, false
 	}
 	if len(d.remaining) == 0 && kind != '|' {
-		d.current.kind, d.current.count, d.current.null = kind, max(n, 0), n < 0
+		d.current.kind = kind
+		d.current.count = max(n, 0)
+		d.current.null = n < 0
 	}
 	if kind == '%' || kind == '|' {
 		n *= 2
@@ -167,7 +171,8 @@ func (d *decoder) beginAggregate(kind byte, rest []byte) (complete, ok bool) {
 func (d *decoder) finishElement() bool {
 	for len(d.remaining) > 0 {
 		top := len(d.remaining) - 1
-		if d.remaining[top]--; d.remaining[top] > 0 {
+		d.remaining[top]--
+		if d.remaining[top] > 0 {
 			return false
 		}
 		d.remaining = d.remaining[:top]

@@ -229,7 +229,8 @@ func (p *Parser) handleCommand(c *proto.Context, r *message) {
 	t.describeCommand(r.truncated)
 	switch t.Operation {
 	case "AUTH":
-		if t.User = "default"; len(t.Words) > 2 {
+		t.User = "default"
+		if len(t.Words) > 2 {
 			t.User = string(t.Words[1])
 		}
 	case "HELLO":
@@ -283,7 +284,8 @@ func (p *Parser) handleReply(r *message) {
 			t.AddRows(n)
 		}
 	}
-	if t.repliesExpected--; t.repliesExpected > 0 {
+	t.repliesExpected--
+	if t.repliesExpected > 0 {
 		return
 	}
 	if t.Outcome == database.Success {

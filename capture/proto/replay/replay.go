@@ -78,7 +78,8 @@ func Golden(t *testing.T, capture string, kind string, name string) []*event.Eve
 		t.Fatalf("%v (%s=1 writes it)", err, updateGoldenEnv)
 	}
 	if got := out.String(); got != string(want) {
-		g, w := strings.Split(got, "\n"), strings.Split(string(want), "\n")
+		g := strings.Split(got, "\n")
+		w := strings.Split(string(want), "\n")
 		for i := range max(len(g), len(w)) {
 			a, b := "", ""
 			if i < len(g) {

@@ -296,7 +296,8 @@ func (p *Parser) parseServerInit(c *proto.Context, b []byte) int {
 		return 0
 	}
 	t := p.tx
-	t.Width, t.Height = binary.BigEndian.Uint16(b), binary.BigEndian.Uint16(b[2:])
+	t.Width = binary.BigEndian.Uint16(b)
+	t.Height = binary.BigEndian.Uint16(b[2:])
 	t.BitsPerPixel, t.Depth = b[4], b[5]
 	t.Name, t.InitSeen = name, true
 	p.finishSide(flow.ToClient)

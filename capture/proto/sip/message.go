@@ -45,14 +45,18 @@ func (m *Message) parseStartLine(b []byte) bool {
 	if line.HasFold(b, "SIP/") {
 		version, rest, ok := bytes.Cut(b, []byte{' '})
 		code, reason, _ := bytes.Cut(rest, []byte{' '})
-		m.Version, m.Code, m.Reason = version, code, reason
+		m.Version = version
+		m.Code = code
+		m.Reason = reason
 		_, err := strconv.ParseUint(string(code), 10, 16)
 		return ok && err == nil && len(code) == codeDigits
 	}
 	m.Request = true
 	method, rest, ok := bytes.Cut(b, []byte{' '})
 	uri, version, ok2 := bytes.Cut(rest, []byte{' '})
-	m.Method, m.URI, m.Version = method, uri, bytes.TrimSpace(version)
+	m.Method = method
+	m.URI = uri
+	m.Version = bytes.TrimSpace(version)
 	return ok && ok2 && isMethodToken(method) && len(uri) > 0 && line.HasFold(m.Version, "SIP/")
 }
 
@@ -77,7 +81,8 @@ func (m *Message) parseHeaders(b []byte) {
 		}
 		if (l[0] == ' ' || l[0] == '\t') && len(m.Fields) > 0 {
 			f := &m.Fields[len(m.Fields)-1]
-			if l = bytes.TrimSpace(l); len(l) > 0 && len(f.Value)+len(l) < fieldBytesMax {
+			l = bytes.TrimSpace(l)
+			if len(l) > 0 && len(f.Value)+len(l) < fieldBytesMax {
 				f.Value = append(append(f.Value[:len(f.Value):len(f.Value)], ' '), l...)
 			}
 			continue
@@ -206,7 +211,8 @@ func (m *Message) user() []byte {
 func (m *Message) extractSDP() {
 	contentType := m.Get("content-type")
 	kind, _, _ := bytes.Cut(bytes.ToLower(contentType), []byte{';'})
-	switch kind = bytes.TrimSpace(kind); {
+	kind = bytes.TrimSpace(kind)
+	switch {
 	case string(kind) == "application/sdp":
 		m.SDP = parseSDP(m.Body)
 	case bytes.HasPrefix(kind, []byte("multipart/")):

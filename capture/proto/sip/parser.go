@@ -56,7 +56,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		case h.outOfSync:
 			consumed += skipToStartLine(rest)
 			rest = b[consumed:]
-			if h.outOfSync = !canBeStartLine(rest); h.outOfSync {
+			h.outOfSync = !canBeStartLine(rest)
+			if h.outOfSync {
 				if len(rest) > fieldBytesMax {
 					consumed = len(b)
 				}
@@ -235,7 +236,8 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 		p.finish(c, dir)
 		return
 	}
-	if rest = bytes.TrimLeft(rest, "\r\n"); !p.datagram && !h.outOfSync && len(rest) > 0 {
+	rest = bytes.TrimLeft(rest, "\r\n")
+	if !p.datagram && !h.outOfSync && len(rest) > 0 {
 		if t := p.parseHead(c, dir, rest); t != nil {
 			t.Anomaly("incomplete_data")
 			h.tx = t

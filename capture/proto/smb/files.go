@@ -59,8 +59,12 @@ func (p *Parser) transferFor(c *proto.Context, h *handle, dir flow.Direction, r 
 	w := h.content[dir]
 	if w == nil {
 		t := p.begin(c, r)
-		t.Name, t.share, t.Pipe = h.name, h.share, h.pipe
-		t.Handle, t.HasHandle, t.Size = h.id, h.hasID, h.size
+		t.Name = h.name
+		t.share = h.share
+		t.Pipe = h.pipe
+		t.Handle = h.id
+		t.HasHandle = h.hasID
+		t.Size = h.size
 		w = &content{tx: t, file: pieces.New(c.NewFile(dir, h.name), &p.pool), dir: dir}
 		t.files[dir] = append(t.files[dir], w.file.F)
 		if dir == flow.ToServer && offset == h.size && h.size > 0 {

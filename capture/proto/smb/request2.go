@@ -38,7 +38,9 @@ func (p *Parser) parseRequest2(c *proto.Context, m *header2, b []byte) {
 		}
 		return
 	case cmd2Read:
-		r.h, r.offset, r.length = p.requestHandle(r, m, body[16:32]), le.Uint64(body[8:]), le.Uint32(body[4:])
+		r.h = p.requestHandle(r, m, body[16:32])
+		r.offset = le.Uint64(body[8:])
+		r.length = le.Uint32(body[4:])
 		if p.maxRead > 0 && r.length > p.maxRead || r.length > maxIOBytes {
 			r.tx = p.begin(c, r)
 			r.tx.Anomaly("read_request_too_large")
@@ -88,7 +90,8 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, m *header2, b
 		}
 	case cmd2Create:
 		t.Name = decodeString(clampedSlice(b, int(le.Uint16(body[44:])), int(le.Uint16(body[46:]))), true)
-		t.Access, t.Disposition = le.Uint32(body[40:]), le.Uint32(body[36:])
+		t.Access = le.Uint32(body[40:])
+		t.Disposition = le.Uint32(body[36:])
 		t.Delete = t.Access&optionDeleteOnClose != 0
 		t.Directory = t.Access&optionDirectory != 0
 		r.h = p.newHandle(r, t.Name)
@@ -165,7 +168,9 @@ func (p *Parser) parseSecurityToken(t *Transaction, b []byte, dir flow.Direction
 // parseWrite2 parses a write that is small or goes to a pipe.
 func (p *Parser) parseWrite2(c *proto.Context, r *request, m *header2, b []byte) {
 	body := b[header2Bytes:]
-	dataOffset, n, offset := int(le.Uint16(body[2:])), int(min(le.Uint32(body[4:]), 1<<30)), le.Uint64(body[8:])
+	dataOffset := int(le.Uint16(body[2:]))
+	n := int(min(le.Uint32(body[4:]), 1<<30))
+	offset := le.Uint64(body[8:])
 	r.h = p.requestHandle(r, m, body[16:32])
 	if r.h == nil {
 		return

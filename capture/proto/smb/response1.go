@@ -17,7 +17,9 @@ func (p *Parser) parseResponses1(c *proto.Context, m *header1, msg []byte) {
 		}
 		found = true
 		if r.tx != nil {
-			r.tx.Status, r.tx.DOSStatus, r.tx.Answered = m.status, m.dos && m.status != 0, true
+			r.tx.Status = m.status
+			r.tx.DOSStatus = m.dos && m.status != 0
+			r.tx.Answered = true
 			if m.user != 0 {
 				r.tx.Session = uint64(m.user)
 			}
@@ -32,7 +34,9 @@ func (p *Parser) parseResponses1(c *proto.Context, m *header1, msg []byte) {
 	if !complete && !found {
 		// An error response may be shorter than the corresponding success response.
 		if r := p.findPending(1, m.id(), uint16(m.command), false); r != nil && r.tx != nil {
-			r.tx.Status, r.tx.DOSStatus, r.tx.Answered = m.status, m.dos && m.status != 0, true
+			r.tx.Status = m.status
+			r.tx.DOSStatus = m.dos && m.status != 0
+			r.tx.Answered = true
 			p.completeResponse(r, coarseStatus1(m))
 		}
 	}
@@ -165,7 +169,8 @@ func (p *Parser) parseReadResponse1(c *proto.Context, r *request, m *header1, k 
 	var dataOffset, n int
 	switch w := k.words; {
 	case k.command == cmd1ReadAndX && len(w) >= 24:
-		n, dataOffset = int(le.Uint16(w[10:]))|int(le.Uint16(w[14:]))<<16, int(le.Uint16(w[12:]))
+		n = int(le.Uint16(w[10:])) | int(le.Uint16(w[14:]))<<16
+		dataOffset = int(le.Uint16(w[12:]))
 	case k.command == cmd1Read && len(w) >= 2:
 		n, dataOffset = int(le.Uint16(w)), k.at+3
 	}

@@ -116,7 +116,8 @@ func (p *Parser) parseNegotiateResponse2(t *Transaction, body, b []byte) {
 	p.dialect = dialectName2(le.Uint16(body[4:]))
 	t.Dialect = p.dialect
 	t.ServerGUID, t.HasServer = canonicalGUID(body[8:24]), true
-	t.MaxRead, t.MaxWrite = le.Uint32(body[32:]), le.Uint32(body[36:])
+	t.MaxRead = le.Uint32(body[32:])
+	t.MaxWrite = le.Uint32(body[36:])
 	p.maxRead, p.maxWrite = t.MaxRead, t.MaxWrite
 	if t.MaxRead > maxIOBytes {
 		t.Anomaly("negotiate_max_read_size_too_large")
@@ -174,7 +175,8 @@ func (p *Parser) parseReadResponse2(c *proto.Context, r *request, m *header2, b 
 	if !isSuccess(m.status) || len(body) < 16 || r.h == nil {
 		return
 	}
-	dataOffset, n := int(body[2]), int(min(le.Uint32(body[4:]), 1<<30))
+	dataOffset := int(body[2])
+	n := int(min(le.Uint32(body[4:]), 1<<30))
 	data := clampedSlice(b, dataOffset, n)
 	if r.h.rpc != nil {
 		if t, ok := p.feedRPC(c, r.h, flow.ToClient, r, data); ok && t != nil && !t.Answered {

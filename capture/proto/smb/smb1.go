@@ -146,7 +146,11 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 	if buffered < size {
 		h.left -= buffered
 		h.atFirstMessage = false
-		h.inBulk, h.pad, h.data, h.tail, h.content = true, 0, 0, size-buffered, nil
+		h.inBulk = true
+		h.pad = 0
+		h.data = 0
+		h.tail = size - buffered
+		h.content = nil
 		return buffered
 	}
 	return h.consume(size)
@@ -265,8 +269,10 @@ func (p *Parser) parseRequestFields1(r *request, m *header1, k block, msg []byte
 			at += at & 1
 		}
 		t.Name = decodeString(clampedSlice(msg, at, n), m.isUnicode())
-		t.Disposition, t.Access = le.Uint32(k.words[35:]), le.Uint32(k.words[39:])
-		t.Delete, t.Directory = t.Access&optionDeleteOnClose != 0, t.Access&optionDirectory != 0
+		t.Disposition = le.Uint32(k.words[35:])
+		t.Access = le.Uint32(k.words[39:])
+		t.Delete = t.Access&optionDeleteOnClose != 0
+		t.Directory = t.Access&optionDirectory != 0
 		p.newHandle1(r)
 	case cmd1OpenAndX:
 		t.Name, _ = readCString(msg, k.at, m.isUnicode())
@@ -288,7 +294,8 @@ func (p *Parser) parseRequestFields1(r *request, m *header1, k block, msg []byte
 		t.NewName, _ = readCString(msg, next+1, m.isUnicode())
 	case cmd1NTTransact:
 		if len(k.words) >= 38 {
-			t.Function, t.HasFunction = uint32(le.Uint16(k.words[36:])), true
+			t.Function = uint32(le.Uint16(k.words[36:]))
+			t.HasFunction = true
 		}
 	}
 }
@@ -346,9 +353,13 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, k block, msg []byte) 
 		}
 		w = w[4:]
 	case k.command == cmd1Write && len(w) >= 10:
-		n, offset, dataOffset = int(le.Uint16(w[2:])), uint64(le.Uint32(w[4:])), k.at+3
+		n = int(le.Uint16(w[2:]))
+		offset = uint64(le.Uint32(w[4:]))
+		dataOffset = k.at + 3
 	case k.command == cmd1WriteClose && len(w) >= 12:
-		n, offset, dataOffset = int(le.Uint16(w[2:])), uint64(le.Uint32(w[4:])), k.at+1
+		n = int(le.Uint16(w[2:]))
+		offset = uint64(le.Uint32(w[4:]))
+		dataOffset = k.at + 1
 	default:
 		return
 	}

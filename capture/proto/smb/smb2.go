@@ -120,7 +120,11 @@ func (p *Parser) parseMessage2(c *proto.Context, dir flow.Direction, b []byte) i
 	if buffered < size {
 		h.left -= buffered
 		h.atFirstMessage = false
-		h.inBulk, h.pad, h.data, h.tail, h.content = true, 0, 0, size-buffered, nil
+		h.inBulk = true
+		h.pad = 0
+		h.data = 0
+		h.tail = size - buffered
+		h.content = nil
 		return buffered
 	}
 	return h.consume(size)
@@ -145,7 +149,9 @@ func (p *Parser) reportWrongDirection(c *proto.Context, dir flow.Direction, vers
 
 // streamWrite starts streaming the data of a write. It returns 0 if the message must be buffered instead.
 func (p *Parser) streamWrite(c *proto.Context, h *half, m *header2, b []byte, size int) int {
-	dataOffset, n, offset := int(le.Uint16(b[66:])), int64(le.Uint32(b[68:])), le.Uint64(b[72:])
+	dataOffset := int(le.Uint16(b[66:]))
+	n := int64(le.Uint32(b[68:]))
+	offset := le.Uint64(b[72:])
 	if dataOffset < write2Bytes || int64(dataOffset)+n > int64(size) {
 		return 0
 	}
@@ -180,7 +186,11 @@ func (p *Parser) streamRead(c *proto.Context, h *half, m *header2, b []byte, siz
 
 // beginBulk sets up the rest of a message: pad bytes to skip, data bytes for w, and tail bytes to skip.
 func (h *half) beginBulk(w *content, pad, data, tail int) {
-	h.inBulk, h.pad, h.data, h.tail, h.content = true, pad, data, tail, w
+	h.inBulk = true
+	h.pad = pad
+	h.data = data
+	h.tail = tail
+	h.content = w
 	h.finishPieceIfDone()
 }
 

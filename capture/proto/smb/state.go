@@ -248,7 +248,10 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 				t = p.begin(c, r)
 			}
 			p.addCall(t)
-			t.call, t.share, t.Name, t.Pipe = call, h.share, h.name, true
+			t.call = call
+			t.share = h.share
+			t.Name = h.name
+			t.Pipe = true
 			t.Handle, t.HasHandle = h.id, h.hasID
 			call.Owner = t
 			if dir == flow.ToClient {

@@ -90,7 +90,11 @@ func (p *Parser) parseSessionHeader(c *proto.Context, h *half, b []byte) int {
 // skip discards the remaining n bytes of the record.
 func (h *half) skip(n int) {
 	if n > 0 {
-		h.inBulk, h.pad, h.data, h.tail, h.content = true, 0, 0, n, nil
+		h.inBulk = true
+		h.pad = 0
+		h.data = 0
+		h.tail = n
+		h.content = nil
 	}
 }
 
@@ -242,13 +246,17 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 		h.skip(h.left)
 	}
 	k := min(h.pad, left)
-	h.pad, left, h.left = h.pad-k, left-k, h.left-k
+	h.pad = h.pad - k
+	left = left - k
+	h.left = h.left - k
 	k = min(h.data, left)
 	if k > 0 {
 		if h.content != nil {
 			h.content.markLost(k)
 		}
-		h.data, left, h.left = h.data-k, left-k, h.left-k
+		h.data = h.data - k
+		left = left - k
+		h.left = h.left - k
 		h.finishPieceIfDone()
 	}
 	k = min(h.tail, left)

@@ -77,7 +77,9 @@ func (p *Parser) parseTrans2(c *proto.Context, r *request, m *header1, k block, 
 	default:
 		return
 	}
-	r.tx.Name, r.tx.Function, r.tx.HasFunction = name, uint32(subcommand), true
+	r.tx.Name = name
+	r.tx.Function = uint32(subcommand)
+	r.tx.HasFunction = true
 	p.copyHandleInfo(r.tx, r.h)
 	r.tx.advance(flow.ToServer, Done)
 }

@@ -157,7 +157,8 @@ func (p *Parser) parseBDAT(rest []byte) verb {
 // parseAuth begins a log-in (RFC 4954).
 func (p *Parser) parseAuth(rest []byte) {
 	mechanism, initial := line.Word(rest)
-	p.saslMechanism, p.saslStep = string(line.Fold(mechanism, 32)), 0
+	p.saslMechanism = string(line.Fold(mechanism, 32))
+	p.saslStep = 0
 	p.mode = modeSASL
 	if len(initial) > 0 {
 		p.parseSASLResponse(initial)

@@ -123,7 +123,8 @@ func (p *Parser) activeTx() *Transaction {
 		if p.tx != nil {
 			p.finishServerSide(p.tx) // if no reply is to come, because the server's bytes were lost
 		}
-		p.tx, p.mailComplete = &Transaction{Helo: p.helo, User: p.user}, false
+		p.tx = &Transaction{Helo: p.helo, User: p.user}
+		p.mailComplete = false
 		p.c.Begin(p.tx)
 	}
 	return p.tx

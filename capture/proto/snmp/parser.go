@@ -93,7 +93,9 @@ func (t *Transaction) Event(e *event.Event) {
 		}
 		e.Str(event.EventOutcome, outcome)
 	}
-	names, values, hasValues := make([]string, len(t.Bindings)), make([]string, len(t.Bindings)), false
+	names := make([]string, len(t.Bindings))
+	values := make([]string, len(t.Bindings))
+	hasValues := false
 	for i, b := range t.Bindings {
 		names[i], values[i] = b.OID, b.Value
 		hasValues = hasValues || b.Value != ""
@@ -140,7 +142,8 @@ func New(bool) proto.Parser { return &Parser{} }
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
 	t.OneSide, t.Only = true, dir
-	if t.Readable = t.parse(b); !t.Readable {
+	t.Readable = t.parse(b)
+	if !t.Readable {
 		c.Malformed++
 		t.Anomaly("malformed_data")
 	}

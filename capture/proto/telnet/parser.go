@@ -218,7 +218,10 @@ func (p *Parser) finishLine() {
 	t := &Transaction{Kind: kindOf(p.prompt), Terminal: p.terminal, Environ: p.environ, Cut: p.cut}
 	t.Line, _ = line.Clip(p.typed, lineBytesMax)
 	t.Prompt, _ = line.Clip(p.prompt, promptBytesMax)
-	p.typed, p.typing, p.cut, p.serverLine = p.typed[:0], false, false, p.serverLine[:0]
+	p.typed = p.typed[:0]
+	p.typing = false
+	p.cut = false
+	p.serverLine = p.serverLine[:0]
 	if t.Kind == User {
 		p.user = t.Line
 	}

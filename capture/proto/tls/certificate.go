@@ -78,7 +78,8 @@ func (c *Certificate) parse() {
 			c.anomalies = append(c.anomalies, "certificate_missing_element", "invalid_certificate")
 			return false
 		}
-		if e, b, ok = cutElement(b); !ok {
+		e, b, ok = cutElement(b)
+		if !ok {
 			c.anomalies = append(c.anomalies, "certificate_invalid_length", "invalid_certificate")
 		}
 		return ok
@@ -97,7 +98,8 @@ func (c *Certificate) parse() {
 		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_der")
 		return
 	}
-	if b = e.body; !readNext() {
+	b = e.body
+	if !readNext() {
 		return
 	}
 	b = e.body
@@ -170,7 +172,8 @@ func (c *Certificate) parseExtensions(b []byte) {
 	}
 	for b = list.body; len(b) > 0; {
 		var ext element
-		if ext, b, ok = cutElement(b); !ok {
+		ext, b, ok = cutElement(b)
+		if !ok {
 			return
 		}
 		id, rest, ok := cutElement(ext.body)
@@ -180,7 +183,8 @@ func (c *Certificate) parseExtensions(b []byte) {
 		}
 		for len(rest) > 0 {
 			var v element
-			if v, rest, ok = cutElement(rest); !ok {
+			v, rest, ok = cutElement(rest)
+			if !ok {
 				return
 			}
 			switch {
@@ -212,7 +216,8 @@ func (c *Certificate) parseAltNames(b []byte) {
 	}
 	for b = list.body; len(b) > 0 && len(c.AltNames) < altNamesMax; {
 		var name element
-		if name, b, ok = cutElement(b); !ok {
+		name, b, ok = cutElement(b)
+		if !ok {
 			return
 		}
 		switch name.tag {
@@ -238,7 +243,8 @@ func distinguishedName(b []byte) string {
 		b = rest
 		for attrs, first := set.body, true; len(attrs) > 0; first = false {
 			var attr element
-			if attr, attrs, ok = cutElement(attrs); !ok {
+			attr, attrs, ok = cutElement(attrs)
+			if !ok {
 				break
 			}
 			id, value, ok := cutElement(attr.body)

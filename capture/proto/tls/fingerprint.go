@@ -78,7 +78,8 @@ func (h *ClientHello) ja4(b []byte) string {
 	}
 	var lists [3][64]uint16 // stack space, enough for ordinary hellos
 	var scratch [512]byte
-	ciphers, extensions := appendNonGREASE(lists[0][:0], h.Ciphers), appendNonGREASE(lists[1][:0], h.Extensions)
+	ciphers := appendNonGREASE(lists[0][:0], h.Ciphers)
+	extensions := appendNonGREASE(lists[1][:0], h.Extensions)
 	if h.transport == 0 {
 		h.transport = 't'
 	}

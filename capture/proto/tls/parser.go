@@ -107,7 +107,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		if p.sawAppData && p.dirs[0].encrypted && p.dirs[1].encrypted {
 			p.finish(c)
-			if verdict = proto.Sealed; c.Frames == nil {
+			verdict = proto.Sealed
+			if c.Frames == nil {
 				break
 			}
 		}
@@ -124,7 +125,9 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 	if len(b) < headerBytes {
 		return 0, proto.Continue
 	}
-	kind, version, n := b[0], binary.BigEndian.Uint16(b[1:]), int(binary.BigEndian.Uint16(b[3:]))
+	kind := b[0]
+	version := binary.BigEndian.Uint16(b[1:])
+	n := int(binary.BigEndian.Uint16(b[3:]))
 	malformed := kind < recordCCS || kind > recordHeartbeat || !p.isValidVersion(version) || n > recordBytesMax
 	if h.lost {
 		if malformed {
@@ -347,7 +350,9 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 		h.skip -= int(n)
 		return proto.Continue
 	}
-	h.skip, h.message, h.lost = 0, nil, true
+	h.skip = 0
+	h.message = nil
+	h.lost = true
 	return proto.Continue
 }
 

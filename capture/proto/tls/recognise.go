@@ -68,7 +68,9 @@ func matchSSL2Hello(b []byte, p *proto.Probe) proto.Match {
 	}
 	n := int(b[0]&0x7f)<<8 | int(b[1])
 	version := binary.BigEndian.Uint16(b[3:])
-	ciphers, session, challenge := int(binary.BigEndian.Uint16(b[5:])), int(binary.BigEndian.Uint16(b[7:])), int(binary.BigEndian.Uint16(b[9:]))
+	ciphers := int(binary.BigEndian.Uint16(b[5:]))
+	session := int(binary.BigEndian.Uint16(b[7:]))
+	challenge := int(binary.BigEndian.Uint16(b[9:]))
 	if b[2] != msgClientHello || version != 0x0002 && version>>8 != 3 || ciphers == 0 || ciphers%3 != 0 {
 		return proto.No
 	}

@@ -90,8 +90,11 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
-	n, proto1, compatible := int(binary.BigEndian.Uint16(b)), binary.BigEndian.Uint16(b[8:]), binary.BigEndian.Uint16(b[10:])
-	size, from := int(binary.BigEndian.Uint16(b[24:])), int(binary.BigEndian.Uint16(b[26:]))
+	n := int(binary.BigEndian.Uint16(b))
+	proto1 := binary.BigEndian.Uint16(b[8:])
+	compatible := binary.BigEndian.Uint16(b[10:])
+	size := int(binary.BigEndian.Uint16(b[24:]))
+	from := int(binary.BigEndian.Uint16(b[26:]))
 	if n < 34 || proto1 < 300 || proto1 > 340 || compatible > proto1 || compatible < 200 || from < 26 || from > n || size > 4096 {
 		return proto.No
 	}
@@ -130,7 +133,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) begin(c *proto.Context, operation string) *Transaction {
 	p.finish()
 	t := &Transaction{Exchange: database.Exchange{Requested: true}}
-	t.User, t.Database, t.Operation = p.user, p.service, operation
+	t.User = p.user
+	t.Database = p.service
+	t.Operation = operation
 	c.Begin(t)
 	t.Touch(flow.ToServer)
 	p.current = t
@@ -175,7 +180,8 @@ func (p *Parser) parseClientPacket(c *proto.Context, b []byte) {
 func (p *Parser) applyDescriptor(t *Transaction, descriptor string) {
 	t.Text, _ = wire.Keep([]byte(descriptor), database.StatementMax)
 	t.SetCommand("CONNECT", t.Text)
-	if t.Service = descriptorValue(descriptor, "SERVICE_NAME"); t.Service == "" {
+	t.Service = descriptorValue(descriptor, "SERVICE_NAME")
+	if t.Service == "" {
 		t.Service = descriptorValue(descriptor, "SID")
 	}
 	client := descriptor

@@ -131,7 +131,8 @@ func (p *Parser) parseFrame(c *proto.Context, dir flow.Direction, b []byte) (int
 		}
 	}
 	h := &p.dirs[dir]
-	if h.skip = t.Length - uint64(n); h.skip > 0 {
+	h.skip = t.Length - uint64(n)
+	if h.skip > 0 {
 		t.Anomaly("skip_end_of_payload")
 	}
 	t.Payload = payload

@@ -69,7 +69,11 @@ type walker struct {
 }
 
 func (w *walker) record(at, end int) error {
-	w.open, w.attribute, w.tokensLeft, w.textLeft, w.nested = w.open[:0], "", tokensMax, textMax, 0
+	w.open = w.open[:0]
+	w.attribute = ""
+	w.tokensLeft = tokensMax
+	w.textLeft = textMax
+	w.nested = 0
 	return w.walk(at, end, nil)
 }
 
@@ -87,7 +91,8 @@ func (w *walker) u32(at int) int { return int(binary.LittleEndian.Uint32(w.chunk
 // walk reads the tokens from at to end. values fill the substitutions of the template that the tokens belong to.
 func (w *walker) walk(at, end int, values []value) error {
 	for at < end {
-		if w.tokensLeft--; w.tokensLeft < 0 {
+		w.tokensLeft--
+		if w.tokensLeft < 0 {
 			return errBroken
 		}
 		token := w.chunk[at] &^ tokenMore
@@ -176,7 +181,8 @@ func (w *walker) name(at, end int) (string, int, error) {
 }
 
 func (w *walker) utf16(at, size int) string {
-	if w.textLeft -= size; w.textLeft < 0 {
+	w.textLeft -= size
+	if w.textLeft < 0 {
 		return ""
 	}
 	units := make([]uint16, size/2)
@@ -294,7 +300,8 @@ func (w *walker) endElement() error {
 		name = e.label
 	}
 	for _, t := range e.texts {
-		switch t = strings.TrimRight(t, "\x00"); {
+		t = strings.TrimRight(t, "\x00")
+		switch {
 		case t == "":
 		case system:
 			windows.System(w.event, name, t)

@@ -51,7 +51,8 @@ type Report struct {
 // authority.
 func Seal(l Label, files map[string][]byte, key *gmcrypto.PrivateKey, chain []*identity.Certificate) (archive []byte, digest gmcrypto.Fingerprint, err error) {
 	files = maps.Clone(files)
-	if files[labelFile], err = json.MarshalIndent(l, "", "  "); err != nil {
+	files[labelFile], err = json.MarshalIndent(l, "", "  ")
+	if err != nil {
 		return nil, digest, fmt.Errorf("write the label: %w", err)
 	}
 	var sums []byte
@@ -59,7 +60,8 @@ func Seal(l Label, files map[string][]byte, key *gmcrypto.PrivateKey, chain []*i
 		sums = append(sums, sumLine(name, files[name])...)
 	}
 	files[sumsFile], files[chainFile], digest = sums, identity.MarshalPEM(chain), gmcrypto.SM3(sums)
-	if files[signatureFile], err = key.Sign(signatureLabel, digest[:]); err != nil {
+	files[signatureFile], err = key.Sign(signatureLabel, digest[:])
+	if err != nil {
 		return nil, digest, fmt.Errorf("sign the package: %w", err)
 	}
 	archive, err = pack(files, l.At)
@@ -74,7 +76,8 @@ func pack(files map[string][]byte, at time.Time) ([]byte, error) {
 	var b bytes.Buffer
 	z, size := zip.NewWriter(&b), 0
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if size += len(files[name]); size > BytesMax {
+		size += len(files[name])
+		if size > BytesMax {
 			return nil, fmt.Errorf("the package would hold more than %d MiB: ask for less", BytesMax>>20)
 		}
 		w, err := z.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: at})
@@ -96,7 +99,9 @@ func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	sums, signature, chain := files[sumsFile], files[signatureFile], files[chainFile]
+	sums := files[sumsFile]
+	signature := files[signatureFile]
+	chain := files[chainFile]
 	for _, name := range []string{sumsFile, signatureFile, chainFile} {
 		if files[name] == nil {
 			return nil, fmt.Errorf("%s is missing", name)
@@ -128,7 +133,8 @@ func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fing
 	if err != nil || len(chain) == 0 {
 		return errors.Join(fmt.Errorf("%s holds no chain", chainFile), err)
 	}
-	if r.Root = chain[len(chain)-1].Fingerprint(); root != nil {
+	r.Root = chain[len(chain)-1].Fingerprint()
+	if root != nil {
 		r.Root = *root
 	}
 	peer, err := identity.NewPinned(r.Root).Verify(chain, r.At)

@@ -62,7 +62,8 @@ func (s *Service) Ask(ctx context.Context, q *wire.Query, owner uint32, wait tim
 	}
 	q.BudgetBytes = min(q.BudgetBytes, answerBytesMax)
 	out = Query{Head: Head{ID: q.Id, Owner: owner, Asked: now, Until: now.Add(wait)}, Query: q}
-	if out.Answer, err = s.Hub.Ask(ctx, q); err == nil {
+	out.Answer, err = s.Hub.Ask(ctx, q)
+	if err == nil {
 		err = s.save(ctx, &out)
 	}
 	return out, err
@@ -111,7 +112,8 @@ func (s *Service) Run(ctx context.Context) error {
 		var timer <-chan time.Time
 		if s.Leads() {
 			wait, err := s.poll(ctx, tried)
-			if timer = time.After(wait); err != nil && ctx.Err() == nil {
+			timer = time.After(wait)
+			if err != nil && ctx.Err() == nil {
 				s.Logger.Warn("a deferred question will be tried again", "error", err)
 			}
 		}
@@ -161,7 +163,8 @@ func (s *Service) poll(ctx context.Context, tried map[string]time.Time) (wait ti
 
 func (s *Service) querySites(ctx context.Context, q *Query, sites []string) error {
 	followUp := proto.CloneOf(q.Query)
-	followUp.Only, followUp.RemainingMs = sites, max(followUp.RemainingMs, uint32(minFollowUpTimeout.Milliseconds()))
+	followUp.Only = sites
+	followUp.RemainingMs = max(followUp.RemainingMs, uint32(minFollowUpTimeout.Milliseconds()))
 	_, _ = rand.Read(followUp.Id) // never fails
 	later, err := s.Hub.Ask(ctx, followUp)
 	if err != nil || len(missingSites(later)) == len(later.Sites) {

@@ -150,7 +150,8 @@ func DescribeCommand(body []byte) (object, action string) {
 	if json.Unmarshal(body, &c) != nil {
 		return "", ""
 	}
-	if action = "cancelled"; c.Sealed != nil {
+	action = "cancelled"
+	if c.Sealed != nil {
 		action = fmt.Sprintf("kept open for %d sites", len(c.Missing))
 	}
 	return fmt.Sprintf("question %.16x", c.ID), action

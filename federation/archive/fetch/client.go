@@ -84,7 +84,8 @@ func (c *Client) fetchFromNode(ctx context.Context, node string, d archive.Diges
 			return got, context.Cause(ctx)
 		}
 		_ = conn.SetDeadline(time.Now().Add(pieceTimeout))
-		if buf, err = readPiece(conn, buf); err != nil {
+		buf, err = readPiece(conn, buf)
+		if err != nil {
 			return got, err
 		}
 		err := handle(buf)

@@ -37,7 +37,8 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn) error {
 		return fmt.Errorf("reading what segment is asked for: %w", err)
 	}
 	d := archive.Digest(request[:32])
-	first, count := binary.BigEndian.Uint32(request[32:]), binary.BigEndian.Uint32(request[36:])
+	first := binary.BigEndian.Uint32(request[32:])
+	count := binary.BigEndian.Uint32(request[36:])
 	slotTimer := time.NewTimer(pieceTimeout / 2) // expires before the client times out
 	defer slotTimer.Stop()
 	select {

@@ -74,7 +74,8 @@ func limitsPage(l language) string {
 			if withKey {
 				cells = append(cells, key)
 			}
-			if cells = append(cells, value); withMetric {
+			cells = append(cells, value)
+			if withMetric {
 				cells = append(cells, metric)
 			}
 			b.WriteString("| " + strings.Join(append(cells, lost), " | ") + " |\n")

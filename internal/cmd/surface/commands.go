@@ -175,7 +175,8 @@ func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, 
 		len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
 		return // help lists the other commands but does not run them
 	}
-	inner, signature := scope{}, w.info.Defs[decl.Name].(*types.Func).Signature()
+	inner := scope{}
+	signature := w.info.Defs[decl.Name].(*types.Func).Signature()
 	for i := range signature.TypeParams().Len() {
 		t := sc.resolve(w.info.Instances[id].TypeArgs.At(i))
 		inner[signature.TypeParams().At(i).Obj()] = exprInfo{typ: t}
@@ -231,7 +232,8 @@ func (w *callWalker) recordJSON(path string, v exprInfo, sc scope, ancestors []t
 			w.recordStructFields(path, u, sc, append(ancestors, t))
 		}
 	case *types.Map:
-		if record("object"); v.entries == nil && !slices.Contains(ancestors, t) {
+		record("object")
+		if v.entries == nil && !slices.Contains(ancestors, t) {
 			w.recordJSON(path+".*", exprInfo{typ: u.Elem()}, sc, append(ancestors, t))
 		}
 	case interface{ Elem() types.Type }: // a slice or an array
@@ -247,7 +249,8 @@ func (w *callWalker) recordJSON(path string, v exprInfo, sc scope, ancestors []t
 
 func (w *callWalker) recordStructFields(path string, s *types.Struct, sc scope, ancestors []types.Type) {
 	for i := range s.NumFields() {
-		field, tag := s.Field(i), reflect.StructTag(s.Tag(i)).Get("json")
+		field := s.Field(i)
+		tag := reflect.StructTag(s.Tag(i)).Get("json")
 		name, _, _ := strings.Cut(tag, ",")
 		t := field.Type().Underlying()
 		if p, ok := t.(*types.Pointer); ok {

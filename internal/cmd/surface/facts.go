@@ -44,7 +44,8 @@ func (f facts) extend(list string) (string, error) {
 // contentLines returns the lines of a file without comments and empty lines.
 func contentLines(text string) (lines []string) {
 	for line := range strings.Lines(text) {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
+		line = strings.TrimSpace(line)
+		if line != "" && !strings.HasPrefix(line, "#") {
 			lines = append(lines, line)
 		}
 	}

@@ -111,7 +111,8 @@ func (d *document) addRequestFacts(f facts, s *schema) {
 		return
 	}
 	if name := path.Base(s.Ref); s.Ref != "" {
-		if s = d.Components.Schemas[name]; s == nil || f["takes "+name] {
+		s = d.Components.Schemas[name]
+		if s == nil || f["takes "+name] {
 			return
 		}
 		f.add("takes", name)

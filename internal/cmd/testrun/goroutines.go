@@ -44,7 +44,8 @@ func (i packageInfos) needsDetector(pkg string) bool {
 func readPackageInfos() (packageInfos, error) {
 	const format = `{{.ImportPath}}|{{.Dir}}|{{join .Imports " "}}|{{join .TestImports " "}} {{join .XTestImports " "}}`
 	list := exec.Command("go", "list", "-race", "-f", format, "./...")
-	list.Env, list.Stderr = append(os.Environ(), "CGO_ENABLED=1"), os.Stderr
+	list.Env = append(os.Environ(), "CGO_ENABLED=1")
+	list.Stderr = os.Stderr
 	out, err := list.Output()
 	if err != nil {
 		return nil, fmt.Errorf("go list: %w", err)

@@ -187,7 +187,8 @@ func (r runner) command(args []string) *exec.Cmd {
 	env := append(os.Environ(), "CGO_ENABLED=0")
 	if r.race {
 		// By default, the race detector sleeps for a second at every exit.
-		flags, env = append(flags, "-race"), append(env, "CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
+		flags = append(flags, "-race")
+		env = append(env, "CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
 	} else {
 		// Many tests spend most of their time waiting, so run more of them than there are processors. The race detector
 		// needs too much CPU for that.

@@ -88,7 +88,8 @@ func (r *results) recordOutcome(t testID, action string, seconds float64) {
 			}
 		}
 	}
-	o, output := &outcome{action: action, seconds: seconds}, r.running[t]
+	o := &outcome{action: action, seconds: seconds}
+	output := r.running[t]
 	delete(r.running, t)
 	switch {
 	case action == "fail":

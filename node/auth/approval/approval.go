@@ -61,7 +61,8 @@ type Service struct {
 // ClaimOrRequest reports whether the call is approved, and consumes the approval if so. Otherwise it creates a request
 // for the call, unless one is already waiting.
 func (svc *Service) ClaimOrRequest(ctx context.Context, asker uint32, c Call) (number uint32, agreed bool, err error) {
-	c.Bytes, c.Digest = len(c.Body), fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
+	c.Bytes = len(c.Body)
+	c.Digest = fmt.Sprintf("%x", gmcrypto.SM3(c.Body))
 	digest := svc.Sealer.BlindIndex("call", []byte(c.Method+" "+c.Target+" "+c.Digest))
 	all, err := svc.loadRequests()
 	if err != nil {
@@ -77,7 +78,8 @@ func (svc *Service) ClaimOrRequest(ctx context.Context, asker uint32, c Call) (n
 			return r.Number, err == nil, err
 		}
 	}
-	if c.Body, err = truncateBody(c.Body); err != nil {
+	c.Body, err = truncateBody(c.Body)
+	if err != nil {
 		return 0, false, err
 	}
 	plain, err := json.Marshal(c)

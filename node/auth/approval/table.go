@@ -121,12 +121,16 @@ func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stor
 	if person == 0 {
 		return nil, errors.New("only somebody who has logged in asks for a second person")
 	}
-	all, own, last := readRequests(b), 0, uint32(0)
+	all := readRequests(b)
+	own := 0
+	last := uint32(0)
 	for _, r := range all {
-		if last = r.Number; r.Asker != person || !r.stateAt(at).isOpen() {
+		last = r.Number
+		if r.Asker != person || !r.stateAt(at).isOpen() {
 			continue
 		}
-		if own++; bytes.Equal(r.Digest, s.Digest) {
+		own++
+		if bytes.Equal(r.Digest, s.Digest) {
 			return r, nil
 		}
 	}
@@ -154,7 +158,10 @@ func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*sto
 	case decides && person == r.Asker:
 		return nil, errors.New("nobody is their own second person")
 	case decides:
-		r.Decider, r.Decided, r.Until, r.Remark = person, at, at.Add(requestTTL), s.Words
+		r.Decider = person
+		r.Decided = at
+		r.Until = at.Add(requestTTL)
+		r.Remark = s.Words
 	case person != r.Asker:
 		return nil, fmt.Errorf("request %d is somebody else's", r.Number)
 	case s.To == Waiting:
@@ -191,7 +198,8 @@ func (svc *Service) loadRequests() (all []*stored, err error) {
 
 func (svc *Service) sealedCall(number uint32) (sealed []byte, err error) {
 	err = svc.Ledger.View(func(t *bbolt.Bucket) error {
-		if sealed = bytes.Clone(t.Get(key(prefixCall, number))); sealed == nil {
+		sealed = bytes.Clone(t.Get(key(prefixCall, number)))
+		if sealed == nil {
 			return ErrUnknown
 		}
 		return nil

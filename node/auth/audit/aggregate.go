@@ -107,7 +107,8 @@ func (a *aggregator[T]) flush(r *trackedAction[T]) bool {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	r.repeats, r.firstUnwritten = r.repeats+more, r.firstUnwritten || owed
+	r.repeats = r.repeats + more
+	r.firstUnwritten = r.firstUnwritten || owed
 	return false
 }
 

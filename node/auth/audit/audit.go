@@ -110,7 +110,9 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	case c.Kind == KindEvent:
 		var e Event
 		_ = json.Unmarshal(c.Body, &e) // the table has already refused a malformed body
-		l.Object, l.What, l.Text = e.Object, e.What, e.Refused
+		l.Object = e.Object
+		l.What = e.What
+		l.Text = e.Refused
 	case c.Kind == approval.KindStep:
 		l.Object, l.What = approval.DescribeCommand(c.Body, result.Value)
 	case slices.Contains(user.Kinds(), c.Kind):

@@ -53,11 +53,14 @@ func ChineseAction(kind uint16, text string) (action, detail string) {
 	case kind == KindEvent && head == "call":
 		action = translatePhrase("call", call)
 	case kind == approval.KindStep:
-		action, detail = translatePhrase(catalogContextOf(kind), head), translatePhrase("call", call)
+		action = translatePhrase(catalogContextOf(kind), head)
+		detail = translatePhrase("call", call)
 	case kind == register.KindTopology:
-		action, detail = translatePhrase("call", "steer"), i18n.Printer{Language: i18n.Chinese}.Message(text)
+		action = translatePhrase("call", "steer")
+		detail = i18n.Printer{Language: i18n.Chinese}.Message(text)
 	default:
-		if action = translatePhrase(catalogContextOf(kind), text); action != text {
+		action = translatePhrase(catalogContextOf(kind), text)
+		if action != text {
 			action, detail, _ = strings.Cut(action, "：")
 		}
 	}

@@ -71,7 +71,8 @@ const queryBytesMax = 2000
 // Encode returns the body of a KindSearch command.
 func (s *Search) Encode() ([]byte, error) {
 	short := *s
-	short.Query, short.Why = clip(s.Query, queryBytesMax), clip(s.Why, reasonBytesMax)
+	short.Query = clip(s.Query, queryBytesMax)
+	short.Why = clip(s.Why, reasonBytesMax)
 	b, err := json.Marshal(short)
 	if err != nil {
 		return nil, fmt.Errorf("a search: %w", err)

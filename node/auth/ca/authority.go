@@ -139,8 +139,11 @@ func (a *Authority) generateRoot(now time.Time) (der, plain []byte, err error) {
 		return nil, nil, err
 	}
 	t := certTemplate("烽燧 "+a.cfg.Site+" CA", now, rootValidity) // OpenSSL treats a leaf with its issuer's name as self-signed
-	t.IsCA, t.BasicConstraintsValid, t.KeyUsage = true, true, x509.KeyUsageCertSign|x509.KeyUsageCRLSign
-	if der, err = x509.CreateCertificate(rand.Reader, t, t, key.Public(), key); err != nil {
+	t.IsCA = true
+	t.BasicConstraintsValid = true
+	t.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageCRLSign
+	der, err = x509.CreateCertificate(rand.Reader, t, t, key.Public(), key)
+	if err != nil {
 		return nil, nil, err
 	}
 	plain, err = x509.MarshalECPrivateKey(key)
@@ -168,7 +171,8 @@ func (a *Authority) ensureRoot(kind uint16, aad string, now time.Time, generate 
 	if err != nil {
 		return nil, nil, err
 	}
-	if key, err = a.cfg.Sealer.Open(nil, r.Key, []byte(aad)); err != nil {
+	key, err = a.cfg.Sealer.Open(nil, r.Key, []byte(aad))
+	if err != nil {
 		return nil, nil, fmt.Errorf("open the key of the site's root for browsers: %w", err)
 	}
 	return r.Certificate, key, nil
@@ -209,7 +213,8 @@ func (a *Authority) issueLeaf(root *x509.Certificate, key *ecdsa.PrivateKey, now
 		return nil, fmt.Errorf("draw a key for browsers: %w", err)
 	}
 	t := certTemplate("烽燧 "+a.cfg.Site, now, leafValidity)
-	t.KeyUsage, t.ExtKeyUsage = x509.KeyUsageDigitalSignature, []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
+	t.KeyUsage = x509.KeyUsageDigitalSignature
+	t.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	t.DNSNames, t.IPAddresses = hostNamesAndAddrs(a.cfg.Names)
 	der, err := x509.CreateCertificate(rand.Reader, t, root, own.Public(), key)
 	if err != nil {

@@ -62,13 +62,15 @@ func (a *Authority) ownExpiries() (ends []certExpiry, errs error) {
 	own := a.cfg.Own
 	if own.Certificate != "" {
 		c, err := a.ownTLS.reload()
-		if errs = err; c != nil {
+		errs = err
+		if c != nil {
 			ends = append(ends, certExpiry{own.Certificate, c.Leaf.NotAfter})
 		}
 	}
 	if own.SigningCertificate != "" {
 		id, err := a.ownTLCP.reload()
-		if errs = errors.Join(errs, err); id != nil {
+		errs = errors.Join(errs, err)
+		if id != nil {
 			ends = append(ends, certExpiry{own.SigningCertificate, id.Signing.Certificate.NotAfter()}, certExpiry{own.EncryptionCertificate, id.Encryption.Certificate.NotAfter()})
 		}
 	}

@@ -120,7 +120,8 @@ func (w *watchedFiles[T]) reload() (*T, error) {
 	}
 	if !slices.Equal(modTimes, w.modTimes) || w.err != nil && time.Since(w.loadedAt) > reloadRetryInterval {
 		var fresh *T
-		if fresh, w.err = w.load(); w.err == nil {
+		fresh, w.err = w.load()
+		if w.err == nil {
 			w.lastGood = fresh
 		}
 		w.modTimes, w.loadedAt = modTimes, time.Now()

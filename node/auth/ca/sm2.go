@@ -63,7 +63,8 @@ func (a *Authority) sm2Root(now time.Time) (*tlcp.Root, error) {
 		return nil, err
 	}
 	var root tlcp.Root
-	if root.Certificate, err = tlcp.ParseCertificate(der); err != nil {
+	root.Certificate, err = tlcp.ParseCertificate(der)
+	if err != nil {
 		return nil, err
 	}
 	root.Key, err = gmcrypto.ParseKey(plain, nil)

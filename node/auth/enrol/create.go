@@ -137,14 +137,16 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 
 // loadOrCreateKeys loads or creates the node's key, the data key and the site's key, for the first node of a site.
 func loadOrCreateKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, err error) {
-	if node, err = s.nodeKey(cfg.Passphrase); err != nil {
+	node, err = s.nodeKey(cfg.Passphrase)
+	if err != nil {
 		return nil, nil, nil, err
 	}
 	data, err := s.dataKeys(node)
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	if sealer, err = gmcrypto.NewSealer(data...); err != nil {
+	sealer, err = gmcrypto.NewSealer(data...)
+	if err != nil {
 		return nil, nil, nil, err
 	}
 	keys, err := s.siteKeys(cfg.Site, sealer)

@@ -67,17 +67,20 @@ func Load(dir string, passphrase []byte) (*Credentials, error) {
 		}
 	}
 	c := &Credentials{Member: m, NodeKey: key, store: s}
-	if c.dataKeys, err = s.dataKeys(key); err != nil {
+	c.dataKeys, err = s.dataKeys(key)
+	if err != nil {
 		return nil, err
 	}
-	if c.Sealer, err = gmcrypto.NewSealer(c.dataKeys...); err != nil {
+	c.Sealer, err = gmcrypto.NewSealer(c.dataKeys...)
+	if err != nil {
 		return nil, err
 	}
 	keys, err := s.siteKeys(m.Site, c.Sealer)
 	if err != nil {
 		return nil, err
 	}
-	if c.roots, err = s.certificates(trustFile); err != nil {
+	c.roots, err = s.certificates(trustFile)
+	if err != nil {
 		return nil, err
 	}
 	c.Trust = identity.NewTrust()
@@ -91,7 +94,8 @@ func Load(dir string, passphrase []byte) (*Credentials, error) {
 	if err := c.setChain(chain, time.Now()); err != nil {
 		return nil, fmt.Errorf("%s does not belong to %s: %w", s.path(nodeCrtFile), trustFile, err)
 	}
-	if c.Recovery, err = s.recoveryKey(); err != nil {
+	c.Recovery, err = s.recoveryKey()
+	if err != nil {
 		return nil, err
 	}
 	return c, c.checkConsistency(keys)
@@ -197,7 +201,9 @@ func (c *Credentials) certify(key *gmcrypto.PrivateKey, above []*identity.Certif
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.chain, c.root, c.siteKey = peer.Chain[:root], peer.Chain[root], key
+	c.chain = peer.Chain[:root]
+	c.root = peer.Chain[root]
+	c.siteKey = key
 	return nil
 }
 

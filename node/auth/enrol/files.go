@@ -121,7 +121,8 @@ func (s store) nodeKey(passphrase []byte) (*gmcrypto.PrivateKey, error) {
 	if err == nil || !errors.Is(err, fs.ErrNotExist) {
 		return k, err
 	}
-	if k, err = gmcrypto.GenerateKey(); err != nil {
+	k, err = gmcrypto.GenerateKey()
+	if err != nil {
 		return nil, err
 	}
 	return k, gmcrypto.SaveKey(s.path(nodeKeyFile), k, passphrase)

@@ -131,10 +131,12 @@ func (c *Credentials) switchTo(key *gmcrypto.PrivateKey, enrolled *register.Enro
 		m.Parent.Addrs = t.GetAddresses()
 	}
 	files := switchFiles{Trust: identity.MarshalPEM(roots), Node: identity.MarshalPEM(chain[:len(chain)-1])}
-	if files.SiteKey, err = sealSiteKeys(m.Site, c.Sealer, key); err != nil {
+	files.SiteKey, err = sealSiteKeys(m.Site, c.Sealer, key)
+	if err != nil {
 		return err
 	}
-	if files.Member, err = json.MarshalIndent(m, "", "  "); err != nil {
+	files.Member, err = json.MarshalIndent(m, "", "  ")
+	if err != nil {
 		return fmt.Errorf("write %s: %w", memberFile, err)
 	}
 	all, err := json.Marshal(files)

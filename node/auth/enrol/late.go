@@ -58,7 +58,8 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 	}
 	var site Existing
 	if cfg.Existing != nil {
-		if site, err = cfg.Existing(); err != nil {
+		site, err = cfg.Existing()
+		if err != nil {
 			return err
 		}
 	}

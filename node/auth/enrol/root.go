@@ -83,7 +83,8 @@ func (c *Credentials) setChain(chain []*identity.Certificate, now time.Time) err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.chain, c.root = peer.Chain[:len(peer.Chain)-1], peer.Chain[len(peer.Chain)-1]
+	c.chain = peer.Chain[:len(peer.Chain)-1]
+	c.root = peer.Chain[len(peer.Chain)-1]
 	return nil
 }
 

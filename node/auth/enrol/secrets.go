@@ -83,7 +83,8 @@ func openSecrets(node *gmcrypto.PrivateKey, sealed []byte, site identity.Site) (
 		return Secrets{}, fmt.Errorf("the secrets received are not those of site %s", site)
 	}
 	s := Secrets{Site: f.Site, Name: f.Name, DataKeys: f.DataKeys, NodeKeys: f.NodeKeys}
-	if s.SiteKey, err = gmcrypto.ParseKey(f.SiteKey, nil); err == nil && len(f.Recovery) > 0 {
+	s.SiteKey, err = gmcrypto.ParseKey(f.SiteKey, nil)
+	if err == nil && len(f.Recovery) > 0 {
 		s.Recovery, err = gmcrypto.ParsePublicKey(f.Recovery)
 	}
 	return s, err

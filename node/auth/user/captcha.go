@@ -43,7 +43,9 @@ func drawCaptcha() (text string, pngData []byte) {
 	for i := range captchaDigits {
 		n := rand.IntN(len(glyphs))
 		text += string(rune('2' + n))
-		lean, left, top := rand.Float64()*0.5-0.25, float64(10+i*29+rand.IntN(5)), float64(9+rand.IntN(5))
+		lean := rand.Float64()*0.5 - 0.25
+		left := float64(10 + i*29 + rand.IntN(5))
+		top := float64(9 + rand.IntN(5))
 		for y := range 7 * captchaScale {
 			for x := range 5 * captchaScale {
 				if glyphs[n][y/captchaScale]&(0x10>>(x/captchaScale)) != 0 {
@@ -54,7 +56,8 @@ func drawCaptcha() (text string, pngData []byte) {
 		}
 	}
 	for range 3 {
-		a, b := float64(rand.IntN(captchaHeight)), rand.Float64()*0.6-0.3
+		a := float64(rand.IntN(captchaHeight))
+		b := rand.Float64()*0.6 - 0.3
 		for x := range captchaWidth {
 			px, py := wave(float64(x), a+b*float64(x))
 			img.SetGray(px, py, color.Gray{0x50})

@@ -84,12 +84,15 @@ func (s *challengeStore) add(w pendingChallenge, now time.Time) (string, error) 
 
 // evictOldest drops the oldest challenge of a source or user that has reached maxChallengesPerClient.
 func (s *challengeStore) evictOldest(from netip.Prefix, user uint32) {
-	n, oldest, until := 0, "", time.Time{}
+	n := 0
+	oldest := ""
+	until := time.Time{}
 	for k, w := range s.pending {
 		if w.from != from || w.user != user {
 			continue
 		}
-		if n++; oldest == "" || w.until.Before(until) {
+		n++
+		if oldest == "" || w.until.Before(until) {
 			oldest, until = k, w.until
 		}
 	}

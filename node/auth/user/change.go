@@ -28,9 +28,13 @@ func ParseChange(text string) (c Change) {
 		case word == "" || word == "another end" || first == "from" && rest != "":
 			list = ""
 		case first == "roles" && list == "":
-			c.Roles, list, word = []Role{}, first, rest
+			c.Roles = []Role{}
+			list = first
+			word = rest
 		case first == "groups" && list != first:
-			c.Groups, list, word = []string{}, first, rest
+			c.Groups = []string{}
+			list = first
+			word = rest
 		}
 		switch {
 		case word == "none":

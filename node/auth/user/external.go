@@ -149,7 +149,8 @@ func (svc *Service) syncDirectoryUser(ctx context.Context, source string, p idp.
 // syncExternalAccount creates or updates the account of an externally authenticated user. It never returns an account
 // that was created for a different subject.
 func (svc *Service) syncExternalAccount(ctx context.Context, p Profile, subject string, c accountCommand) (*storedAccount, failure) {
-	c.Subject, c.Charter = svc.cfg.Sealer.BlindIndex("user subject", []byte(c.Source+" "+subject)), defaultConstraints()
+	c.Subject = svc.cfg.Sealer.BlindIndex("user subject", []byte(c.Source+" "+subject))
+	c.Charter = defaultConstraints()
 	a, err := svc.loadAccountByName(p.Name)
 	switch {
 	case errors.Is(err, ErrUnknown):

@@ -33,7 +33,8 @@ func (svc *Service) factors(a *storedAccount, kinds ...string) ([]storedFactor, 
 			continue
 		}
 		var err error
-		if f.Secret, err = svc.cfg.Sealer.Open(nil, f.Secret, []byte(factorContext)); err != nil {
+		f.Secret, err = svc.cfg.Sealer.Open(nil, f.Secret, []byte(factorContext))
+		if err != nil {
 			return nil, fmt.Errorf("read a factor of account %d: %w", a.Number, err)
 		}
 		list = append(list, f)
@@ -88,7 +89,8 @@ func (svc *Service) RenewRecovery(ctx context.Context, s *Session) ([]string, er
 func (svc *Service) newRecoveryCodes(user uint32) (codes []string, hashes [][]byte) {
 	for range recoveryCodeCount {
 		text := randomText(recoveryCodeLength)
-		codes, hashes = append(codes, text[:4]+"-"+text[4:]), append(hashes, svc.recoveryHash(user, text))
+		codes = append(codes, text[:4]+"-"+text[4:])
+		hashes = append(hashes, svc.recoveryHash(user, text))
 	}
 	return codes, hashes
 }

@@ -301,7 +301,8 @@ func (svc *Service) attemptProof(ctx context.Context, a *storedAccount, from net
 // beginAttempt waits until no other attempt on the account is in progress. It fails if the account or the source
 // address is locked.
 func (svc *Service) beginAttempt(ctx context.Context, a *storedAccount, from netip.Addr, step string) (release func(), err error) {
-	if release, err = svc.throttle.acquire(ctx, a.Number); err != nil {
+	release, err = svc.throttle.acquire(ctx, a.Number)
+	if err != nil {
 		return nil, err
 	}
 	now := time.Now()

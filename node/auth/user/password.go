@@ -49,7 +49,8 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 	if _, err := svc.propose(ctx, KindProof, proofCommand{Number: a.Number, Password: svc.newVerifier(newPassword)}); err != nil {
 		return "", err
 	}
-	if a, err = svc.loadAccount(a.Number); err != nil {
+	a, err = svc.loadAccount(a.Number)
+	if err != nil {
 		return "", err
 	}
 	return svc.startSession(ctx, a, s.From, s.Factors, true, time.Now())
@@ -120,7 +121,9 @@ func countCharClasses(s string) int {
 
 // longestRun returns the length of the longest run of equal or consecutive characters, such as 12345 or edcba.
 func longestRun(s string) int {
-	longest, n, step := 0, 1, rune(0)
+	longest := 0
+	n := 1
+	step := rune(0)
 	last := rune(-1)
 	for _, c := range s {
 		if d := c - last; last >= 0 && d >= -1 && d <= 1 && (n == 1 || d == step) {

@@ -192,7 +192,8 @@ func (svc *Service) Accounts() ([]Account, error) {
 	}
 	out, rules := make([]Account, len(list)), svc.Rules()
 	for i, a := range list {
-		if out[i], err = svc.decryptAccount(a); err != nil {
+		out[i], err = svc.decryptAccount(a)
+		if err != nil {
 			return nil, err
 		}
 		out[i].Sessions, out[i].Unused = sessions[a.Number], isDormant(a, rules, time.Now())

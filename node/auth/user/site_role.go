@@ -207,7 +207,8 @@ func (svc *Service) withSiteRoles(c roleConstraints, roles []Role) (roleConstrai
 	}
 	known := Roles()
 	for _, r := range defined {
-		known, c.Exclusive = append(known, r.Role), append(c.Exclusive, [2]Role{RoleAuditor, r.Role})
+		known = append(known, r.Role)
+		c.Exclusive = append(c.Exclusive, [2]Role{RoleAuditor, r.Role})
 	}
 	if len(roles) > maxAssignedRoles {
 		return c, invalidf("an account or a group has at most %d roles", maxAssignedRoles)

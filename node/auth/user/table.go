@@ -317,7 +317,9 @@ func addAccount(b *bbolt.Bucket, at time.Time, c *accountCommand) (uint32, error
 	}
 	a := &storedAccount{Number: decodeNumber(b.Get(keyLast)) + 1, Index: c.Index, Source: c.Source, Subject: c.Subject, Made: at.UnixNano(), Epoch: 1}
 	if c.First != nil {
-		a.Password, a.Set, a.Fresh = c.First, a.Made, true
+		a.Password = c.First
+		a.Set = a.Made
+		a.Fresh = true
 	}
 	if a.Number > accountsMax {
 		return 0, refuse(codeFull, "%d accounts were made here: more are not possible", accountsMax)
@@ -338,16 +340,25 @@ func applyProof(b *bbolt.Bucket, at time.Time, c *proofCommand) (uint32, error) 
 		if a.Password != nil {
 			a.Past = append([][]byte{a.Password}, a.Past[:min(len(a.Past), maxPasswordHistory-1)]...)
 		}
-		a.Password, a.Set, a.Fresh, a.Epoch, a.Locked = c.Password, at.UnixNano(), c.Fresh, a.Epoch+1, 0
+		a.Password = c.Password
+		a.Set = at.UnixNano()
+		a.Fresh = c.Fresh
+		a.Epoch = a.Epoch + 1
+		a.Locked = 0
 	}
 	if c.Reset {
-		a.Factors, a.Recovery, a.Locked, a.Opened, a.Epoch = nil, nil, 0, at.UnixNano(), a.Epoch+1
+		a.Factors = nil
+		a.Recovery = nil
+		a.Locked = 0
+		a.Opened = at.UnixNano()
+		a.Epoch = a.Epoch + 1
 	}
 	if c.Reset || c.Key != nil { // an administrator who resets an account must not gain its signing key
 		a.Key = c.Key
 	}
 	if c.Drop != "" {
-		if a.Factors = slices.DeleteFunc(a.Factors, func(f storedFactor) bool { return f.ID == c.Drop }); len(a.Factors) == 0 {
+		a.Factors = slices.DeleteFunc(a.Factors, func(f storedFactor) bool { return f.ID == c.Drop })
+		if len(a.Factors) == 0 {
 			return 0, refuse(codeLastRemaining, "the last second factor cannot be taken away: bind another one first")
 		}
 	}
@@ -394,7 +405,8 @@ func applyLock(b *bbolt.Bucket, at time.Time, c *lockCommand) (uint32, error) {
 	if err != nil {
 		return 0, err
 	}
-	if a.Locked = c.Until; c.Until == 0 {
+	a.Locked = c.Until
+	if c.Until == 0 {
 		a.Opened = at.UnixNano()
 	}
 	return a.Number, writeAccount(b, a)

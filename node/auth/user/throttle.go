@@ -94,7 +94,8 @@ func (l *loginThrottle) recordFailure(r Rules, account uint32, from netip.Addr, 
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.byAccount == nil {
-		l.byAccount, l.bySource = map[uint32]*failureCount{}, map[netip.Prefix]*failureCount{}
+		l.byAccount = map[uint32]*failureCount{}
+		l.bySource = map[netip.Prefix]*failureCount{}
 	}
 	if from.IsValid() {
 		countFailure(l.bySource, sourcePrefix(from), r.Failures*sourceFailureMultiplier, r.LockoutMinutes, now)

@@ -95,7 +95,8 @@ type sessionEntry struct {
 // sessionsOf returns the valid sessions of an account that are stored in the ledger.
 func (svc *Service) sessionsOf(user uint32, now time.Time) (a *storedAccount, list []sessionEntry, err error) {
 	err = svc.view(func(t *bbolt.Bucket) (err error) {
-		if a, err = readAccount(t, user); err != nil {
+		a, err = readAccount(t, user)
+		if err != nil {
 			return err
 		}
 		forEachRecord(t, prefixSession, func(digest []byte, s *sessionRecord) {

@@ -45,7 +45,8 @@ func (svc *Service) Admit(ctx context.Context, a Admission) (Admission, error) {
 	r := admissionRecord{ID: a.ID, Site: site.String(), Roles: a.Roles, Until: a.Until.UnixNano()}
 	if err = checkRoles(a.Roles); err == nil && a.Name != "" {
 		c := defaultConstraints()
-		r.Name, err = svc.cfg.Sealer.Seal(nil, []byte(a.Name), []byte(admissionContext)), cmp.Or(checkName(a.Name), c.check(a.Roles))
+		r.Name = svc.cfg.Sealer.Seal(nil, []byte(a.Name), []byte(admissionContext))
+		err = cmp.Or(checkName(a.Name), c.check(a.Roles))
 	}
 	if err == nil {
 		_, err = svc.propose(ctx, KindAdmission, admissionCommand{Admission: r})
@@ -67,7 +68,8 @@ func (svc *Service) Admissions() ([]Admission, error) {
 	for _, r := range all {
 		var name []byte
 		if r.Name != nil {
-			if name, err = svc.cfg.Sealer.Open(nil, r.Name, []byte(admissionContext)); err != nil {
+			name, err = svc.cfg.Sealer.Open(nil, r.Name, []byte(admissionContext))
+			if err != nil {
 				return nil, fmt.Errorf("read admission %s: %w", r.ID, err)
 			}
 		}

@@ -51,7 +51,8 @@ func (s *scenario) createRoleAccounts(ctx context.Context) (links map[user.Role]
 		return nil, err
 	}
 	for _, u := range roleAccounts() {
-		if links[u.Roles[0]], err = s.newAccount(ctx, u); err != nil {
+		links[u.Roles[0]], err = s.newAccount(ctx, u)
+		if err != nil {
 			return nil, err
 		}
 	}

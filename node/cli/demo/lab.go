@@ -111,7 +111,8 @@ func (l *Lab) freePort() (addr string, err error) {
 		l.lastPort++
 		addr = fmt.Sprintf("127.0.0.1:%d", portFirst+l.lastPort%portCount)
 		var c net.PacketConn
-		if c, err = net.ListenPacket("udp", addr); err == nil {
+		c, err = net.ListenPacket("udp", addr)
+		if err == nil {
 			return addr, c.Close()
 		}
 	}

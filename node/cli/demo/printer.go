@@ -106,7 +106,8 @@ func wrap(s string, columns int) []string {
 func fittingPrefix(line string, columns int) string {
 	width, end := 0, 0
 	for i, r := range line {
-		if width += terminal.Width(string(r)); width > columns && i > 0 {
+		width += terminal.Width(string(r))
+		if width > columns && i > 0 {
 			break
 		}
 		end = i + len(string(r))

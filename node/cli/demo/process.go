@@ -278,7 +278,9 @@ func (l *Lab) call(ctx context.Context, stdin string, args ...string) ([]byte, e
 func (l *Lab) callOn(ctx context.Context, host *spawner, stdin string, args ...string) ([]byte, error) {
 	cmd := l.command(args...)
 	var out, errs bytes.Buffer
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &out, &errs
+	cmd.Stdin = strings.NewReader(stdin)
+	cmd.Stdout = &out
+	cmd.Stderr = &errs
 	if err := host.do(cmd.Start); err != nil {
 		return nil, fmt.Errorf("run fengsui %s: %w", strings.Join(args, " "), err)
 	}

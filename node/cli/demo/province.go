@@ -140,7 +140,9 @@ func (p *provinceScenario) measureIdle(ctx context.Context) error {
 		now := measureUsage(nodes[i])
 		share := float64(10_000*(now.cpu-before[i].cpu)/idleDuration) / 100
 		p.out.row(siteLabel(nodes[i].Site), fmt.Sprintf("%d MB resident, and of a core", now.resident>>20), fmt.Sprintf("%.1f %%", share))
-		fields[name+"_cpu_percent"], fields[name+"_resident_mb"], fields[name+"_private_mb"] = share, now.resident>>20, now.private>>20
+		fields[name+"_cpu_percent"] = share
+		fields[name+"_resident_mb"] = now.resident >> 20
+		fields[name+"_private_mb"] = now.private >> 20
 	}
 	p.out.endStep(fields)
 	return nil

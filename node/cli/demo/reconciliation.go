@@ -45,7 +45,8 @@ func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
 	idsBySite := map[string]map[string][]api.AlertID{}
 	for i := len(re.lab.Nodes) - 1; i >= 0; i-- { // children first, so that each parent already has their alerts
 		n := re.lab.Nodes[i]
-		if idsBySite[n.Site], err = n.awaitDelivered(ctx); err != nil {
+		idsBySite[n.Site], err = n.awaitDelivered(ctx)
+		if err != nil {
 			return sum, err
 		}
 	}

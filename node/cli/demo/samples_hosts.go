@@ -44,7 +44,8 @@ func (s *sampleLoader) hosts(ctx context.Context) error {
 }
 
 func (s *sampleLoader) startAgent(ctx context.Context, token, name, permitRootLogin string) error {
-	system, data := filepath.Join(s.lab.Dir, name), filepath.Join(s.lab.Dir, name+"-agent")
+	system := filepath.Join(s.lab.Dir, name)
+	data := filepath.Join(s.lab.Dir, name+"-agent")
 	for file, text := range hostFiles(permitRootLogin) {
 		path := filepath.Join(system, file)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {

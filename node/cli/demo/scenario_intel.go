@@ -30,7 +30,8 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 		}
 	}
 	s.out.row(siteLabel(otherCounty), "joins under "+siteLabel(otherCity), formatDuration(time.Since(s.out.stepStart)))
-	top, far := s.lab.RunningNode(province), s.lab.Site(otherCounty)[0]
+	top := s.lab.RunningNode(province)
+	far := s.lab.Site(otherCounty)[0]
 	if _, err := threatintelmod.SetSharingRules(ctx, top.Client(), sharing.SharingRules{Sites: 2, Trusted: []string{county}}); err != nil {
 		return fmt.Errorf("set the province's rules of adoption: %w", err)
 	}
@@ -49,7 +50,8 @@ func (s *scenario) shareIndicator(ctx context.Context) error {
 	if err := far.awaitFinding(ctx, func(f threatintel.Finding) bool { return len(f.Entries) == 1 && f.Entries[0].AlertOnly }); err != nil {
 		return err
 	}
-	c, pcap := packettest.NewCapture(), filepath.Join(s.lab.Dir, "intel.pcap")
+	c := packettest.NewCapture()
+	pcap := filepath.Join(s.lab.Dir, "intel.pcap")
 	c.TCP(netip.MustParseAddrPort(indicatorIP+":40000"), netip.MustParseAddrPort("10.0.0.10:80")).Handshake().Close()
 	if err := os.WriteFile(pcap, c.Pcap(binary.LittleEndian, false), 0o600); err != nil {
 		return fmt.Errorf("lay out the attacker's traffic: %w", err)

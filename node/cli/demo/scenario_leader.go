@@ -136,7 +136,9 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 		s.out.row(siteLabel(site), fmt.Sprintf("produced %d = delivered %d + pending 0", s.balanced, s.balanced), "balanced")
 	}
 	s.printLedgersEqual(a)
-	s.summary.Detected, s.summary.City, s.summary.Province = a.county, a.city, a.province
+	s.summary.Detected = a.county
+	s.summary.City = a.city
+	s.summary.Province = a.province
 	s.summary.Lost, s.summary.Duplicated = a.lost, a.duplicated
 	s.out.endStep(map[string]any{"lanes": streams})
 	s.out.printSummary(s.summary.Balance, s.summary)

@@ -81,7 +81,8 @@ func (s *scenario) awaitLogLine(ctx context.Context, began time.Time) (line stri
 			return false, fmt.Errorf("search the subtree's logs: %w", err)
 		}
 		for _, e := range r.Events {
-			if line = e["event.original"]; strings.Contains(line, attackPath) {
+			line = e["event.original"]
+			if strings.Contains(line, attackPath) {
 				return true, nil
 			}
 		}

@@ -160,7 +160,8 @@ func (s *scenario) block(ctx context.Context) error {
 	for _, n := range d.states {
 		l := line{n.Site, n.Node, n.State, n.Reason, ms(n.At.Sub(d.began)), nil}
 		if n.State == "applied" {
-			if l.Kernel, err = s.blockedEntries(ctx, n.Site+"/"+n.Node); err != nil {
+			l.Kernel, err = s.blockedEntries(ctx, n.Site+"/"+n.Node)
+			if err != nil {
 				return err
 			}
 			s.out.row(siteLabel(n.Site), fmt.Sprintf("enforced; the kernel holds %d entries", len(l.Kernel)), formatDuration(n.At.Sub(d.began)))

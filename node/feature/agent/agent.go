@@ -131,7 +131,8 @@ func (u *uplink) send(ctx context.Context) (err error) {
 		}
 	}()
 	if u.conn == nil {
-		if u.conn, err = u.open(ctx); err != nil {
+		u.conn, err = u.open(ctx)
+		if err != nil {
 			return err
 		}
 		if _, err = u.conn.Write(wire.AppendToken(nil, u.cfg.Token)); err != nil {

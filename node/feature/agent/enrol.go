@@ -124,7 +124,8 @@ func ensureKey(path string) (*gmcrypto.PrivateKey, error) {
 	if !errors.Is(err, os.ErrNotExist) {
 		return key, err
 	}
-	if key, err = gmcrypto.GenerateKey(); err != nil {
+	key, err = gmcrypto.GenerateKey()
+	if err != nil {
 		return nil, err
 	}
 	return key, gmcrypto.SaveKey(path, key, nil)

@@ -117,10 +117,12 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		return err
 	}
 	defer func() { _ = unlock() }() // the lock is released at process exit anyway
-	if g.key, err = gmcrypto.LoadKey(g.path(keyFile), nil); err != nil {
+	g.key, err = gmcrypto.LoadKey(g.path(keyFile), nil)
+	if err != nil {
 		return err
 	}
-	if g.spool, err = spool.Open(g.path("spool"), spoolBytes); err != nil {
+	g.spool, err = spool.Open(g.path("spool"), spoolBytes)
+	if err != nil {
 		return err
 	}
 	if err := loadJSON(g.path(fileStateFile), &g.files); !errors.Is(err, os.ErrNotExist) {
@@ -179,7 +181,8 @@ func (e *enrolledAgent) checkInLoop(ctx context.Context) {
 		if err == nil {
 			retry.Reset()
 		} else if ctx.Err() == nil {
-			if pause = retry.Next(); pause < maxRetryDelay { // stop logging at the maximum delay, so that a long outage logs only a few lines
+			pause = retry.Next()
+			if pause < maxRetryDelay { // stop logging at the maximum delay, so that a long outage logs only a few lines
 				e.Logger.Warn("the site was not reached and will be tried again", "error", err)
 			}
 			e.nodeIndex++
@@ -252,7 +255,8 @@ func (e *enrolledAgent) buildReport(nonce string, w protocol.Welcome) *protocol.
 	}
 	if w.Renew {
 		next, err := ensureKey(e.path(nextKeyFile))
-		if e.recordTaskResult("make a new key", err); err == nil {
+		e.recordTaskResult("make a new key", err)
+		if err == nil {
 			r.NextKey = next.Public().Fingerprint()
 		}
 	}

@@ -45,13 +45,16 @@ func (f *fileState) markReported(path string) error {
 	if len(f.Changes)+len(f.Samples) == 0 {
 		return nil
 	}
-	f.Changes, f.Untold, f.Samples = nil, 0, f.Samples[min(1, len(f.Samples)):]
+	f.Changes = nil
+	f.Untold = 0
+	f.Samples = f.Samples[min(1, len(f.Samples)):]
 	return saveJSON(path, f)
 }
 
 // scanHost takes the inventory, runs the baseline checks and scans the files.
 func (e *enrolledAgent) scanHost(ctx context.Context) error {
-	if e.lastScan = time.Now(); e.AfterScan != nil {
+	e.lastScan = time.Now()
+	if e.AfterScan != nil {
 		defer e.AfterScan()
 	}
 	inv, err := e.collector.Collect(ctx)
@@ -98,7 +101,8 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 		f.add(c)
 	}
 	changed := upgraded || len(changes) > 0 || !slices.Equal(index.Patterns, f.Index.Patterns)
-	if f.Index, f.Versions = index, versions; changed {
+	f.Index, f.Versions = index, versions
+	if changed {
 		return errors.Join(err, saveJSON(e.path(fileStateFile), f))
 	}
 	return err

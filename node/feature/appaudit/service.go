@@ -75,7 +75,8 @@ func appendSystems(list []*business.System, name string, body []byte) ([]*busine
 				return nil, fmt.Errorf("%s: another file or document describes %q: give this one another name", f.Name, s.Name)
 			}
 		}
-		if list = append(list, more...); len(list) > business.SystemsMax {
+		list = append(list, more...)
+		if len(list) > business.SystemsMax {
 			return nil, fmt.Errorf("%s: there are more than %d systems in all", f.Name, business.SystemsMax)
 		}
 	}
@@ -173,7 +174,8 @@ func (svc *Service) Run(ctx context.Context) error {
 func (svc *Service) flushUsage(now time.Time) error {
 	svc.flushMu.Lock()
 	defer svc.flushMu.Unlock()
-	accounts, roles := map[string]business.Day{}, map[string]business.Day{}
+	accounts := map[string]business.Day{}
+	roles := map[string]business.Day{}
 	for _, counted := range svc.Memory.TakeDays() {
 		if counted.Date < dateOf(now, DaysMax) { // too old to be displayed
 			continue

@@ -28,14 +28,16 @@ type System struct {
 }
 
 func (s *System) add(d *business.Day) {
-	if s.Title, s.Alerts = cmp.Or(s.Title, d.Title), s.Alerts+d.Alerts; d.Last.After(s.Last) {
+	s.Title, s.Alerts = cmp.Or(s.Title, d.Title), s.Alerts+d.Alerts
+	if d.Last.After(s.Last) {
 		s.Last = d.Last
 	}
 	for _, n := range d.Hours {
 		s.Acts += n
 	}
 	for _, u := range d.Uses {
-		if s.Rows += u.Rows; u.Sensitive {
+		s.Rows += u.Rows
+		if u.Sensitive {
 			s.Sensitive += u.Rows
 		}
 	}
@@ -73,7 +75,8 @@ func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 
 // Graph returns the usage of one system over the given number of days.
 func (svc *Service) Graph(site identity.Site, name string, now time.Time, days int) (Graph, error) {
-	g, from := Graph{System: System{Site: site, Name: name}, Named: site == svc.cfg.Observations.Site()}, svc.byRole
+	g := Graph{System: System{Site: site, Name: name}, Named: site == svc.cfg.Observations.Site()}
+	from := svc.byRole
 	if g.Named {
 		from, g.Title = svc.byAccount, cmp.Or(business.Named(svc.Systems(), name), &business.System{}).Title
 	}
@@ -81,7 +84,8 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 	if err := svc.eachDay(from, site, name+"/", now, days, func(_ identity.Site, d *business.Day) { all.Merge(d) }); err != nil {
 		return g, err
 	}
-	if g.add(&all); g.Title == "" {
+	g.add(&all)
+	if g.Title == "" {
 		return g, fmt.Errorf("%w: %q at %s", ErrUnknown, name, site)
 	}
 	g.Hours, g.Uses = all.Hours[:], all.Uses

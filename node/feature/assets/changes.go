@@ -63,7 +63,8 @@ func (svc *Service) reportChanges(changes []change, learning bool) error {
 	}
 	var batch event.Batch
 	for _, c := range changes {
-		fromTraffic, noDirectory := c.source == asset.Traffic, len(view.Assets) == 0
+		fromTraffic := c.source == asset.Traffic
+		noDirectory := len(view.Assets) == 0
 		entry := svc.entryOf(c.After, view)
 		if entry == nil && fromTraffic && noDirectory { // at a site without a directory, an unregistered machine is not worth reporting
 			continue
@@ -97,7 +98,8 @@ func (svc *Service) entryOf(m *asset.Machine, v *directory.View) *directory.Asse
 func (c *change) reportedTurns(registered bool) (turns []asset.Turn) {
 	for _, t := range c.Turns {
 		if t.What == asset.Found {
-			if t.To = ""; !registered {
+			t.To = ""
+			if !registered {
 				t.What = unregistered
 			}
 		}
@@ -174,7 +176,8 @@ func (l *alertLimiter) raise(a *alert.Alert, raise func(*alert.Alert)) {
 	if a.Rule == Shadow {
 		count = &l.shadows
 	}
-	switch *count++; {
+	*count++
+	switch {
 	case *count <= maxAlertsPerHour:
 		raise(a)
 	case *count == maxAlertsPerHour+1:

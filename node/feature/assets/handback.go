@@ -21,7 +21,8 @@ func (svc *Service) TakeBack() error {
 	if err := svc.replicated.Each(svc.cfg.Site, "", func(it lwwstore.Item[*asset.Machine]) bool {
 		old, had := known[it.Key]
 		if had {
-			it.Value.Names, it.Value.Marks = old.Value.Names, old.Value.Marks
+			it.Value.Names = old.Value.Names
+			it.Value.Marks = old.Value.Marks
 		}
 		if !had || it.At.After(old.At) && !reflect.DeepEqual(it.Value, old.Value) {
 			newer[it.Key] = it.Value

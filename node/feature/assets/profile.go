@@ -103,10 +103,12 @@ func (svc *Service) Profile(ctx context.Context, scope triage.Scope, a netip.Add
 		}
 	}
 	p.Inside = p.Row != nil || svc.cfg.Inside(a)
-	if p.Searches = searchesFor(a, p.Inside, cmp.Or(scope, triage.Scope(svc.cfg.Site))); !includeThreats {
+	p.Searches = searchesFor(a, p.Inside, cmp.Or(scope, triage.Scope(svc.cfg.Site)))
+	if !includeThreats {
 		return p, nil
 	}
-	if p.Met, _, err = svc.externalAddresses.Get(svc.cfg.Site, a.String()); err != nil {
+	p.Met, _, err = svc.externalAddresses.Get(svc.cfg.Site, a.String())
+	if err != nil {
 		return p, err
 	}
 	if p.Row != nil {
@@ -115,7 +117,8 @@ func (svc *Service) Profile(ctx context.Context, scope triage.Scope, a netip.Add
 	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, Text: a.String(), Limit: 10_000})
 	groups := slices.DeleteFunc(found.Groups, func(g triage.Group) bool { return g.Source != a.String() && g.Target != a.String() })
 	slices.SortStableFunc(groups, func(x, y triage.Group) int { return cmp.Compare(x.Level, y.Level) })
-	p.Alerts, p.Groups = append(p.Alerts, groups[:min(len(groups), maxProfileAlerts)]...), len(groups)
+	p.Alerts = append(p.Alerts, groups[:min(len(groups), maxProfileAlerts)]...)
+	p.Groups = len(groups)
 	return p, err
 }
 
@@ -147,7 +150,9 @@ func (svc *Service) Claim(ctx context.Context, entry directory.Asset) (*director
 	case r.Asset != nil:
 		return nil, docstore.Invalidf("this machine is registered already, as %s at %s", r.Asset.Name, r.Asset.IP)
 	default:
-		entry.Head, entry.Name, entry.Unit = docstore.Head{}, cmp.Or(entry.Name, cmp.Or(r.Machine.Names...), entry.IP), cmp.Or(entry.Unit, r.Unit)
+		entry.Head = docstore.Head{}
+		entry.Name = cmp.Or(entry.Name, cmp.Or(r.Machine.Names...), entry.IP)
+		entry.Unit = cmp.Or(entry.Unit, r.Unit)
 	}
 	return svc.cfg.Directory.Assets.Save(ctx, entry)
 }

@@ -92,10 +92,12 @@ func (svc *Service) logZones(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	logged, wanted := map[string]map[string]string{}, map[string]map[string]string{}
+	logged := map[string]map[string]string{}
+	wanted := map[string]map[string]string{}
 	for _, r := range records {
 		if name := r.Fields[zoneField]; r.Fields[nodeField] == svc.cfg.Node {
-			logged[name], wanted[name] = r.Fields, map[string]string{zoneField: name, nodeField: svc.cfg.Node, kindField: "已删除"}
+			logged[name] = r.Fields
+			wanted[name] = map[string]string{zoneField: name, nodeField: svc.cfg.Node, kindField: "已删除"}
 		}
 	}
 	for _, z := range svc.cfg.Zones {

@@ -63,7 +63,9 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 	before := r
 	if r.State == Queued {
 		all, _ := scan.addresses() // validated when the scan was ordered
-		r.State, r.Began, r.Total = Running, time.Now(), len(all)
+		r.State = Running
+		r.Began = time.Now()
+		r.Total = len(all)
 	} else {
 		switch err := s.scanBatch(ctx, scan, &r); {
 		case ctx.Err() != nil:
@@ -76,7 +78,9 @@ func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 			r.State, r.Why, r.Ended = Failed, err.Error(), time.Now()
 			s.alertScanFailed(scan, err)
 		case r.Passed == r.Total:
-			r.State, r.Why, r.Ended = Done, "", time.Now()
+			r.State = Done
+			r.Why = ""
+			r.Ended = time.Now()
 		default:
 			r.State, r.Why = Running, ""
 		}
@@ -138,8 +142,10 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 		return err
 	}
 	for i, seen := range sightings {
-		if sightings[i].Probed = scan.Ports; !seen.Silent {
-			if next.Answered++; s.service.At(s.service.cfg.Site, seen.Addr) == nil {
+		sightings[i].Probed = scan.Ports
+		if !seen.Silent {
+			next.Answered++
+			if s.service.At(s.service.cfg.Site, seen.Addr) == nil {
 				next.New++
 			}
 		}
@@ -203,7 +209,8 @@ func (s *Scans) probeAddresses(ctx context.Context, addrs []netip.Addr, ports []
 	if err != nil {
 		return nil, err
 	}
-	prober, sightings := portscan.Prober{Pace: s.pace}, make([]asset.Sighting, len(addrs))
+	prober := portscan.Prober{Pace: s.pace}
+	sightings := make([]asset.Sighting, len(addrs))
 	all, ctx := errgroup.WithContext(ctx)
 	for i, a := range addrs {
 		m := s.service.At(s.service.cfg.Site, a)
@@ -247,7 +254,8 @@ func (svc *Service) Rescan(ctx context.Context, a netip.Addr, ports asset.Ports)
 	if err != nil {
 		return nil, err
 	}
-	if seen[0].Probed = ports; seen[0].Silent {
+	seen[0].Probed = ports
+	if seen[0].Silent {
 		return nil, fmt.Errorf("%s does not answer: it is switched off, or out of this node's reach", a)
 	}
 	err = svc.AddSightings(seen...)

@@ -110,7 +110,8 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 	scan.Ports = cmp.Or(scan.Ports, asset.CommonPorts)
 	for _, existing := range scans {
 		if scan.ID == "" && existing.Ports == scan.Ports && slices.Equal(existing.Targets, scan.Targets) {
-			scan.Head, scan.Every = existing.Head, cmp.Or(scan.Every, existing.Every)
+			scan.Head = existing.Head
+			scan.Every = cmp.Or(scan.Every, existing.Every)
 		}
 	}
 	scan.ID = cmp.Or(scan.ID, docstore.NewID())

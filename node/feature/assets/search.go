@@ -89,8 +89,11 @@ func (svc *Service) entriesOf(site identity.Site, m *asset.Machine, v *directory
 func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *directory.View, now time.Time) Row {
 	r := Row{Site: site, Machine: m, Standing: Unknown}
 	if len(entries) > 0 {
-		r.Asset, r.Twins, r.Standing = entries[0], slices.Clone(entries[1:]), Known
-		r.Unit, r.Overdue = v.UnitName(r.Asset.Unit), r.Asset.IsOverdue(now)
+		r.Asset = entries[0]
+		r.Twins = slices.Clone(entries[1:])
+		r.Standing = Known
+		r.Unit = v.UnitName(r.Asset.Unit)
+		r.Overdue = r.Asset.IsOverdue(now)
 	}
 	if m == nil {
 		r.IP, _ = netip.ParseAddr(r.Asset.IP) // validated when it was registered
@@ -105,7 +108,8 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 func (svc *Service) eachRow(site identity.Site, v *directory.View, yield func(*Row)) {
 	var row Row
 	var entries []*directory.Asset
-	joined, now := make(map[*directory.Asset]bool, len(v.Assets)), time.Now()
+	joined := make(map[*directory.Asset]bool, len(v.Assets))
+	now := time.Now()
 	for _, m := range svc.Machines(site) {
 		entries = svc.entriesOf(site, m, v, entries[:0])
 		for _, e := range entries {

@@ -195,7 +195,8 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 }
 
 func (svc *Service) store(writes map[netip.Addr]*asset.Machine) error {
-	own, replicated := map[string]*asset.Machine{}, map[string]*asset.Machine{}
+	own := map[string]*asset.Machine{}
+	replicated := map[string]*asset.Machine{}
 	var deleted []string
 	for a, m := range writes {
 		if m == nil {
@@ -219,7 +220,8 @@ func (svc *Service) matchVulnerabilities(changes []change, writes map[netip.Addr
 			continue
 		}
 		covered[a] = true
-		s.Covered, s.Products = append(s.Covered, vuln.Host{Address: a.String()}), append(s.Products, products(m)...)
+		s.Covered = append(s.Covered, vuln.Host{Address: a.String()})
+		s.Products = append(s.Products, products(m)...)
 	}
 	if len(covered) == 0 || svc.cfg.Survey == nil {
 		return nil

@@ -113,7 +113,8 @@ func (svc *Service) runTrafficWriter(ctx context.Context) {
 func (svc *Service) writeTraffic(now time.Time) error {
 	svc.meter.mu.Lock()
 	volumes, truncated := svc.meter.volumes, svc.meter.truncated
-	svc.meter.volumes, svc.meter.truncated = map[zonePair]*Volume{}, false
+	svc.meter.volumes = map[zonePair]*Volume{}
+	svc.meter.truncated = false
 	svc.meter.mu.Unlock()
 	if len(volumes) == 0 {
 		return nil
@@ -187,7 +188,9 @@ func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 		c = &alertBucket{sources: map[string]int{}, targets: map[string]int{}}
 		tc.buckets[k] = c
 	}
-	t.Level, t.Msg, t.TitleZH = min(max(t.Level, 1), 4), fmt.Sprintf("%.120s", t.Msg), fmt.Sprintf("%.60s", label("title_zh"))
+	t.Level = min(max(t.Level, 1), 4)
+	t.Msg = fmt.Sprintf("%.120s", t.Msg)
+	t.TitleZH = fmt.Sprintf("%.60s", label("title_zh"))
 	c.levels[t.Level-1]++
 	c.latest = newest(append(c.latest, t))
 	tally(c.sources, t.Source)
@@ -203,7 +206,8 @@ func tally(counts map[string]int, value string) {
 		counts[value]++
 	default:
 		for other := range counts {
-			if counts[other]--; counts[other] == 0 {
+			counts[other]--
+			if counts[other] == 0 {
 				delete(counts, other)
 			}
 		}

@@ -43,7 +43,8 @@ func (r *reader) summarizeTenant() tenantSummary {
 		c := vpcSummary{VPC: v}
 		for _, in := range r.Instances {
 			if in.VPC == v.ID {
-				c.Instances, c.Public = c.Instances+1, c.Public+min(len(in.Public), 1)
+				c.Instances = c.Instances + 1
+				c.Public = c.Public + min(len(in.Public), 1)
 			}
 		}
 		o.VPCs = append(o.VPCs, c)
@@ -57,7 +58,8 @@ func (r *reader) summarizeTenant() tenantSummary {
 			continue
 		}
 		if i := slices.IndexFunc(o.VPCs, func(c vpcSummary) bool { return c.ID == vpc }); i >= 0 {
-			if o.VPCs[i].Instances++; m.Exposed() {
+			o.VPCs[i].Instances++
+			if m.Exposed() {
 				o.VPCs[i].Public++
 			}
 		}
@@ -194,12 +196,14 @@ func (b *postureBuilder) addTenant(key string, o tenantSummary) {
 	if !wholeTenant && !strings.HasPrefix(b.Within, key+"/") {
 		return
 	}
-	platform, tenant := findByKey(b.Platforms, o.Platform), &Figures{Key: key, Name: o.Name, Note: o.Platform, Unread: o.Unread}
+	platform := findByKey(b.Platforms, o.Platform)
+	tenant := &Figures{Key: key, Name: o.Name, Note: o.Platform, Unread: o.Unread}
 	if platform == nil {
 		platform = &Figures{Key: o.Platform, Name: o.Platform}
 		b.Platforms = append(b.Platforms, platform)
 	}
-	if b.Tenants, platform.Unread = append(b.Tenants, tenant), platform.Unread || o.Unread; wholeTenant {
+	b.Tenants, platform.Unread = append(b.Tenants, tenant), platform.Unread || o.Unread
+	if wholeTenant {
 		b.rows[key+"/"] = []*Figures{platform, tenant}
 	}
 	for _, v := range o.VPCs[:min(len(o.VPCs), 2*vpcsMax)] {
@@ -207,7 +211,8 @@ func (b *postureBuilder) addTenant(key string, o tenantSummary) {
 		if !wholeTenant && b.Within != vpc.Key {
 			continue
 		}
-		b.VPCs, b.rows[vpc.Key] = append(b.VPCs, vpc), []*Figures{platform, tenant, vpc}
+		b.VPCs = append(b.VPCs, vpc)
+		b.rows[vpc.Key] = []*Figures{platform, tenant, vpc}
 		kind := zone.InVPC
 		if v.Management {
 			kind = zone.Management
@@ -256,7 +261,9 @@ func (b *postureBuilder) rowsOf(origin identity.Site, name string) []*Figures {
 
 // add calls count once for each row that the zone pair touches, and reports whether the filter selects the pair.
 func (b *postureBuilder) add(origin identity.Site, w zonePair, count func(*Figures)) bool {
-	view, from, to := b.view(w.View), b.rowsOf(origin, w.From), b.rowsOf(origin, w.To)
+	view := b.view(w.View)
+	from := b.rowsOf(origin, w.From)
+	to := b.rowsOf(origin, w.To)
 	if view == nil || len(from)+len(to) == 0 {
 		return false
 	}
@@ -294,7 +301,8 @@ func (b *postureBuilder) addTraffic(it lwwstore.Item[hourlyTraffic]) bool {
 		probe.add(b.Probes[last].Volume)
 		b.Probes = b.Probes[:last]
 	}
-	b.Probes, b.Incomplete = append(b.Probes, probe), b.Incomplete || it.Value.Truncated
+	b.Probes = append(b.Probes, probe)
+	b.Incomplete = b.Incomplete || it.Value.Truncated
 	return true
 }
 
@@ -308,7 +316,8 @@ func (b *postureBuilder) addAlerts(ctx context.Context) error {
 	t := &b.service.threats
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.dropBefore(b.since); len(b.Tenants) > 0 {
+	t.dropBefore(b.since)
+	if len(b.Tenants) > 0 {
 		complete, err := b.service.cfg.Alerts(ctx, b.since, t.count)
 		if err != nil {
 			return err

@@ -83,15 +83,18 @@ type reader struct {
 // read syncs a tenant's cloud if that is due. A failure in one part does not stop the other parts.
 func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err error) {
 	r := reader{Service: svc, tenant: t, now: now}
-	if r.reading, _, err = svc.readings.Get(svc.cfg.Site, t.ID); err != nil || !svc.cfg.IsLeader() || r.reading.Of == t.Version && now.Sub(r.reading.At) < syncInterval {
+	r.reading, _, err = svc.readings.Get(svc.cfg.Site, t.ID)
+	if err != nil || !svc.cfg.IsLeader() || r.reading.Of == t.Version && now.Sub(r.reading.At) < syncInterval {
 		return err
 	}
-	if r.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID); err != nil {
+	r.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)
+	if err != nil {
 		return err
 	}
 	failed := map[string]string{}
 	if t.Provider != "" {
-		if r.cloud, err = provider.Open(t.Access); err != nil {
+		r.cloud, err = provider.Open(t.Access)
+		if err != nil {
 			return err
 		}
 		for part, err := range map[string]error{"assets": r.syncAssets(ctx), "logs": r.syncAuditLogs(ctx), "findings": r.syncFindings(ctx)} {
@@ -103,8 +106,11 @@ func (svc *Service) read(ctx context.Context, t *Tenant, now time.Time) (err err
 	if still, _ := svc.tenants.Get(t.ID); still == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	r.reading.Of, r.reading.At, r.reading.Errors = t.Version, now, failed
-	if r.reading.Failures++; len(failed) == 0 {
+	r.reading.Of = t.Version
+	r.reading.At = now
+	r.reading.Errors = failed
+	r.reading.Failures++
+	if len(failed) == 0 {
 		r.reading.Failures = 0
 	} else if r.reading.Failures == failuresBeforeAlert {
 		reason := cmp.Or(failed["assets"], failed["logs"], failed["findings"])
@@ -117,13 +123,15 @@ func (r *reader) syncAssets(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	var h tenantResources
-	if h.Networks, err = r.cloud.Networks(ctx); err != nil {
+	h.Networks, err = r.cloud.Networks(ctx)
+	if err != nil {
 		return err
 	}
 	if len(h.Networks) > vpcsMax || slices.ContainsFunc(h.Networks, func(n provider.Network) bool { return !vpcID.MatchString(n.ID) }) {
 		return fmt.Errorf("the cloud names more than %d VPCs, or one without a proper ID", vpcsMax)
 	}
-	if h.Instances, err = r.cloud.Instances(ctx); err != nil {
+	h.Instances, err = r.cloud.Instances(ctx)
+	if err != nil {
 		return err
 	}
 	if !reflect.DeepEqual(h, r.tenantResources) {
@@ -164,7 +172,8 @@ func recordEvents[T any](ctx context.Context, r *reader, items []T, fill func(*e
 			e.Str(event.OrganizationName, r.tenant.Name)
 			e.Str(event.Sender, r.tenant.ID)
 			at := fill(&e, item)
-			if e.Time = r.plausibleTime(at).UnixNano(); !r.plausibleTime(at).Equal(at) {
+			e.Time = r.plausibleTime(at).UnixNano()
+			if !r.plausibleTime(at).Equal(at) {
 				e.Str(event.TimeClaimed, at.Format(time.RFC3339))
 			}
 			batch.Add(&e)
@@ -197,7 +206,8 @@ func (r *reader) syncAuditLogs(ctx context.Context) error {
 		return nil
 	}
 	global := regional
-	global.name, global.list = "global acts", r.cloud.GlobalAuditEvents
+	global.name = "global acts"
+	global.list = r.cloud.GlobalAuditEvents
 	return errors.Join(regional.poll(ctx, r), global.poll(ctx, r))
 }
 
@@ -282,7 +292,10 @@ func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kin
 
 // raise labels an alert as a sensor would, and raises it. An alert without a VPC concerns the whole tenant.
 func (r *reader) raise(a *alert.Alert, chinese, vpc string, class zone.Kind) {
-	a.Detector, a.Entity, a.Severity, a.Metadata = Detector, "cloud:"+r.tenant.ID, int(a.Grade), map[string][]string{"title_zh": {chinese}}
+	a.Detector = Detector
+	a.Entity = "cloud:" + r.tenant.ID
+	a.Severity = int(a.Grade)
+	a.Metadata = map[string][]string{"title_zh": {chinese}}
 	path := zone.Path{Dst: &zone.Zone{Name: r.tenant.ID + "/" + vpc}, Class: class}
 	if class == zone.InVPC {
 		path.Src = path.Dst

@@ -193,7 +193,8 @@ func (svc *Service) Connections() ([]Connection, error) {
 	list := []Connection{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		c := Connection{Tenant: *all[id]}
-		if c.Reading, _, err = svc.readings.Get(svc.cfg.Site, id); err != nil {
+		c.Reading, _, err = svc.readings.Get(svc.cfg.Site, id)
+		if err != nil {
 			return nil, err
 		}
 		c.Tenant.Secret = ""

@@ -33,7 +33,8 @@ func (r *tenantResources) mergeVPCs(t *Tenant) []VPC {
 		if i < 0 {
 			i, list = len(list), append(list, VPC{ID: n.ID})
 		}
-		if list[i].Name = cmp.Or(list[i].Name, n.Name); len(list[i].Networks) == 0 {
+		list[i].Name = cmp.Or(list[i].Name, n.Name)
+		if len(list[i].Networks) == 0 {
 			for _, p := range n.Prefixes {
 				list[i].Networks = append(slices.Clip(list[i].Networks), p.String())
 			}
@@ -119,7 +120,8 @@ func (svc *Service) updateZones() error {
 	defer svc.mu.Unlock()
 	tenants, errTenants := svc.tenants.All()
 	zones, owners, err := svc.buildZones(tenants)
-	if svc.zoneErr = errors.Join(errTenants, err); svc.zoneErr == nil {
+	svc.zoneErr = errors.Join(errTenants, err)
+	if svc.zoneErr == nil {
 		svc.owners, svc.zoneErr = owners, svc.cfg.Zones.Extend(zones)
 	}
 	wanted := len(zones) > 0 || slices.ContainsFunc(svc.cfg.Zones.Own(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })

@@ -74,7 +74,9 @@ var alertTypes = map[string]struct {
 // raise fills in and raises an alert whose Rule is already set to its type.
 func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual) {
 	t := alertTypes[a.Rule]
-	a.Detector, a.Msg, a.Grade = Detector, t.title.en, cmp.Or(a.Grade, t.level)
+	a.Detector = Detector
+	a.Msg = t.title.en
+	a.Grade = cmp.Or(a.Grade, t.level)
 	a.Metadata = map[string][]string{"title_zh": {t.title.zh}, scenario.LabelWhy: {reason.en, t.advice.en}, scenario.LabelWhyZH: {reason.zh, t.advice.zh}}
 	if err := dataalert.Stamp(&a, asset, grade); err != nil {
 		c.cfg.Logger.Error("an alert was not raised", "error", err)
@@ -95,7 +97,8 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, v apiwatch.Verdict, befor
 	graded := g.grade(*after)
 	a := alert.Alert{Time: call.Time, Proto: "TCP", AppProto: "http", Src: call.Client, Dst: call.Server, FlowID: call.FlowID}
 	for _, f := range after.Vulnerabilities {
-		if a.Rule = f.Type; before.findVulnerability(f.Type) == nil && alertTypes[f.Type].level < alert.Low {
+		a.Rule = f.Type
+		if before.findVulnerability(f.Type) == nil && alertTypes[f.Type].level < alert.Low {
 			where := strings.TrimSuffix(after.Name+", "+f.Parameter, ", ")
 			c.raise(a, after.Title(), graded.Grade, bilingual{"Seen at " + where, "见于 " + where})
 		}
@@ -109,8 +112,10 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, v apiwatch.Verdict, befor
 		en, zh = append(en, fmt.Sprintf("%s × %d", class.Name, l.Matched)), append(zh, fmt.Sprintf("%s %d 个", class.NameZH, l.Matched))
 	}
 	loginState := bilingual{"with a login", "已登录"}
-	if a.Rule = Leak; v.Anonymous {
-		if loginState = (bilingual{"without a login", "未登录"}); v.Leaked.People() >= criticalLeakPeople {
+	a.Rule = Leak
+	if v.Anonymous {
+		loginState = (bilingual{"without a login", "未登录"})
+		if v.Leaked.People() >= criticalLeakPeople {
 			a.Grade = alert.Critical
 		}
 	}
@@ -137,7 +142,8 @@ func (c *Catalog) checkGradeCeiling(s *Source) error {
 		return nil
 	}
 	a := alert.Alert{Rule: Misplaced}
-	if a.Dst, _ = netip.ParseAddrPort(s.Address); grade == dataclass.HighlySensitive { // a host name or a folder leaves the address empty
+	a.Dst, _ = netip.ParseAddrPort(s.Address)
+	if grade == dataclass.HighlySensitive { // a host name or a folder leaves the address empty
 		a.Grade = alert.High
 	}
 	c.raise(a, s.ID, grade, bilingual{

@@ -85,7 +85,8 @@ func New(cfg Config) (*Catalog, error) {
 		}
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if c.found[it.Key] = &it.Value; it.Deleted {
+		c.found[it.Key] = &it.Value
+		if it.Deleted {
 			delete(c.found, it.Key)
 		}
 		c.changes++
@@ -198,7 +199,8 @@ func (c *Catalog) Run(ctx context.Context) error {
 // runPeriodically calls work every pollInterval, and also when sources or corrections change or wake fires.
 func (c *Catalog) runPeriodically(ctx context.Context, action string, wake <-chan struct{}, work func(context.Context) error) {
 	for ctx.Err() == nil {
-		sources, corrections := c.sources.Watch(), c.corrections.Watch()
+		sources := c.sources.Watch()
+		corrections := c.corrections.Watch()
 		c.logFailure(ctx, action, work(ctx))
 		select {
 		case <-sources:

@@ -86,14 +86,16 @@ func (g grader) grade(a Asset) Asset {
 	personal := 0
 	for i := range a.Fields {
 		f := &a.Fields[i]
-		if f.Correction = g.corrections[fieldKey{a.ID, f.Name}]; f.Correction == nil && a.Kind != File {
+		f.Correction = g.corrections[fieldKey{a.ID, f.Name}]
+		if f.Correction == nil && a.Kind != File {
 			f.Correction = g.corrections[fieldKey{"", strings.ToLower(f.Name)}]
 		}
 		if f.Correction != nil {
 			f.Class, f.Grade = f.Correction.Class, f.Correction.Grade
 		}
 		if class := g.scheme.Class(f.Class); class != nil {
-			if f.Grade = cmp.Or(f.Grade, class.Grade); class.Category == dataclass.Personal {
+			f.Grade = cmp.Or(f.Grade, class.Grade)
+			if class.Category == dataclass.Personal {
 				personal = max(personal, f.Grade)
 			}
 			a.Classes = append(a.Classes, f.Class)
@@ -104,7 +106,8 @@ func (g grader) grade(a Asset) Asset {
 		return cmp.Or(g.scheme.Class(y).Grade-g.scheme.Class(x).Grade, cmp.Compare(x, y))
 	})
 	a.Classes = slices.Compact(a.Classes)
-	if a.Correction = g.corrections[fieldKey{a.ID, ""}]; a.Correction != nil {
+	a.Correction = g.corrections[fieldKey{a.ID, ""}]
+	if a.Correction != nil {
 		a.Grade = a.Correction.Grade
 	} else if a.Rows >= g.scheme.Bulk && personal == a.Grade && personal > dataclass.Public && personal < dataclass.HighlySensitive {
 		a.Grade, a.Bulk = a.Grade+1, true

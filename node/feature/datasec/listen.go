@@ -67,7 +67,8 @@ func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 			targets = append(targets, t)
 		}
 	}
-	if l.watched = sources; slices.Equal(targets, l.targets) {
+	l.watched = sources
+	if slices.Equal(targets, l.targets) {
 		return changed
 	}
 	var tap *apiwatch.Tap
@@ -103,11 +104,13 @@ func (l *listener) flush(ctx context.Context) error {
 func (l *listener) handleCall(call *apiwatch.Call) {
 	defer l.Judged.Add(1)
 	defer l.tap.Done(call)
-	v, source := l.evaluator.Call(l.Scheme(), call), l.watched[call.Source]
+	v := l.evaluator.Call(l.Scheme(), call)
+	source := l.watched[call.Source]
 	if source == nil || source.excludes(v.Path) {
 		return
 	}
-	id, notable := hashID(source.ID, v.Endpoint), len(v.Flaws) > 0 || len(v.Labels) > 0
+	id := hashID(source.ID, v.Endpoint)
+	notable := len(v.Flaws) > 0 || len(v.Labels) > 0
 	before, known := l.pending[id]
 	if old := l.stored(id); !known && old != nil {
 		before, known = *old, true
@@ -149,14 +152,16 @@ func (a *Asset) applyVerdict(v apiwatch.Verdict, now time.Time) (after Asset, ch
 	changed = now.Sub(a.Seen) > refreshInterval || len(after.Vulnerabilities) < len(a.Vulnerabilities)
 	for _, kind := range slices.Sorted(maps.Keys(v.Flaws)) {
 		if f := after.findVulnerability(kind); f == nil {
-			after.Vulnerabilities, changed = append(after.Vulnerabilities, Vulnerability{Type: kind, Parameter: v.Flaws[kind], Level: int(alertTypes[kind].level), Since: now, Seen: now}), true
+			after.Vulnerabilities = append(after.Vulnerabilities, Vulnerability{Type: kind, Parameter: v.Flaws[kind], Level: int(alertTypes[kind].level), Since: now, Seen: now})
+			changed = true
 		} else if now.Sub(f.Seen) > refreshInterval {
 			f.Seen, changed = now, true
 		}
 	}
 	for _, label := range v.Labels {
 		if len(after.Fields) < endpointFieldsMax && !slices.ContainsFunc(after.Fields, func(f Element) bool { return f.Name == label.Name }) {
-			after.Fields, changed = append(after.Fields, Element{Label: label}), true
+			after.Fields = append(after.Fields, Element{Label: label})
+			changed = true
 		}
 	}
 	return after, changed

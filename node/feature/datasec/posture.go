@@ -44,7 +44,8 @@ func countName(counts *map[string]int, name string, n int) {
 
 func (c *Counts) count(a *Asset) {
 	c.Assets++
-	if c.Grades[a.Grade]++; a.Unread != "" {
+	c.Grades[a.Grade]++
+	if a.Unread != "" {
 		c.Unread++
 	}
 	for _, class := range a.Classes {
@@ -87,7 +88,8 @@ func (c *Catalog) summarise() (map[string]*Summary, error) {
 	all := map[string]*Summary{}
 	for name, s := range sources { // read before the assets, so that a finished scan is counted completely
 		all[name] = &Summary{Site: c.cfg.Observations.Site(), Name: name, Kind: s.Kind}
-		if all[name].Round, err = c.lastRound(s); err != nil {
+		all[name].Round, err = c.lastRound(s)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -202,7 +204,8 @@ func (c *Catalog) Posture(scope triage.Scope, threats triage.Listing) (Posture, 
 		take(*own[name])
 	}
 	err = errors.Join(err, c.summaries.Each("", "", func(it lwwstore.Item[Summary]) bool {
-		if it.Value.Site, it.Value.Name = it.Origin, it.Key; it.Origin != c.cfg.Observations.Site() {
+		it.Value.Site, it.Value.Name = it.Origin, it.Key
+		if it.Origin != c.cfg.Observations.Site() {
 			take(it.Value)
 		}
 		return true

@@ -132,7 +132,9 @@ func (s *search) run(ctx context.Context) error {
 		return nil
 	}
 	if err == nil {
-		s.progress, s.pending, s.seen = Round{State: Searching, Ended: s.progress.Ended, Basis: s.progress.Basis}, map[string]Asset{}, map[string]bool{}
+		s.progress = Round{State: Searching, Ended: s.progress.Ended, Basis: s.progress.Basis}
+		s.pending = map[string]Asset{}
+		s.seen = map[string]bool{}
 		err = errors.Join(task.Catch(func() error { return s.scanSource(ctx) }), s.flush(), s.checkGradeCeiling(s.source)) // catches panics, because drivers parse data from an untrusted server
 	}
 	switch {
@@ -196,7 +198,8 @@ func (s *search) beforeItem(ctx context.Context) error {
 
 func (s *search) flush() (err error) {
 	defer s.notifyChanged()
-	if s.flushed = time.Now(); len(s.pending) > 0 {
+	s.flushed = time.Now()
+	if len(s.pending) > 0 {
 		err = s.assets.PutAll(s.pending)
 		clear(s.pending)
 	}
@@ -205,7 +208,9 @@ func (s *search) flush() (err error) {
 
 // recordAsset queues an asset for storage. An asset that cannot be read keeps its earlier fields.
 func (s *search) recordAsset(a Asset, labels []dataclass.Label) {
-	a.ID, a.Source, a.Seen = hashID(s.source.ID, a.Name), s.source.ID, time.Now()
+	a.ID = hashID(s.source.ID, a.Name)
+	a.Source = s.source.ID
+	a.Seen = time.Now()
 	a.Name = displayName(a.Name)
 	for _, l := range labels {
 		a.Fields = append(a.Fields, Element{Label: l})

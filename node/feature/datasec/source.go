@@ -45,7 +45,8 @@ type Source struct {
 
 // normalize validates the source and converts its values to their stored form.
 func (s *Source) normalize(mounts []string) error {
-	s.Address, s.Days = strings.TrimSpace(s.Address), cmp.Or(s.Days, 7)
+	s.Address = strings.TrimSpace(s.Address)
+	s.Days = cmp.Or(s.Days, 7)
 	if s.ID == "" || len(s.ID) > 64 || strings.ContainsFunc(s.ID, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_' }) {
 		return errors.New("a source's name is letters, digits, - and _, in up to 64 bytes")
 	}

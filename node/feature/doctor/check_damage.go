@@ -16,7 +16,8 @@ func (f *facts) damageFindings() []api.Finding {
 		if !l.Refilled.IsZero() {
 			kind = "refilled"
 		}
-		if groups[kind] = append(groups[kind], l); !slices.Contains(kinds, kind) {
+		groups[kind] = append(groups[kind], l)
+		if !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}
 	}
@@ -36,7 +37,9 @@ func damageFinding(kind string, list []api.FileLoss) finding {
 	if len(list) > namedMax {
 		files = append(files, "…")
 	}
-	c, l, names := newFinding("damage-"+kind, "文件损坏", "Damaged files"), list[0], strings.Join(files, ", ")
+	c := newFinding("damage-"+kind, "文件损坏", "Damaged files")
+	l := list[0]
+	names := strings.Join(files, ", ")
 	if !l.Refilled.IsZero() {
 		return c.unknown("%s 曾损坏，已恢复", "damaged and recovered: %s", names).withAdvice("检查磁盘", "check the disk")
 	}

@@ -72,7 +72,8 @@ func checkEncryptionAtRest(f *facts) finding {
 }
 
 func checkHashChains(f *facts) finding {
-	disputed, damaged := count(f.Reconciliation.Streams, func(l api.Balance) bool { return l.Halted }), f.Status.History.Damaged
+	disputed := count(f.Reconciliation.Streams, func(l api.Balance) bool { return l.Halted })
+	damaged := f.Status.History.Damaged
 	return newFinding("chains", "记录以哈希链保护", "Records are chained").
 		metIf(disputed+damaged == 0, "%d 条 SM3 链，%d 条有争议，%d 个文件损坏", "SM3 chains: %d; disputed: %d; damaged files: %d", len(f.Reconciliation.Streams), disputed, damaged).
 		withAdvice("查看 fengsui ledger balance 和 fengsui node status", "see fengsui ledger balance and fengsui node status")
@@ -80,7 +81,8 @@ func checkHashChains(f *facts) finding {
 
 func checkRetention(f *facts) finding {
 	s, h := f.config.Store, f.Status.History
-	c, days := newFinding("retention", "保存 6 个月以上", "Kept for six months"), min(f.config.History.Days, s.EventDays, s.LogDays, s.AlertDays)
+	c := newFinding("retention", "保存 6 个月以上", "Kept for six months")
+	days := min(f.config.History.Days, s.EventDays, s.LogDays, s.AlertDays)
 	if h.Shed > 0 || h.Days >= 0 && h.Days < config.HistoryDaysMin {
 		return c.missing("空间不足以保存 6 个月，已提前丢弃 %d 条", "there is no room for six months; %d records were dropped early", h.Shed).
 			withAdvice("扩容并调高 history.quota", "enlarge the volume and raise history.quota")
@@ -104,7 +106,8 @@ func checkOffsiteCopy(f *facts) finding {
 }
 
 func checkDetection(f *facts) finding {
-	probes, rules := count(f.coverage().Probes, func(p coverage.ProbeState) bool { return p.State == api.LinkUp }), f.Status.Detection.Signatures
+	probes := count(f.coverage().Probes, func(p coverage.ProbeState) bool { return p.State == api.LinkUp })
+	rules := f.Status.Detection.Signatures
 	return newFinding("detection", "流量检测", "Traffic is inspected").
 		metIf(probes > 0 && rules > 0, "本站 %d 个镜像口或探针在采集，%d 条规则生效", "mirror ports and probes of this site that capture: %d; rules in force: %d", probes, rules).
 		withAdvice("接入镜像口（fengsui capture add）或探针，并启用内置检测或下发规则集", "add a mirror port (fengsui capture add) or a probe, and switch on built-in detection or issue a rule set")

@@ -23,7 +23,8 @@ const (
 )
 
 func checkDisk(f *facts) finding {
-	c, full := newFinding("disk", "磁盘空间", "Disk space"), percent(f.used, f.used+f.free)
+	c := newFinding("disk", "磁盘空间", "Disk space")
+	full := percent(f.used, f.used+f.free)
 	if f.used+f.free == 0 {
 		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dir).withAdvice("用 df 查看", "look with df")
 	}
@@ -175,7 +176,8 @@ func (f *facts) unhealthy(c finding, chosen func(name string) bool) (_ finding, 
 			zh, en = append(zh, fault.ZH), append(en, fault.EN)
 		}
 	}
-	c.State, c.Evidence = api.Missing, api.Wording{ZH: strings.Join(zh, "；"), EN: strings.Join(en, "; ")}
+	c.State = api.Missing
+	c.Evidence = api.Wording{ZH: strings.Join(zh, "；"), EN: strings.Join(en, "; ")}
 	return c.withAdvice("查看 fengsui node status 和节点日志", "see fengsui node status and the node's log"), len(en) > 0
 }
 
@@ -200,7 +202,8 @@ func checkBackups(f *facts) finding {
 func checkRedundancy(f *facts) finding {
 	voters := count(f.Status.Cluster.Nodes, func(n api.NodeStatus) bool { return n.Voter })
 	alive := count(f.Status.Cluster.Nodes, func(n api.NodeStatus) bool { return n.Voter && n.Alive })
-	c, spare := newFinding("redundancy", "热冗余", "Hot redundancy"), alive-(voters/2+1)
+	c := newFinding("redundancy", "热冗余", "Hot redundancy")
+	spare := alive - (voters/2 + 1)
 	if spare > 0 {
 		return c.metIf(true, "%d 个节点在线，可容忍 %d 个故障", "%d nodes are online, and %d may fail", alive, spare)
 	}

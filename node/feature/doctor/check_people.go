@@ -129,7 +129,8 @@ func checkAudit(f *facts) finding {
 
 func checkAuditChain(f *facts) finding {
 	c := newFinding("audit-chain", "审计记录逐条校验", "Audit verified line by line")
-	if c.At = f.verifiedAt; !f.audit.Valid {
+	c.At = f.verifiedAt
+	if !f.audit.Valid {
 		return c.missing("校验未通过：%s", "verification failed: %s", f.audit.Mismatch).withAdvice("保留现场，执行 fengsui audit verify", "change nothing, and run: fengsui audit verify")
 	}
 	return c.metIf(true, "%d 条构成 SM3 链，已逐条校验", "%d lines form an SM3 chain, each verified", f.audit.Lines)

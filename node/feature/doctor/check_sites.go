@@ -14,7 +14,8 @@ func (f *facts) childSiteFindings() []api.Finding {
 	checkSites := func(healthy finding, sites []api.TopologySite, wanted func(api.SiteProblem) bool, state, zh, en string) check {
 		if len(sites) > 0 {
 			named := sitehealth.Name(sites, wanted)
-			healthy.State, healthy.Evidence = state, api.Wording{ZH: zh + "：" + named.ZH, EN: en + ": " + named.EN}
+			healthy.State = state
+			healthy.Evidence = api.Wording{ZH: zh + "：" + named.ZH, EN: en + ": " + named.EN}
 			healthy = healthy.withAdvice("查看 fengsui topology show --health，并在该站点执行 fengsui node doctor", "see fengsui topology show --health, and run fengsui node doctor there")
 		}
 		return func(*facts) finding { return healthy }

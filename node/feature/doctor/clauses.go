@@ -17,7 +17,8 @@ func (f *facts) compliance() api.Compliance {
 }
 
 func (f *facts) clause(number, zh, en string, checks ...check) api.Clause {
-	found, worstFirst := f.runChecks(checks...), []string{api.Missing, api.Unknown, api.Met}
+	found := f.runChecks(checks...)
+	worstFirst := []string{api.Missing, api.Unknown, api.Met}
 	slices.SortStableFunc(found, func(a, b api.Finding) int {
 		return slices.Index(worstFirst, a.State) - slices.Index(worstFirst, b.State)
 	})

@@ -126,7 +126,9 @@ func (d *Doctor) Vitals() api.Vitals {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if busy, ticks := processorTicks(system); ticks >= d.ticks+ticksMin {
-		d.cpu, d.busy, d.ticks = percent(busy-d.busy, ticks-d.ticks), busy, ticks
+		d.cpu = percent(busy-d.busy, ticks-d.ticks)
+		d.busy = busy
+		d.ticks = ticks
 	}
 	v.CPU, v.Clock = d.cpu, time.Now()
 	return v
@@ -145,7 +147,9 @@ func (d *Doctor) peerVitals(ctx context.Context, nodes []api.NodeStatus) []api.V
 		group.Go(func() {
 			sentAt := time.Now()
 			if v, err := d.Peer(ctx, n.Name); err == nil {
-				v.Node, v.Offset = n.Name, min(v.Clock.Sub(sentAt), 0)+max(time.Until(v.Clock), 0) // the part of the offset that the round trip cannot explain
+				// the part of the offset that the round trip cannot explain
+				v.Node = n.Name
+				v.Offset = min(v.Clock.Sub(sentAt), 0) + max(time.Until(v.Clock), 0)
 				list[i] = v
 			}
 		})

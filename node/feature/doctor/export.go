@@ -44,7 +44,8 @@ func Sum(s api.Standard) api.Wording {
 	states := map[string]int{}
 	var hardware []string
 	for _, c := range s.Clauses {
-		if states[c.State]++; c.Hardware && c.State == api.Missing {
+		states[c.State]++
+		if c.Hardware && c.State == api.Missing {
 			hardware = append(hardware, c.Number)
 		}
 	}
@@ -132,7 +133,8 @@ func (s signatureBlock) signedBytes(text string) []byte {
 
 func sign(text string, at time.Time, signer journal.Signer) (_ string, err error) {
 	s := signatureBlock{At: at.Unix(), Chain: signer.Chain()}
-	if s.Signature, err = signer.Sign(label, s.signedBytes(text)); err != nil {
+	s.Signature, err = signer.Sign(label, s.signedBytes(text))
+	if err != nil {
 		return "", fmt.Errorf("sign the report: %w", err)
 	}
 	b, err := json.Marshal(s)
@@ -160,7 +162,8 @@ func Verify(file string) (Signature, error) {
 	}
 	chain := make([]*identity.Certificate, len(s.Chain))
 	for i, der := range s.Chain {
-		if chain[i], err = identity.ParseDER(der); err != nil {
+		chain[i], err = identity.ParseDER(der)
+		if err != nil {
 			return Signature{}, fmt.Errorf("certificate %d of the signature: %w", i+1, err)
 		}
 	}

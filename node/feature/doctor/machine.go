@@ -73,7 +73,8 @@ func processorTicks(system fs.FS) (busy, all uint64) {
 	first, _, _ := strings.Cut(readTrimmed(system, "proc/stat"), "\n")
 	columns := strings.Fields(first)
 	for i := 1; i < min(len(columns), steal+1); i++ {
-		if all += parseUint(columns[i], 10); i != idle && i != iowait {
+		all += parseUint(columns[i], 10)
+		if i != idle && i != iowait {
 			busy += parseUint(columns[i], 10)
 		}
 	}

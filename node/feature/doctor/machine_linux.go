@@ -13,13 +13,15 @@ import (
 func (m *machine) askKernel() (device string) {
 	var volume unix.Statfs_t
 	if unix.Statfs(m.dir, &volume) == nil {
-		m.used, m.free = (volume.Blocks-volume.Bfree)*uint64(volume.Bsize), volume.Bavail*uint64(volume.Bsize)
+		m.used = (volume.Blocks - volume.Bfree) * uint64(volume.Bsize)
+		m.free = volume.Bavail * uint64(volume.Bsize)
 	}
 	var clock unix.Timex // with no modes set, Adjtimex only reads
 	if _, err := unix.Adjtimex(&clock); err == nil {
 		// Use the error estimate, because not every daemon clears STA_UNSYNC. The estimate grows over time, and stops
 		// at 16 s when no daemon has set it for nine hours.
-		m.ntpKnown, m.clockError = true, time.Duration(clock.Maxerror)*time.Microsecond
+		m.ntpKnown = true
+		m.clockError = time.Duration(clock.Maxerror) * time.Microsecond
 		m.synced = m.clockError < 16*time.Second
 	}
 	var dir unix.Stat_t

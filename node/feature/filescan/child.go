@@ -76,7 +76,9 @@ func AnalyzeInSandbox(ctx context.Context, name string, data []byte, traits []st
 	defer cancel()
 	var out, stderr boundedBuffer
 	child := sandbox.SelfCommand(limited, ChildCommand)
-	child.Stdin, child.Stdout, child.Stderr = io.MultiReader(bytes.NewReader(head), bytes.NewReader(data)), &out, &stderr
+	child.Stdin = io.MultiReader(bytes.NewReader(head), bytes.NewReader(data))
+	child.Stdout = &out
+	child.Stderr = &stderr
 	err = child.Run()
 	var r specimen.Report
 	switch {

@@ -111,7 +111,8 @@ func (svc *Service) filterSummaries(keep func(*Summary) bool) []Summary {
 
 // List returns the files that match f.
 func (svc *Service) List(f Filter) Page {
-	page, text := Page{Verdicts: map[string]int{}, Traffic: svc.cfg.Traffic, Missed: svc.Missed.Load()}, strings.ToLower(f.Text)
+	page := Page{Verdicts: map[string]int{}, Traffic: svc.cfg.Traffic, Missed: svc.Missed.Load()}
+	text := strings.ToLower(f.Text)
 	list := svc.filterSummaries(func(s *Summary) bool {
 		page.Verdicts[s.Verdict]++
 		return cmp.Or(f.Verdict, s.Verdict) == s.Verdict && (text == "" || strings.Contains(strings.ToLower(s.Last.Name+" "+s.Last.Where+" "+s.Family+" "+s.SHA256), text))

@@ -127,7 +127,8 @@ func (svc *Service) adjustQueueCounts(s *Sample, n int) bool {
 	}
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if svc.queuedByHost[s.Where] += n; svc.queuedByHost[s.Where] == 0 {
+	svc.queuedByHost[s.Where] += n
+	if svc.queuedByHost[s.Where] == 0 {
 		delete(svc.queuedByHost, s.Where)
 	}
 	return fits && svc.queuedByHost[s.Where] <= hostQueueMax
@@ -143,7 +144,8 @@ func (svc *Service) Run(ctx context.Context) error {
 			svc.adjustQueueCounts(s, -1)
 			_, err := svc.Analyze(ctx, *s)
 			if err != nil && ctx.Err() == nil {
-				if svc.Missed.Add(1); !failing {
+				svc.Missed.Add(1)
+				if !failing {
 					svc.cfg.Logger.Error("a file was not judged", "from", s.From, "error", err)
 				}
 			}
@@ -172,15 +174,20 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	knowledge := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
 	report := f.Report
 	if s.From == FromPerson || f.Knowledge != knowledge || now.Sub(f.AnalyzedAt) > 24*time.Hour || path.Base(report.Parts[0].Name) != path.Base(part.Name) {
-		if report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits); err != nil {
+		report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits)
+		if err != nil {
 			return f, err
 		}
 		svc.Judged.Add(1)
 		if f.Knowledge != knowledge || report.Score >= f.Report.Score { // keep the higher score: a harmless file name must not clear a file seen under a deceptive one
-			f.Report, f.AnalyzedAt, f.Knowledge = report, now, knowledge
+			f.Report = report
+			f.AnalyzedAt = now
+			f.Knowledge = knowledge
 		}
 	}
-	f.SHA256, f.First, f.Seen = part.SHA256, cmp.Or(f.First, now), f.Seen+1
+	f.SHA256 = part.SHA256
+	f.First = cmp.Or(f.First, now)
+	f.Seen = f.Seen + 1
 	f.Sightings = append([]Sighting{s.sighting(now, part.Name)}, f.Sightings[:min(len(f.Sightings), sightingsMax-1)]...)
 	if s.From != FromPerson && (report.Verdict == specimen.Malicious || report.Verdict == specimen.Suspicious) {
 		svc.cfg.Raise(s.alert(f.SHA256, &report))
@@ -209,9 +216,14 @@ func (s *Sample) sighting(at time.Time, name string) Sighting {
 }
 
 func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
-	mainReason, en, zh, severity := r.Gravest(), "Suspicious file: ", "可疑文件：", 3
+	mainReason := r.Gravest()
+	en := "Suspicious file: "
+	zh := "可疑文件："
+	severity := 3
 	if r.Verdict == specimen.Malicious {
-		en, zh, severity = "Malicious file: ", "恶意文件：", 1
+		en = "Malicious file: "
+		zh = "恶意文件："
+		severity = 1
 	}
 	a := &alert.Alert{
 		Detector: "file", Rule: mainReason.Trait, Indicator: digest, Msg: en + mainReason.EN, Class: "Executable code was detected", Severity: severity, Src: s.Src, Dst: s.Dst,

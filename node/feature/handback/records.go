@@ -95,7 +95,8 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 		return err
 	}
 	buffered := bufio.NewWriter(conn)
-	out, last := json.NewEncoder(buffered), &end{Alerts: alertsByEpoch(streams)}
+	out := json.NewEncoder(buffered)
+	last := &end{Alerts: alertsByEpoch(streams)}
 	for _, h := range heads {
 		if h.Class == wire.ClassAudit || h.Class == wire.ClassAsset {
 			if err := out.Encode(frame{Head: (&journal.Signed{Statement: h.Statement, Signature: h.Signature, Chain: h.Chain[:min(len(h.Chain), 1)]}).Encode()}); err != nil {
@@ -217,7 +218,8 @@ func (c *collector) addBatch(b *batch) error {
 			continue
 		}
 		r.Parts = []journal.Part{{Tag: journal.What, Data: slices.Clone(r.Parts[0].Data)}}
-		if c.bytes += 256 + len(r.Parts[0].Data); c.bytes > maxRetainedBytes {
+		c.bytes += 256 + len(r.Parts[0].Data)
+		if c.bytes > maxRetainedBytes {
 			return errTooMuchData
 		}
 		r.At = b.Ingest

@@ -95,7 +95,9 @@ func (r *replayer) replayEntry(ctx context.Context, l audit.Line, signed bool) e
 		r.noteAccount(l, signed)
 		return nil
 	case l.Kind == register.KindDecide && strings.HasPrefix(l.What, "revoked") && !strings.Contains(l.Object, "/"):
-		revoke, word, name = r.RevokeSite, "site", l.Object
+		revoke = r.RevokeSite
+		word = "site"
+		name = l.Object
 	case l.Kind == thirdparty.KindRevoke:
 		revoke = r.RevokePlatform
 	case l.Kind == docstore.KindChange && word == "host" && l.What == "revoke":
@@ -137,7 +139,8 @@ func (r *replayer) noteOther(l audit.Line) {
 // noteAccount records a change of an account. An unsigned entry is trusted only if it disables the account: a site
 // signs within seconds, but the machine may be lost in that time, and disabling is easy to undo.
 func (r *replayer) noteAccount(l audit.Line, signed bool) {
-	number, change := user.NumberOf(l.Object), user.ParseChange(l.What)
+	number := user.NumberOf(l.Object)
+	change := user.ParseChange(l.What)
 	if known, err := r.Users.Account(number); err != nil || known.Made.After(r.restored) {
 		r.noteOther(l) // the account was created after the backup
 		return
@@ -180,10 +183,12 @@ func (r *replayer) restrict(ctx context.Context, number uint32, a *accountState)
 	var change user.Change
 	what := "account " + old.Name + " has lost roles or groups"
 	if old.Source == "" {
-		change.Roles, change.Groups = intersect(old.Own, a.Roles), intersect(old.Groups, a.Groups)
+		change.Roles = intersect(old.Own, a.Roles)
+		change.Groups = intersect(old.Groups, a.Groups)
 	}
 	if a.Stopped != nil && *a.Stopped != "" && old.Stopped == "" {
-		change.Stopped, what = new(fmt.Sprintf("%.200s", *a.Stopped)), "account "+old.Name+" is stopped"
+		change.Stopped = new(fmt.Sprintf("%.200s", *a.Stopped))
+		what = "account " + old.Name + " is stopped"
 	}
 	if change.Roles == nil && change.Groups == nil && change.Stopped == nil {
 		return nil

@@ -84,7 +84,8 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 		} else {
 			asked = asked && empty
 		}
-		if pause = pollInterval; err != nil {
+		pause = pollInterval
+		if err != nil {
 			pause = retry.Next()
 			s.Logger.Debug("the parent has handed nothing back yet", "error", err)
 		}
@@ -135,7 +136,8 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 			}
 		}
 	}
-	if c.localStreams, _, err = s.Ledger.Reader.StreamsOf(s.Site); err != nil {
+	c.localStreams, _, err = s.Ledger.Reader.StreamsOf(s.Site)
+	if err != nil {
 		return err
 	}
 	c.localBatches = map[journal.Hash]bool{}
@@ -156,7 +158,8 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	case err != nil:
 		return err
 	default:
-		if out, err = s.replay(ctx, c.lostData, c.until); err != nil {
+		out, err = s.replay(ctx, c.lostData, c.until)
+		if err != nil {
 			return err
 		}
 	}
@@ -166,7 +169,9 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 		var changes []docstore.Change
 		for _, r := range waiting {
 			done := *r
-			done.ParentAnsweredAt, done.Returned, done.NeedsReview = time.Now(), out.returned, out.needsReview
+			done.ParentAnsweredAt = time.Now()
+			done.Returned = out.returned
+			done.NeedsReview = out.needsReview
 			changes = append(changes, s.Restores.Put(&done))
 		}
 		return errors.Join(err, s.Docs.Commit(ctx, "site", "has its parent's answer after a restore", changes...))
@@ -178,7 +183,8 @@ func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, f
 	all, err := s.Restores.List()
 	for _, r := range all {
 		if done := *r; err == nil && r.From != "" {
-			if err, done.From = move(ctx, r.From, r.Node), ""; err == nil {
+			err, done.From = move(ctx, r.From, r.Node), ""
+			if err == nil {
 				err = s.Docs.Commit(ctx, "site", r.Node+" has taken the place of "+r.From, s.Restores.Put(&done))
 			}
 		}

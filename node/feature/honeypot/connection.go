@@ -58,7 +58,8 @@ func (se *session) add(l emulator.Line) {
 	if escalates || len(se.Lines) == 0 {
 		se.Action, se.Summary = l.Action, summarize(l.Text)
 	}
-	if se.bytes += len(l.Text) + len(l.Answer) + overhead; se.bytes > transcriptBytesMax && !escalates {
+	se.bytes += len(l.Text) + len(l.Answer) + overhead
+	if se.bytes > transcriptBytesMax && !escalates {
 		se.OmittedLines++
 		return
 	}
@@ -93,7 +94,8 @@ func infoForAction(d emulator.Action) actionInfo {
 // alert returns the session's alert. It carries the start of the transcript to the sites above, and the ID under which
 // this site stores the full transcript.
 func (se *session) alert() *alert.Alert {
-	m, service := infoForAction(se.Action), strings.ToUpper(se.Service)
+	m := infoForAction(se.Action)
+	service := strings.ToUpper(se.Service)
 	var lines []string
 	for _, l := range se.Lines {
 		lines = append(lines, string(l.Action)+": "+l.Text)
@@ -116,7 +118,8 @@ func (svc *Service) Connections(filter Filter) ([]Connection, error) {
 	list := []Connection{}
 	err := svc.connections.Each(svc.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
 		t := it.Value
-		if t.Lines = nil; strings.Contains(strings.Join([]string{t.Source, t.Honeypot, t.Service, string(t.Action), t.Summary}, " "), filter.Text) {
+		t.Lines = nil
+		if strings.Contains(strings.Join([]string{t.Source, t.Honeypot, t.Service, string(t.Action), t.Summary}, " "), filter.Text) {
 			list = append(list, t)
 		}
 		return len(list) < cmp.Or(filter.Limit, 100)

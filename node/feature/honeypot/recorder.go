@@ -38,7 +38,8 @@ func (r *recorder) end(v *session) {
 func (r *recorder) change(v *session, change func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if change(); r.pending == nil {
+	change()
+	if r.pending == nil {
 		r.pending = map[*session]bool{}
 	}
 	if len(r.pending) < pendingMax || v.counted || r.pending[v] {
@@ -61,7 +62,8 @@ func (r *recorder) flush() {
 		err = errors.Join(r.evictOldest(), r.connections.PutAll(connections))
 	}
 	if err = errors.Join(err, r.tallies.PutAll(tallies)); err != nil {
-		if r.Shed.Add(uint64(len(alerts))); !r.failing {
+		r.Shed.Add(uint64(len(alerts)))
+		if !r.failing {
 			r.cfg.Logger.Warn("touches of decoys raise their alerts, but are not all kept", "error", err)
 		}
 	}
@@ -74,20 +76,23 @@ func (r *recorder) flush() {
 func (r *recorder) takePending() (connections map[string]Connection, tallies map[string]Source, alerts []*alert.Alert) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	connections, tallies = map[string]Connection{}, map[string]Source{}
+	connections = map[string]Connection{}
+	tallies = map[string]Source{}
 	for v := range r.pending {
 		key := dateOf(v.Began) + "/" + r.cfg.Node + "/" + v.Source // includes the node, so that each key has one writer
 		tally, known := tallies[key]
 		if !known {
 			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // a failing store is reported by the write
 		}
-		if v.stored = v.stored || tally.Connections < transcriptsMax || v.Action.Rank() > tally.Action.Rank(); v.stored {
+		v.stored = v.stored || tally.Connections < transcriptsMax || v.Action.Rank() > tally.Action.Rank()
+		if v.stored {
 			connections[v.ID] = v.Connection
 		} else if !v.counted {
 			r.Shed.Add(1)
 		}
 		tally.merge(v.tally())
-		if tallies[key], v.counted = tally, true; v.alerted != v.Action {
+		tallies[key], v.counted = tally, true
+		if v.alerted != v.Action {
 			alerts, v.alerted = append(alerts, v.alert()), v.Action
 		}
 	}

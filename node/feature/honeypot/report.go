@@ -72,17 +72,20 @@ func (svc *Service) nextReport() (r *Report, written []Report, err error) {
 	if len(written) > 0 {
 		reported = written[0].To
 	}
-	r, first := &Report{Head: docstore.Head{ID: Current}}, time.Now()
+	r = &Report{Head: docstore.Head{ID: Current}}
+	first := time.Now()
 	for _, d := range honeypots {
 		if d.Off && d.Changed.Before(reported) {
 			continue
 		}
-		if r.Honeypots = append(r.Honeypots, fmt.Sprintf("%s (%s, %s)", d.ID, d.Service, cmp.Or(d.State.Address, d.Listen))); d.Since.Before(first) {
+		r.Honeypots = append(r.Honeypots, fmt.Sprintf("%s (%s, %s)", d.ID, d.Service, cmp.Or(d.State.Address, d.Listen)))
+		if d.Since.Before(first) {
 			first = d.Since
 		}
 	}
 	year, month, date := first.In(duty.Zone).Date()
-	if r.From = time.Date(year, month, date, 0, 0, 0, 0, duty.Zone); r.From.Before(reported) {
+	r.From = time.Date(year, month, date, 0, 0, 0, 0, duty.Zone)
+	if r.From.Before(reported) {
 		r.From = reported
 	}
 	r.To = r.From.Add(reportDays * day)
@@ -108,7 +111,8 @@ func (svc *Service) fillReport(r *Report) error {
 	for _, s := range slices.SortedFunc(maps.Values(sources), func(a, b Source) int {
 		return cmp.Or(b.Action.Rank()-a.Action.Rank(), b.Connections-a.Connections, cmp.Compare(a.Address, b.Address))
 	}) {
-		if s.Asset, s.Inside = svc.cfg.LookupAsset(parseNetwork(s.Address).Addr()); s.Inside {
+		s.Asset, s.Inside = svc.cfg.LookupAsset(parseNetwork(s.Address).Addr())
+		if s.Inside {
 			inside = append(inside, s)
 		} else {
 			outside = append(outside, s)

@@ -70,7 +70,8 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 // publishState stores a honeypot's state for the site, if it has changed.
 func (svc *Service) publishState(c *storedHoneypot, s State) {
 	was, _, _ := svc.states.Get(svc.cfg.Site, c.ID) // on an error, treat the state as changed
-	if s.For = was.For; s == was && was.For.Equal(c.Changed) {
+	s.For = was.For
+	if s == was && was.For.Equal(c.Changed) {
 		return
 	}
 	s.For = c.Changed

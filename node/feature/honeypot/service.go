@@ -127,7 +127,10 @@ func parseNetwork(text string) netip.Prefix {
 
 // Set adds or updates a honeypot.
 func (svc *Service) Set(ctx context.Context, d Honeypot) error {
-	d.Node, d.Host, d.State, d.Since = cmp.Or(d.Node, svc.cfg.Node), cmp.Or(d.Host, "app-02"), State{}, time.Now()
+	d.Node = cmp.Or(d.Node, svc.cfg.Node)
+	d.Host = cmp.Or(d.Host, "app-02")
+	d.State = State{}
+	d.Since = time.Now()
 	all, err := svc.honeypots.All()
 	if err = errors.Join(err, d.check()); err != nil {
 		return err
@@ -135,9 +138,11 @@ func (svc *Service) Set(ctx context.Context, d Honeypot) error {
 	if _, member := svc.cfg.Nodes()[d.Node]; !member && !d.Off {
 		return docstore.Invalidf("the site has no node %q: choose one of %s", d.Node, strings.Join(slices.Sorted(maps.Keys(svc.cfg.Nodes())), ", "))
 	}
-	c, auditText := &storedHoneypot{d, []byte(rand.Text())}, "set "+d.Service+" at "+d.Listen
+	c := &storedHoneypot{d, []byte(rand.Text())}
+	auditText := "set " + d.Service + " at " + d.Listen
 	if old := all[d.ID]; old != nil {
-		if c.Seed = old.Seed; !old.Off {
+		c.Seed = old.Seed
+		if !old.Off {
 			c.Since = old.Since
 		}
 	}

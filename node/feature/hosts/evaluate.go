@@ -130,7 +130,8 @@ func (u *Update) gapIn(found *protocol.Findings, allows []string) *Gap {
 			}
 		}
 	}
-	if gap.Restart = order == 0; gap.Restart && len(gap.Programs) == 0 {
+	gap.Restart = order == 0
+	if gap.Restart && len(gap.Programs) == 0 {
 		return nil
 	}
 	return gap
@@ -157,7 +158,8 @@ func (d *decisions) buildSurvey(name string, s *Status, found *protocol.Findings
 				Component: u.Name, Version: gap.Has, FixedIn: u.To, IDs: slices.Clone(u.Fixes), Description: u.Note, Evidence: strings.Join(gap.Programs, " "),
 			}
 			if len(gap.Ports) > 0 {
-				finding.Port, finding.Protocol = gap.Ports[0].Number, gap.Ports[0].Transport
+				finding.Port = gap.Ports[0].Number
+				finding.Protocol = gap.Ports[0].Transport
 			}
 			out.Findings = append(out.Findings, finding)
 		}

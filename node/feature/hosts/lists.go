@@ -192,7 +192,8 @@ func (svc *Service) Updates() ([]*Progress, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, counted := []*Progress{}, svc.progressByUpdate(d.members, d.updates)
+	list := []*Progress{}
+	counted := svc.progressByUpdate(d.members, d.updates)
 	for _, u := range slices.Backward(d.updatesInOrder()) {
 		list = append(list, counted[u.ID])
 	}

@@ -143,7 +143,9 @@ func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.
 		return m, nil
 	}
 	renewed := *m
-	renewed.Key, renewed.NextKey, renewed.KeySince = key, gmcrypto.Fingerprint{}, time.Now()
+	renewed.Key = key
+	renewed.NextKey = gmcrypto.Fingerprint{}
+	renewed.KeySince = time.Now()
 	return &renewed, svc.cfg.Docs.Commit(ctx, "host "+host, "renew its key", svc.members.Put(&renewed))
 }
 

@@ -142,7 +142,8 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 	if err != nil {
 		return err
 	}
-	if m = d.members[m.ID]; m == nil || m.Revoked != "" {
+	m = d.members[m.ID]
+	if m == nil || m.Revoked != "" {
 		return errors.New("the host was revoked while it spoke")
 	}
 	answer := protocol.Answer{Taken: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge, Next: CheckInInterval(len(d.members)), Root: svc.cfg.Authority.Root().Fingerprint(), Nodes: svc.cfg.Nodes()}
@@ -161,7 +162,8 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 	}
 	if o := d.orderFor(m, s); o != nil {
 		o.Host, o.Nonce = m.ID, r.Nonce
-		if answer.Order, err = o.Sign(svc.cfg.Authority.SiteKey(), svc.cfg.Authority.SiteChain()); err != nil {
+		answer.Order, err = o.Sign(svc.cfg.Authority.SiteKey(), svc.cfg.Authority.SiteChain())
+		if err != nil {
 			return err
 		}
 	}

@@ -54,7 +54,8 @@ func (s *slotConn) trackWait() (done func()) {
 	return func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.waited, s.waitingSince = s.waited+time.Since(s.waitingSince), time.Time{}
+		s.waited = s.waited + time.Since(s.waitingSince)
+		s.waitingSince = time.Time{}
 	}
 }
 

@@ -43,13 +43,16 @@ type Overview struct {
 
 // Overview computes this site's current statistics, and adds the stored ones of the sites below.
 func (svc *Service) Overview() (o Overview, err error) {
-	if o.Here, _, err = svc.currentStats(); err != nil {
+	o.Here, _, err = svc.currentStats()
+	if err != nil {
 		return o, err
 	}
 	o.Pace, o.Events = CheckInInterval(o.Here.Hosts), svc.acceptsEvents()
 	err = svc.stats.Each("", statsKey, func(it lwwstore.Item[Figures]) bool {
 		if v := it.Value; it.Origin != svc.cfg.Site && v.Hosts > 0 {
-			v.Site, v.At, v.Trend = it.Origin.String(), it.At, v.Trend[max(0, len(v.Trend)-trendDays-maxPointsToday):]
+			v.Site = it.Origin.String()
+			v.At = it.At
+			v.Trend = v.Trend[max(0, len(v.Trend)-trendDays-maxPointsToday):]
 			o.Below = append(o.Below, v)
 		}
 		return true
@@ -75,7 +78,8 @@ func (svc *Service) currentStats() (current, stored Figures, err error) {
 		case Isolated:
 			current.Isolated++
 		}
-		current.Hosts, current.InUse = current.Hosts+1, current.InUse+min(r.InUse, 1)
+		current.Hosts = current.Hosts + 1
+		current.InUse = current.InUse + min(r.InUse, 1)
 		if r.Scored {
 			scores = append(scores, r.Score)
 		}
@@ -93,7 +97,9 @@ func (t *Tally) setScores(scores []int) {
 	slices.Sort(scores)
 	poor, _ := slices.BinarySearch(scores, minFairScore)
 	unsound, _ := slices.BinarySearch(scores, minSoundScore)
-	t.Poor, t.Fair, t.Sound = poor, unsound-poor, len(scores)-unsound
+	t.Poor = poor
+	t.Fair = unsound - poor
+	t.Sound = len(scores) - unsound
 	t.Score = (mean(scores) + mean(scores[:(len(scores)+9)/10])) / 2
 }
 
@@ -140,7 +146,8 @@ func (l *leaderMonitor) alertSilentHosts() error {
 	silent := map[string]bool{}
 	for _, m := range members {
 		if stateOf(m, l.statusOf(m)) == Silent {
-			if silent[m.ID] = true; !l.alerted[m.ID] {
+			silent[m.ID] = true
+			if !l.alerted[m.ID] {
 				newlySilent = append(newlySilent, m)
 			}
 		}
@@ -149,7 +156,8 @@ func (l *leaderMonitor) alertSilentHosts() error {
 	for i, m := range newlySilent[:min(len(newlySilent), maxSilenceAlerts)] {
 		s := l.statusOf(m)
 		minutes := int(time.Since(s.Seen).Minutes())
-		text, chinese := fmt.Sprintf("its agent has not reported for %d minutes", minutes), fmt.Sprintf("代理已有 %d 分钟没有上报", minutes)
+		text := fmt.Sprintf("its agent has not reported for %d minutes", minutes)
+		chinese := fmt.Sprintf("代理已有 %d 分钟没有上报", minutes)
 		if i == maxSilenceAlerts-1 && len(newlySilent) > maxSilenceAlerts {
 			text += fmt.Sprintf("; %d more hosts are silent", len(newlySilent)-maxSilenceAlerts)
 			chinese += fmt.Sprintf("；另有 %d 台主机失联", len(newlySilent)-maxSilenceAlerts)

@@ -81,7 +81,8 @@ func (svc *Service) processReport(ctx context.Context, d *decisions, m *Member, 
 	if s.Findings != "" {
 		s.Trend = extendTrend(s.Trend, now, s.costs(m).score())
 	}
-	if s.Ordered = (time.Time{}); m.Isolation.isActive() && s.outcome(m.Isolation.orderID()) == nil {
+	s.Ordered = (time.Time{})
+	if m.Isolation.isActive() && s.outcome(m.Isolation.orderID()) == nil {
 		s.Ordered = cmp.Or(old.Ordered, now)
 	}
 	// Every check-in of a trial host is stored, because the leader, which may be another node, is waiting for it.
@@ -90,7 +91,8 @@ func (svc *Service) processReport(ctx context.Context, d *decisions, m *Member, 
 	svc.raiseAlerts(d, m, old, s)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if svc.status[m.ID] = s; needsSave {
+	svc.status[m.ID] = s
+	if needsSave {
 		s.Written, svc.unsaved[m.ID] = now, s
 		svc.wake()
 	}
@@ -126,7 +128,8 @@ func (svc *Service) processFindings(ctx context.Context, d *decisions, m *Member
 		s.Findings = "" // the host will resend them at its next check-in
 		return err
 	}
-	if s.Address = ""; slices.Contains(found.Inventory.Addresses, s.From) {
+	s.Address = ""
+	if slices.Contains(found.Inventory.Addresses, s.From) {
 		s.Address = s.From
 	}
 	s.EvaluatedRevision, s.verdict = d.revision, d.evaluate(found, s.Condition.Allows)
@@ -160,13 +163,15 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 	}
 	var unexplained []integrity.Change
 	for _, c := range r.Changes {
-		if c.At = c.At.UTC(); c.At.After(now.Add(day)) || c.At.Before(m.Enrolled.Add(-day)) {
+		c.At = c.At.UTC()
+		if c.At.After(now.Add(day)) || c.At.Before(m.Enrolled.Add(-day)) {
 			c.At = now.UTC()
 		}
 		if slices.Contains(stored, c) { // resent because the host missed the acknowledgement
 			continue
 		}
-		if stored = append(stored, c); c.Package == "" {
+		stored = append(stored, c)
+		if c.Package == "" {
 			unexplained = append(unexplained, c)
 		}
 	}

@@ -128,10 +128,12 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 	if file != nil {
 		content := bufio.NewReader(file)
 		head, _ := content.Peek(32) // a file may be shorter
-		if u.Format = software.FormatOf(head); len(head) == 0 || n.Kind == protocol.DoPatch && u.Format == "" {
+		u.Format = software.FormatOf(head)
+		if len(head) == 0 || n.Kind == protocol.DoPatch && u.Format == "" {
 			return nil, docstore.Invalidf("the file is empty or, for a patch, neither a .deb nor an .rpm")
 		}
-		if u.File, err = svc.cfg.Blobs.Put(content); err != nil {
+		u.File, err = svc.cfg.Blobs.Put(content)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -164,7 +166,11 @@ func (svc *Service) Push(ctx context.Context, id string, first []string, soak ti
 		return docstore.Invalidf("the first hosts try an update for 7 days at most")
 	}
 	u := *old
-	u.State, u.Why, u.Attempt, u.Soak, u.First = Trial, "", u.Attempt+1, soak, map[string][]uint16{}
+	u.State = Trial
+	u.Why = ""
+	u.Attempt = u.Attempt + 1
+	u.Soak = soak
+	u.First = map[string][]uint16{}
 	members, err := svc.members.All()
 	if err != nil {
 		return err

@@ -31,7 +31,8 @@ func (s *Service) unauthorisedCustomer(ctx context.Context, o *Order) (string, e
 	if err != nil {
 		return "", err
 	}
-	owner, act := s.cfg.UnitAt(o.Target), map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act]
+	owner := s.cfg.UnitAt(o.Target)
+	act := map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act]
 	for _, c := range customers {
 		devices := strings.FieldsFunc(c.Fields[devicesField], func(r rune) bool { return strings.ContainsRune(",，、;； \u3000\t\r\n", r) })
 		if (owner == "" || c.Unit != owner) && !slices.Contains(devices, o.Device) {

@@ -122,7 +122,8 @@ func (s *Service) fillDefaults(v *Device) error {
 	if v.Text == "" {
 		return docstore.Invalidf("a device wants a description, or one of the profiles %s", strings.Join(slices.Sorted(maps.Keys(driver.Shipped())), ", "))
 	}
-	if v.Since = time.Now().Truncate(time.Second); old == nil {
+	v.Since = time.Now().Truncate(time.Second)
+	if old == nil {
 		return nil
 	}
 	if old.Dry == v.Dry {

@@ -165,7 +165,8 @@ func (f *planFollower) fire(ctx context.Context, a plan.Act, causes []cause) err
 	given, thisHour := map[string][]*Order{}, map[string]bool{}
 	for _, o := range all {
 		if o.Rule == a.ID {
-			if given[o.Target] = append(given[o.Target], o); time.Since(o.Asked) < time.Hour {
+			given[o.Target] = append(given[o.Target], o)
+			if time.Since(o.Asked) < time.Hour {
 				thisHour[o.Target] = true
 			}
 		}

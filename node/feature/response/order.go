@@ -115,7 +115,8 @@ const approvalTimeout = 24 * time.Hour
 
 // advance updates the order's state, and starts its duration once all approvals are given.
 func (o *Order) advance() {
-	if o.State, o.Until = Waiting, o.Asked.Add(approvalTimeout); o.nextApproval() == nil {
+	o.State, o.Until = Waiting, o.Asked.Add(approvalTimeout)
+	if o.nextApproval() == nil {
 		o.State, o.Decided = Ordered, time.Now()
 		o.Until = o.Decided.Add(o.For)
 	}
@@ -147,7 +148,8 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 	}
 	for _, o := range orders {
 		if rule := s.manualRule(o); rule != nil {
-			if o.applyRule(*rule); o.For > rule.For {
+			o.applyRule(*rule)
+			if o.For > rule.For {
 				return nil, docstore.Invalidf("the plan's rule %s allows %v at most", o.Rule, rule.For)
 			}
 		}
@@ -160,7 +162,8 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 
 // applyRule puts a new order under a rule of the plan. A dry run needs no approval.
 func (o *Order) applyRule(a plan.Act) {
-	if o.Rule, o.Dry = a.ID, o.Dry || a.Dry; !o.Dry {
+	o.Rule, o.Dry = a.ID, o.Dry || a.Dry
+	if !o.Dry {
 		for _, role := range a.Approve {
 			o.Approvals = append(o.Approvals, Approval{Role: cases.Word(role)})
 		}
@@ -171,7 +174,8 @@ func (o *Order) applyRule(a plan.Act) {
 // draftOrders returns an order for each device that can carry it out and already existed at causedAt.
 func (s *Service) draftOrders(ctx context.Context, a plan.Act, template Order, causedAt time.Time) (orders []*Order, err error) {
 	target, err := netip.ParseAddr(template.Target)
-	if target = target.Unmap(); err != nil || target.Zone() != "" || !target.IsGlobalUnicast() {
+	target = target.Unmap()
+	if err != nil || target.Zone() != "" || !target.IsGlobalUnicast() {
 		return nil, docstore.Invalidf("%.64q is not the address of one host", template.Target)
 	}
 	if err := s.cfg.Blockable(target); err != nil {
@@ -189,7 +193,13 @@ func (s *Service) draftOrders(ctx context.Context, a plan.Act, template Order, c
 		case !a.AppliesTo(name) || !slices.Contains(v.Acts, a.Do) || causedAt.Before(v.Since) || containsAddr(v.Spare, target):
 		case a.Do == plan.Block || len(v.Networks) == 0 || containsAddr(v.Networks, target):
 			o := template
-			o.ID, o.Act, o.Target, o.Device, o.For, o.Dry, o.Asked = docstore.NewID(), a.Do, target.String(), name, a.For, o.Dry || v.Dry, time.Now()
+			o.ID = docstore.NewID()
+			o.Act = a.Do
+			o.Target = target.String()
+			o.Device = name
+			o.For = a.For
+			o.Dry = o.Dry || v.Dry
+			o.Asked = time.Now()
 			o.applyRule(a)
 			orders = append(orders, &o)
 		}
@@ -255,7 +265,8 @@ func (s *Service) amend(ctx context.Context, id, action string, change func(*Ord
 		if err != nil {
 			return err
 		}
-		if o = *old; !o.isOpen() {
+		o = *old
+		if !o.isOpen() {
 			return errOrderEnded
 		}
 		o.Approvals = slices.Clone(o.Approvals)
@@ -316,7 +327,8 @@ func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 		what = "left on the device"
 	}
 	return s.amend(ctx, id, what, func(o *Order) error {
-		switch o.Lifted = &l; {
+		o.Lifted = &l
+		switch {
 		case l.Forget && (o.State != Undoing || o.LastError == ""):
 			return docstore.Invalidf("only an undoing that has failed can be given up: lift the order first")
 		case l.Forget:

@@ -58,7 +58,8 @@ func (s *Service) resolveHosts(ctx context.Context, devices map[string]*Device, 
 	results := make([]resolved, len(hosts))
 	var lookups task.Group
 	for i, host := range hosts {
-		if results[i] = cached[host]; host != fresh && time.Since(results[i].at) < resolveEvery {
+		results[i] = cached[host]
+		if host != fresh && time.Since(results[i].at) < resolveEvery {
 			continue
 		}
 		lookups.Go(func() {

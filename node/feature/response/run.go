@@ -17,7 +17,8 @@ func (s *Service) Run(ctx context.Context) error {
 		changed := s.devices.Watch()
 		var later <-chan time.Time
 		if s.hasDevices() {
-			if later = time.After(pollInterval); s.cfg.IsLeader() {
+			later = time.After(pollInterval)
+			if s.cfg.IsLeader() {
 				s.runAsLeader(ctx)
 			}
 		}

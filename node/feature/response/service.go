@@ -114,11 +114,13 @@ func (s *Service) Overview(f Filter) (Overview, error) {
 	}
 	var ended []Order
 	for _, o := range slices.Backward(sortedByAge(orders)) {
-		if b.States[o.State]++; o.isOpen() && o.LastError != "" {
+		b.States[o.State]++
+		if o.isOpen() && o.LastError != "" {
 			b.Troubled++
 		}
 		row := *o
-		switch row.Exchanges = nil; {
+		row.Exchanges = nil
+		switch {
 		case !strings.Contains(strings.Join([]string{o.Target, o.Device, o.Rule, o.Case, o.Reason}, " "), f.Text):
 		case o.isOpen():
 			b.Orders = append(b.Orders, row)

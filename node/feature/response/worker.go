@@ -58,7 +58,9 @@ func (w *worker) work(ctx context.Context) {
 	for ctx.Err() == nil {
 		if device, _ := w.devices.Get(w.name); device != w.device { // its settings may have been fixed; if it was removed, connect reports that
 			w.disconnect(ctx)
-			w.device, w.driver, w.redial = device, nil, schedule{}
+			w.device = device
+			w.driver = nil
+			w.redial = schedule{}
 			clear(w.schedules)
 		}
 		o := w.mostUrgent()
@@ -86,7 +88,8 @@ func (w *worker) mostUrgent() *Order {
 	schedules := make(map[string]schedule, len(open))
 	for _, o := range open {
 		v := w.schedules[o.ID]
-		switch schedules[o.ID] = v; {
+		schedules[o.ID] = v
+		switch {
 		case v.due == w.isDue(o) && time.Now().Before(v.next):
 		case w.isDue(o) || o.State == Undoing:
 			ending = cmp.Or(ending, o)
@@ -127,9 +130,11 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 	switch {
 	case err != nil:
 	case other != nil && !o.Dry: // the device would show our own earlier change
-		job.SavedValues, preexisting = other.SavedValues, other.Preexisting
+		job.SavedValues = other.SavedValues
+		preexisting = other.Preexisting
 	default:
-		if job.SavedValues, err = w.session.Find(ctx, job); err == nil {
+		job.SavedValues, err = w.session.Find(ctx, job)
+		if err == nil {
 			preexisting, err = w.session.IsInForce(ctx, job)
 		}
 	}
@@ -146,7 +151,11 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		return w.save(ctx, o, func(o *Order) { o.Warning = warning; o.end(Tried) })
 	}
 	if err := w.save(ctx, o, func(o *Order) {
-		o.State, o.SavedValues, o.Preexisting, o.LastError, o.Warning = Doing, job.SavedValues, preexisting, "", warning
+		o.State = Doing
+		o.SavedValues = job.SavedValues
+		o.Preexisting = preexisting
+		o.LastError = ""
+		o.Warning = warning
 	}); err != nil {
 		return err
 	}
@@ -177,14 +186,19 @@ func (w *worker) resume(ctx context.Context, o *Order) error {
 func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err error) error {
 	if err == nil {
 		var second *driver.Session
-		if second, err = w.driver.Open(ctx, w.record); err == nil {
+		second, err = w.driver.Open(ctx, w.record)
+		if err == nil {
 			err = second.Await(ctx, job, true)
 			second.Close(ctx)
 		}
 	}
 	if err == nil {
 		w.Done.Add(1)
-		return w.save(ctx, o, func(o *Order) { o.State, o.Began, o.LastError = Active, time.Now(), "" })
+		return w.save(ctx, o, func(o *Order) {
+			o.State = Active
+			o.Began = time.Now()
+			o.LastError = ""
+		})
 	}
 	if errors.Is(err, driver.ErrBusy) { // resume continues the action
 		return err
@@ -192,7 +206,8 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = Undoing, err.Error() }); err != nil {
 		return err
 	}
-	if o, err = w.orders.Get(o.ID); err != nil {
+	o, err = w.orders.Get(o.ID)
+	if err != nil {
 		return err
 	}
 	return w.undo(ctx, o)
@@ -207,7 +222,8 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 		return err
 	}
 	if !holds && o.Preexisting { // the preexisting rule has been removed
-		if job.SavedValues, err = w.session.Find(ctx, job); err == nil {
+		job.SavedValues, err = w.session.Find(ctx, job)
+		if err == nil {
 			err = w.save(ctx, o, func(o *Order) { o.SavedValues, o.Preexisting = job.SavedValues, false })
 		}
 	}
@@ -241,7 +257,8 @@ func (w *worker) undo(ctx context.Context, o *Order) error {
 		}
 	}
 	return w.save(ctx, o, func(o *Order) {
-		if o.end(Failed); !o.Began.IsZero() {
+		o.end(Failed)
+		if !o.Began.IsZero() {
 			o.State, o.LastError = Ended, ""
 		}
 	})
@@ -283,10 +300,12 @@ func (w *worker) connect(ctx context.Context) (err error) {
 	case time.Now().Before(w.redial.next):
 		return w.loginErr
 	}
-	if w.driver, err = w.driverOf(w.device); err == nil {
+	w.driver, err = w.driverOf(w.device)
+	if err == nil {
 		w.session, err = w.driver.Open(ctx, w.record)
 	}
-	if w.loginErr, w.redial = err, w.redial.afterFailure(); err == nil {
+	w.loginErr, w.redial = err, w.redial.afterFailure()
+	if err == nil {
 		w.redial = schedule{}
 	}
 	return err
@@ -338,19 +357,23 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 	o, err := w.amend(ctx, o.ID, "carried on", func(o *Order) error {
 		was = *o
 		change(o)
-		if o.Exchanges = slices.Concat(o.Exchanges, w.exchanges); len(o.Exchanges) > exchangesMax {
+		o.Exchanges = slices.Concat(o.Exchanges, w.exchanges)
+		if len(o.Exchanges) > exchangesMax {
 			o.Exchanges = slices.Delete(o.Exchanges, exchangesMax/2, len(o.Exchanges)-exchangesMax/2)
 		}
 		return nil
 	})
 	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges)) // audit the exchanges even if the commit failed
-	if w.exchanges = nil; err != nil {
+	w.exchanges = nil
+	if err != nil {
 		return err
 	}
 	if o.LastError != "" && !o.Dry && (was.LastError == "" || o.State == Undoing && was.State != Undoing) {
-		rule, title := "not-done", notify.Text{ZH: "联动未生效：" + o.stringZH(), EN: "Not carried out: " + o.String()}
+		rule := "not-done"
+		title := notify.Text{ZH: "联动未生效：" + o.stringZH(), EN: "Not carried out: " + o.String()}
 		if o.State == Undoing && w.isDue(o) {
-			rule, title = "not-undone", notify.Text{ZH: "联动撤销失败：" + o.stringZH(), EN: "Not undone: " + o.String()}
+			rule = "not-undone"
+			title = notify.Text{ZH: "联动撤销失败：" + o.stringZH(), EN: "Not undone: " + o.String()}
 		}
 		w.raiseAlert(rule, "device:"+o.Device, title, o.LastError)
 	}

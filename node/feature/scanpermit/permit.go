@@ -48,7 +48,9 @@ type Permit struct {
 
 // normalize validates the permit and converts its values to their stored form.
 func (p *Permit) normalize(now time.Time) (err error) {
-	p.Reference, p.GrantedBy, p.Rate = strings.TrimSpace(p.Reference), strings.TrimSpace(p.GrantedBy), cmp.Or(p.Rate, rateDefault)
+	p.Reference = strings.TrimSpace(p.Reference)
+	p.GrantedBy = strings.TrimSpace(p.GrantedBy)
+	p.Rate = cmp.Or(p.Rate, rateDefault)
 	switch {
 	case p.Reference == "" || p.GrantedBy == "":
 		return docstore.Invalidf("name the written authorisation and who has signed it")
@@ -65,7 +67,8 @@ func (p *Permit) normalize(now time.Time) (err error) {
 		return docstore.Invalidf("hours %.20q: write such as 22:00-06:00", p.Hours)
 	}
 	p.Purposes = slices.Compact(slices.Sorted(slices.Values(p.Purposes)))
-	if p.Exclude, err = normalizeTargets(p.Exclude, false); err == nil {
+	p.Exclude, err = normalizeTargets(p.Exclude, false)
+	if err == nil {
 		p.Targets, err = normalizeTargets(p.Targets, true)
 	}
 	return err

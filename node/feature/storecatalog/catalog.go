@@ -57,7 +57,8 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 	nodes, all := c.Nodes(ctx)
 	packets := StoredClass{Class: "packets", Store: "files", Placement: "sharded", Counted: "all", Nodes: []NodeCount{}, Partial: !all}
 	for _, n := range nodes {
-		packets.Nodes, packets.Count = append(packets.Nodes, NodeCount{n.Node, n.EvidenceFiles}), packets.Count+n.EvidenceFiles
+		packets.Nodes = append(packets.Nodes, NodeCount{n.Node, n.EvidenceFiles})
+		packets.Count = packets.Count + n.EvidenceFiles
 	}
 	if !all {
 		packets.Error = errNodeSilent.Error()
@@ -65,7 +66,9 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 	sortNodes(packets.Nodes)
 	replicated := func(d StoredClass, count Counter) StoredClass {
 		n, err := count(ctx)
-		d.Placement, d.Count, d.Nodes = "replicated", uint64(n), []NodeCount{{c.Config.Node, uint64(n)}}
+		d.Placement = "replicated"
+		d.Count = uint64(n)
+		d.Nodes = []NodeCount{{c.Config.Node, uint64(n)}}
 		return d.withError(err)
 	}
 	s := c.Config.Store
@@ -85,15 +88,18 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 }
 
 func (c *Catalog) countEvents(ctx context.Context, d StoredClass) StoredClass {
-	if d.Placement, d.Counted, d.Nodes = "sharded", "day", []NodeCount{}; c.Config.Store.IsExternal() {
+	d.Placement, d.Counted, d.Nodes = "sharded", "day", []NodeCount{}
+	if c.Config.Store.IsExternal() {
 		d.Placement = "cluster"
 	}
 	r, err := c.Events(ctx, d.Store, d.Query, time.Now().Add(-countWindow))
 	for _, v := range r.Top {
-		d.Nodes, d.Count = append(d.Nodes, NodeCount{path.Base(v.Value), v.Count}), d.Count+v.Count
+		d.Nodes = append(d.Nodes, NodeCount{path.Base(v.Value), v.Count})
+		d.Count = d.Count + v.Count
 	}
 	sortNodes(d.Nodes)
-	if d.Partial = !r.Complete; d.Partial && len(r.Sites) > 0 {
+	d.Partial = !r.Complete
+	if d.Partial && len(r.Sites) > 0 {
 		d.Error = r.Sites[0].Reason
 	}
 	return d.withError(err)

@@ -118,7 +118,8 @@ func (e *Entry) weighUnconfirmed(now time.Time) {
 
 // Guards returns a function that gives the reason why a value must not be shared or adopted, or "" if it may be.
 func (svc *Service) Guards() func(*claim.Claim) string {
-	v, ownGuard := svc.view.Load(), sync.OnceValue(svc.ownAssetsGuard)
+	v := svc.view.Load()
+	ownGuard := sync.OnceValue(svc.ownAssetsGuard)
 	return func(c *claim.Claim) string {
 		if e := v.byKey(c.Key(), svc.cfg.Docs.Clock.Now()); e != nil && e.State == claim.Dismissed {
 			return "dismissed as harmless"

@@ -47,7 +47,8 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 	}
 	lines := blockLines{}
 	for _, list := range lists {
-		if list, err = svc.includeVersionsForBelow(list); err != nil { // most blocks apply to a single county below
+		list, err = svc.includeVersionsForBelow(list)
+		if err != nil { // most blocks apply to a single county below
 			return nil, err
 		}
 		if len(list.Versions) == 0 {
@@ -63,7 +64,8 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 			}
 		}
 	}
-	svc.blocks.version, svc.blocks.lines = versionKeyOf(lists), lines
+	svc.blocks.version = versionKeyOf(lists)
+	svc.blocks.lines = lines
 	return lines, nil
 }
 

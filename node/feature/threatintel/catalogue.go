@@ -113,7 +113,8 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	if err != nil {
 		return err
 	}
-	draft, before := issue.Draft{Kind: DocumentKind, Name: DocumentName, First: len(signed.Versions) == 0}, "[]"
+	draft := issue.Draft{Kind: DocumentKind, Name: DocumentName, First: len(signed.Versions) == 0}
+	before := "[]"
 	if !draft.First {
 		draft.Replaces = signed.Newest().GetVersion()
 		before, _ = svc.policyText(signed.Versions[0]) // an unreadable catalogue is replaced
@@ -126,7 +127,8 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		if s.Name == SourceUnconfirmed {
 			s.Notes, s.AlertOnly = nil, s.Notes
 		}
-		if s.Notes = slices.DeleteFunc(s.Notes, func(d datedClaim) bool { return d.EffectiveTLP() == claim.Red }); !s.private {
+		s.Notes = slices.DeleteFunc(s.Notes, func(d datedClaim) bool { return d.EffectiveTLP() == claim.Red })
+		if !s.private {
 			shared = append(shared, s)
 		}
 	}

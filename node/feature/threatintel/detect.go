@@ -35,7 +35,8 @@ func (d detector) finder() finder { return finder{d.l.view.Load, (*Entry).indica
 func (d detector) recordingSightings(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
 		if e := d.l.view.Load().byKey(a.Indicator, d.l.cfg.Docs.Clock.Now()); e != nil {
-			if d.l.sightings.hit(e, a.Time); e.State == claim.Active {
+			d.l.sightings.hit(e, a.Time)
+			if e.State == claim.Active {
 				emit(e.annotateAlert(a))
 			}
 		}

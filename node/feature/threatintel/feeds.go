@@ -100,7 +100,8 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 	if err = d.pull(ctx, &c); err == nil {
 		svc.writeMu.Lock()
 		defer svc.writeMu.Unlock()
-		if u, err = svc.update(ctx, c, d); !errors.Is(err, docstore.ErrInvalid) && !errors.Is(err, docstore.ErrFull) {
+		u, err = svc.update(ctx, c, d)
+		if !errors.Is(err, docstore.ErrInvalid) && !errors.Is(err, docstore.ErrFull) {
 			return u, err
 		}
 	}
@@ -135,7 +136,8 @@ func (d *delivery) pull(ctx context.Context, c *sourceDoc) (err error) {
 		case KindMISP:
 			err = d.pollMISP(ctx, client, c, handle)
 		default:
-			if body, _, err = client.Get(ctx, c.URL, ""); err == nil {
+			body, _, err = client.Get(ctx, c.URL, "")
+			if err == nil {
 				_, err = handle(body)
 			}
 		}

@@ -114,7 +114,8 @@ func (svc *Service) hunt(ctx context.Context, v *view, q huntTargets) error {
 		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
 			a := e.annotateAlert(e.indicator().Alert(time.Now(), ""))
 			a.Metadata["title_zh"] = []string{"回查发现：" + a.Metadata["title_zh"][0]}
-			a.Rule, a.Msg = "intel-retro-hunt", "Met before it was known: "+a.Msg
+			a.Rule = "intel-retro-hunt"
+			a.Msg = "Met before it was known: " + a.Msg
 			a.Metadata["first_seen"], a.Metadata["stored_events"] = []string{sum.First.Format(time.RFC3339)}, []string{fmt.Sprint(sum.Stored)}
 			svc.cfg.Raise(a)
 			raised++

@@ -78,7 +78,8 @@ func (svc *Service) issuedLists() ([]issuedList, error) {
 	}
 	var lists []issuedList
 	for _, s := range all {
-		if s, err = svc.includeVersionsForBelow(s); err != nil {
+		s, err = svc.includeVersionsForBelow(s)
+		if err != nil {
 			return nil, err
 		}
 		if len(s.Versions) == 0 {
@@ -103,7 +104,9 @@ func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, err
 	if err != nil {
 		return IssuedPage{}, err
 	}
-	p, sought, limit := IssuedPage{Rows: []IssuedIndicator{}}, strings.ToLower(strings.TrimSpace(f.Text)), cmp.Or(f.Limit, paging.DefaultLimit)
+	p := IssuedPage{Rows: []IssuedIndicator{}}
+	sought := strings.ToLower(strings.TrimSpace(f.Text))
+	limit := cmp.Or(f.Limit, paging.DefaultLimit)
 	for _, list := range lists {
 		p.Total += list.total
 		number := 0
@@ -111,7 +114,8 @@ func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, err
 			if sought == "" && len(p.Rows) == limit {
 				break
 			}
-			if number++; !isEntry(line) || !strings.Contains(strings.ToLower(line), sought) {
+			number++
+			if !isEntry(line) || !strings.Contains(strings.ToLower(line), sought) {
 				continue
 			}
 			p.Matched++

@@ -109,7 +109,8 @@ func (w *writer) dropBroadPatterns(latest map[string]*claim.Claim) {
 		if c.Kind != claim.KindPattern || c.Benign || c.Revoked || latest[c.Key()] != c {
 			continue
 		}
-		if checked++; checked > maxPatternsChecked {
+		checked++
+		if checked > maxPatternsChecked {
 			w.losses.Add(c.Kind, fmt.Sprintf("held back: it comes after %d patterns of one update", maxPatternsChecked), c.Value)
 		} else if e, _ := pattern.Parse(c.Value); guard.Broad(e) { // it has been parsed successfully before
 			w.losses.Add(c.Kind, "held back: ordinary events match it", c.Value)
@@ -153,12 +154,14 @@ func (w *writer) sample(source int, g *guard.Guard) (sampled, held int) {
 	}
 	for p, t := range s.tables {
 		for row := 0; row < t.Len(); row += 1 + rows/sampleSize {
-			at, c := index.Place{Source: source, Part: p, Row: row}, t.Claim(row)
+			at := index.Place{Source: source, Part: p, Row: row}
+			c := t.Claim(row)
 			if c.Benign || w.index.Overruled(at) || w.effectiveConfidence(c) == 0 {
 				continue
 			}
 			c.Value = w.value(at)
-			if sampled++; g.Listed(c.Observable()) {
+			sampled++
+			if g.Listed(c.Observable()) {
 				held++
 			}
 		}

@@ -142,7 +142,8 @@ type Page struct {
 
 // sightedRows lists the entries that the sites of a scope have seen, highest confidence first.
 func (svc *Service) sightedRows(v *view, scope string) (rows []Row) {
-	sums, now := svc.sightings.totals(svc.scopeFilter(scope)), svc.cfg.Docs.Clock.Now()
+	sums := svc.sightings.totals(svc.scopeFilter(scope))
+	now := svc.cfg.Docs.Clock.Now()
 	keys := slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return sums[b].Last.Compare(sums[a].Last) })
 	for _, key := range keys[:min(len(keys), maxSightedRows)] {
 		if e := v.byKey(key, now); e != nil {
@@ -197,10 +198,12 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	r := svc.reader(v)
 	var voices []claim.Voice
 	for places := range v.index.All() {
-		if p.Cut = ctx.Err() != nil; p.Cut || p.More || r.err != nil {
+		p.Cut = ctx.Err() != nil
+		if p.Cut || p.More || r.err != nil {
 			break
 		}
-		if voices = v.voices(voices[:0], places); !f.matchesMetadata(voices, now) {
+		voices = v.voices(voices[:0], places)
+		if !f.matchesMetadata(voices, now) {
 			continue
 		}
 		if c := (claim.Claim{Value: r.value(places[0]), Profile: voices[0].Profile}); f.matchesText(c.Value, voices) && !listed[c.Key()] {

@@ -54,10 +54,12 @@ func (svc *Service) refresh() error {
 	for i, s := range v.sources {
 		tables[i] = s.tables
 	}
-	if v.index = old.index; !v.index.Of(tables) {
+	v.index = old.index
+	if !v.index.Of(tables) {
 		v.index = index.New(svc.seed, tables)
 	}
-	if v.patterns, v.unevaluated = old.patterns.With(v.patternsInForce()); v.unevaluated > old.unevaluated {
+	v.patterns, v.unevaluated = old.patterns.With(v.patternsInForce())
+	if v.unevaluated > old.unevaluated {
 		svc.cfg.Logger.Warn("there are more patterns than are evaluated", "left_out", v.unevaluated, "most", match.PatternsMax)
 	}
 	svc.view.Store(v)
@@ -83,7 +85,8 @@ func (svc *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
 	for _, version := range d.Versions {
 		list, err := svc.parseCatalogue(version)
 		if err != nil {
-			r.State, r.Reason = wire.StateRefused, cmp.Or(r.Reason, err.Error())
+			r.State = wire.StateRefused
+			r.Reason = cmp.Or(r.Reason, err.Error())
 			continue
 		}
 		for _, s := range list {
@@ -96,7 +99,8 @@ func (svc *Service) loadCatalogue(old, v *view, d issue.Standing) issue.Report {
 	}
 	for _, s := range v.sources {
 		if s.site == d.Issuer && s.loadError != "" {
-			if r.State, r.Reason = wire.StateRefused, s.Name+": "+s.loadError; s.waiting {
+			r.State, r.Reason = wire.StateRefused, s.Name+": "+s.loadError
+			if s.waiting {
 				r.State = wire.StateReceived
 			}
 		}
@@ -115,12 +119,15 @@ func (svc *Service) loadSource(old, v *view, site identity.Site, next catalogueS
 	if errors.Is(err, docstore.ErrFull) && before.loadError != err.Error() { // count it once, not for every view
 		svc.overLimit.Add(1)
 	}
-	if s.loadError, s.waiting = err.Error(), slices.ContainsFunc(s.wanted, svc.parts.isMissing); s.waiting {
+	s.loadError, s.waiting = err.Error(), slices.ContainsFunc(s.wanted, svc.parts.isMissing)
+	if s.waiting {
 		s.loadError = "its parts have not all come yet"
 	}
 	s.Parts, s.Notes = before.Parts, before.Notes
 	if s.Kind != before.Kind || svc.loadTables(s, before, svc.cfg.BytesMax-v.bytes) != nil {
-		s.Parts, s.Notes, s.tables = nil, nil, nil
+		s.Parts = nil
+		s.Notes = nil
+		s.tables = nil
 	}
 	return s
 }
@@ -141,7 +148,8 @@ func (svc *Service) loadTables(s, before *source, freeBytes int) error {
 	get := svc.parts.get
 	if s.Kind == claim.ManualSource {
 		body, _ := packNotes(s.Notes)
-		s.Parts, get = []part{{Ref: refOf(body)}}, func(blob.Ref) ([]byte, error) { return body, nil }
+		s.Parts = []part{{Ref: refOf(body)}}
+		get = func(blob.Ref) ([]byte, error) { return body, nil }
 	}
 	for _, p := range s.Parts {
 		t := loaded[p.Ref]
@@ -154,7 +162,8 @@ func (svc *Service) loadTables(s, before *source, freeBytes int) error {
 				return err
 			}
 		}
-		if s.tables, freeBytes = append(s.tables, t), freeBytes-t.Bytes; freeBytes < 0 {
+		s.tables, freeBytes = append(s.tables, t), freeBytes-t.Bytes
+		if freeBytes < 0 {
 			return svc.storeFullError()
 		}
 	}

@@ -96,7 +96,9 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 	if err != nil {
 		return d, docstore.Invalidf("%v", err)
 	}
-	v, now, within := svc.view.Load(), svc.cfg.Docs.Clock.Now(), svc.scopeFilter(scope)
+	v := svc.view.Load()
+	now := svc.cfg.Docs.Clock.Now()
+	within := svc.scopeFilter(scope)
 	e := v.byKey(parsed.Key(), now)
 	if e == nil {
 		return d, fmt.Errorf("%w: the library does not have %.200s", docstore.ErrUnknown, parsed.Key())

@@ -61,14 +61,19 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 	if err != nil {
 		return "", docstore.Invalidf("%v", err)
 	}
-	d.Kind, d.Value, d.Revoked, d.Benign, d.Seen = parsed.Kind, parsed.Value, false, d.Act == Dismiss, time.Now().UTC().Truncate(time.Microsecond)
+	d.Kind = parsed.Kind
+	d.Value = parsed.Value
+	d.Revoked = false
+	d.Benign = d.Act == Dismiss
+	d.Seen = time.Now().UTC().Truncate(time.Microsecond)
 	return d.Key(), docstore.Retry(func() error {
 		notes, err := svc.manualEntries.All()
 		if err != nil {
 			return err
 		}
 		n := *cmp.Or(notes[hashKey(d.Key())], &manualEntry{Head: docstore.Head{ID: hashKey(d.Key())}})
-		if n.Statement.Claim, err = svc.applyDecision(d, n.Statement.Claim); err != nil {
+		n.Statement.Claim, err = svc.applyDecision(d, n.Statement.Claim)
+		if err != nil {
 			return err
 		}
 		if err := n.updateSharing(d); err != nil {
@@ -102,7 +107,8 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 
 // applyDecision validates a decision, and returns the site's resulting claim.
 func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Claim, err error) {
-	v, exists := svc.view.Load(), before.Value != "" && !before.Revoked
+	v := svc.view.Load()
+	exists := before.Value != "" && !before.Revoked
 	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
 	_, fits := packNotes(append(slices.Clip(manual.Notes), datedClaim{Claim: d.Claim}, datedClaim{}))
 	d.TLP = cmp.Or(d.TLP, before.TLP)

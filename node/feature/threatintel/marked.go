@@ -84,8 +84,10 @@ func (svc *Service) Mark(ctx context.Context, key string, shared bool) error {
 			return fmt.Errorf("%w: nobody at this site has entered %.200s", docstore.ErrUnknown, key)
 		}
 		n, what := *old, "no longer shared"
-		if n.Shared = (time.Time{}); shared {
-			what, err = "shared", n.updateSharing(Decision{Share: true, Claim: claim.Claim{Seen: time.Now().UTC()}})
+		n.Shared = (time.Time{})
+		if shared {
+			what = "shared"
+			err = n.updateSharing(Decision{Share: true, Claim: claim.Claim{Seen: time.Now().UTC()}})
 		}
 		if err != nil {
 			return err
@@ -102,8 +104,10 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 			return err
 		}
 		c, what := *old, "no longer shared"
-		if c.Shared = false; shared {
-			what, err = "shared", c.markShared(svc.cachedCounts(svc.view.Load()).bySource[svc.cfg.Site.String()+"/"+name])
+		c.Shared = false
+		if shared {
+			what = "shared"
+			err = c.markShared(svc.cachedCounts(svc.view.Load()).bySource[svc.cfg.Site.String()+"/"+name])
 		}
 		if err != nil {
 			return err
@@ -121,7 +125,9 @@ func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 	if err = errors.Join(err, entriesErr, sourcesErr); err != nil {
 		return nil, nil, err
 	}
-	v, now, listed := svc.view.Load(), svc.cfg.Docs.Clock.Now(), map[string]bool{}
+	v := svc.view.Load()
+	now := svc.cfg.Docs.Clock.Now()
+	listed := map[string]bool{}
 	add := func(m Marked) bool {
 		if key := m.Key(); len(list) <= MarkedMax && !listed[key] && Shareable(&m.Claim) == nil && m.Freshness(now) > 0 {
 			listed[key], list = true, append(list, m)
@@ -143,7 +149,8 @@ func (svc *Service) Marked() (list []Marked, unread []string, err error) {
 			if e := v.byKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(v, e) {
 				return true
 			}
-			d.Seen, d.Confidence = cmp.Or(d.Seen, s.Heard).Truncate(claim.Day), d.Confidence*s.Trust/100
+			d.Seen = cmp.Or(d.Seen, s.Heard).Truncate(claim.Day)
+			d.Confidence = d.Confidence * s.Trust / 100
 			return add(Marked{Claim: d.Claim, Source: name})
 		}) != nil {
 			unread = append(unread, name)

@@ -61,7 +61,8 @@ func (m mispEvents) unread(events []*mispEvent) (list []*mispEvent) {
 		known[string(digest)] = true
 	}
 	for _, e := range events {
-		if e.read = e.sortKey <= m.Floor || known[e.digest()]; !e.read {
+		e.read = e.sortKey <= m.Floor || known[e.digest()]
+		if !e.read {
 			list = append(list, e)
 		}
 	}
@@ -109,10 +110,12 @@ func (d *delivery) pollMISP(ctx context.Context, from *client.Client, c *sourceD
 		} else if !errors.Is(err, client.ErrNotFound) {
 			return err
 		}
-		if e.read = err == nil; !e.read {
+		e.read = err == nil
+		if !e.read {
 			d.losses.Add("event", "is in the manifest and cannot be read", e.id+": "+err.Error())
 		}
-		if d.late = d.late || e.read && e.sortKey <= cursor; e.sortKey < now { // in an older release, a cursor in the future would hide all earlier events
+		d.late = d.late || e.read && e.sortKey <= cursor
+		if e.sortKey < now { // in an older release, a cursor in the future would hide all earlier events
 			c.Cursor = max(c.Cursor, e.sortKey)
 		}
 		if enough {

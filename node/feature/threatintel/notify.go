@@ -60,7 +60,8 @@ func (v *view) affectedProducts() map[string]time.Time {
 	products := map[string]time.Time{}
 	addProducts := func(platform string, at time.Time) {
 		for product := range strings.FieldsFuncSeq(strings.ToLower(platform), func(r rune) bool { return strings.ContainsRune(",，、;", r) }) {
-			if product = strings.TrimSpace(product); len(product) >= 3 && !slices.Contains(genericPlatforms, product) && time.Since(at) < recentClaimWindow && at.After(products[product]) {
+			product = strings.TrimSpace(product)
+			if len(product) >= 3 && !slices.Contains(genericPlatforms, product) && time.Since(at) < recentClaimWindow && at.After(products[product]) {
 				products[product] = at
 			}
 		}

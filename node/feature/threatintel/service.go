@@ -82,7 +82,8 @@ func Open(cfg Config) (l *Service, err error) {
 		hunts:         lwwstore.NewCollection[huntProgress](cfg.Observations, lwwstore.Options{Name: "intel-hunts", ReplicateUp: true, MaxKeysPerOrigin: 128}),
 	}
 	l.view.Store(&view{index: index.New(l.seed, nil), replaced: make(chan struct{})})
-	if l.sightings, err = openSightings(cfg); err != nil {
+	l.sightings, err = openSightings(cfg)
+	if err != nil {
 		return nil, err
 	}
 	if err := l.refresh(); err != nil {
@@ -107,7 +108,10 @@ func (svc *Service) Run(ctx context.Context) error {
 		workers.Go(func() { svc.sightings.run(ctx) })
 	})
 	for ctx.Err() == nil {
-		sources, notes, documents, moved := svc.sources.Watch(), svc.manualEntries.Watch(), svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments), svc.cfg.Tree.Changed()
+		sources := svc.sources.Watch()
+		notes := svc.manualEntries.Watch()
+		documents := svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
+		moved := svc.cfg.Tree.Changed()
 		adopted := svc.watchAdopted()
 		var later <-chan time.Time
 		if err := svc.refresh(); err != nil {
@@ -144,7 +148,8 @@ func (svc *Service) runTask(ctx context.Context, name string, work backgroundTas
 		if err != nil && !failing && ctx.Err() == nil {
 			svc.cfg.Logger.Warn("a chore of the library has failed, and is tried again", "chore", name, "error", err)
 		}
-		if failing = err != nil; failing {
+		failing = err != nil
+		if failing {
 			again = retry.Next() - time.Second
 		} else {
 			retry.Reset()

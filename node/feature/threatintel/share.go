@@ -67,7 +67,8 @@ func (svc *Service) Export(ctx context.Context, x Export) (out Exported, err err
 	var losses document.Losses
 	for _, s := range svc.view.Load().sources {
 		if s.Name == x.Source || x.Source == "" && !s.private {
-			known, err = true, cmp.Or(err, svc.Objects(ctx, s.collectionID(), time.Time{}, func(o threat.Object, _ time.Time) bool {
+			known = true
+			err = cmp.Or(err, svc.Objects(ctx, s.collectionID(), time.Time{}, func(o threat.Object, _ time.Time) bool {
 				if !o.Bool("revoked") {
 					all.Add(o, &losses)
 				}
@@ -75,7 +76,8 @@ func (svc *Service) Export(ctx context.Context, x Export) (out Exported, err err
 			}))
 		}
 	}
-	switch out.Indicators = len(all.Objects); {
+	out.Indicators = len(all.Objects)
+	switch {
 	case err != nil:
 		return out, err
 	case !known:

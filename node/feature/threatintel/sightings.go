@@ -38,7 +38,9 @@ func (s *Sighting) add(o Sighting) {
 	if o.Last.After(s.Last) {
 		s.Last, s.Site = o.Last, o.Site
 	}
-	s.Hits, s.Today, s.Stored = s.Hits+o.Hits, s.Today+o.Today, s.Stored+o.Stored
+	s.Hits = s.Hits + o.Hits
+	s.Today = s.Today + o.Today
+	s.Stored = s.Stored + o.Stored
 }
 
 // nodeSighting is the stored sighting of one node. It does not record which hosts or users were involved.
@@ -98,10 +100,12 @@ func openSightings(cfg Config) (s *sightings, err error) {
 func (s *sightings) updateIndex(at sightingKey, t nodeSighting) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if delete(s.byKey[s.keys[at]], at); len(s.byKey[s.keys[at]]) == 0 {
+	delete(s.byKey[s.keys[at]], at)
+	if len(s.byKey[s.keys[at]]) == 0 {
 		delete(s.byKey, s.keys[at])
 	}
-	if delete(s.keys, at); t.Key == "" || len(t.Key) > 5000 {
+	delete(s.keys, at)
+	if t.Key == "" || len(t.Key) > 5000 {
 		return
 	}
 	if s.byKey[t.Key] == nil {

@@ -87,12 +87,15 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 			return err
 		}
 		s := s
-		s.Kind, s.Trust, s.Hours = cmp.Or(s.Kind, c.Kind), cmp.Or(s.Trust, c.Trust), cmp.Or(s.Hours, c.Hours, defaultPullHours)
+		s.Kind = cmp.Or(s.Kind, c.Kind)
+		s.Trust = cmp.Or(s.Trust, c.Trust)
+		s.Hours = cmp.Or(s.Hours, c.Hours, defaultPullHours)
 		if s.URL == "" && c.URL != "" {
 			c.Secret = cmp.Or(s.Secret, c.Secret)
 			s.Endpoint = c.Endpoint
 		}
-		if s.URL = cmp.Or(s.URL, reputation.DefaultURL(s.Kind)); s.URL != c.URL {
+		s.URL = cmp.Or(s.URL, reputation.DefaultURL(s.Kind))
+		if s.URL != c.URL {
 			c.Cursor = ""
 		}
 		if c.Kind != "" && c.Kind != s.Kind {

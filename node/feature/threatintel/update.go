@@ -85,7 +85,8 @@ func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 	if err != nil {
 		return Update{}, err
 	}
-	d, kind := &delivery{format: in.As, complete: in.Replace, dryRun: in.Trial}, KindFile
+	d := &delivery{format: in.As, complete: in.Replace, dryRun: in.Trial}
+	kind := KindFile
 	switch in.As {
 	case KindWarnings:
 		d.list, kind = in.Content, KindWarnings
@@ -107,7 +108,8 @@ func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
 	if err != nil {
 		return Update{}, docstore.Invalidf("%s: %v", cmp.Or(in.File, "the file"), err)
 	}
-	if c.Kind = cmp.Or(c.Kind, kind); c.Kind != kind {
+	c.Kind = cmp.Or(c.Kind, kind)
+	if c.Kind != kind {
 		return Update{}, docstore.Invalidf("%s is a source of the kind %s: choose another name", c.Name, c.Kind)
 	}
 	if in.Share {
@@ -125,7 +127,8 @@ func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) err
 	all := threat.NewCollection(time.Now())
 	reading, err := into(all)
 	d.losses.Merge(reading.Losses)
-	if d.reading = reading; err == nil {
+	d.reading = reading
+	if err == nil {
 		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...), claim.Withheld(all)
 		d.incomplete = all.Unread() > 0 || slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" }) // an unreadable event of a MISP feed
 	}
@@ -159,7 +162,8 @@ func (svc *Service) update(ctx context.Context, c sourceDoc, d *delivery) (Updat
 	}
 	w.alertIfSuppressed(c.Name)
 	u := w.update
-	if u.Losses = d.losses.List(); err != nil || d.dryRun {
+	u.Losses = d.losses.List()
+	if err != nil || d.dryRun {
 		return u, err
 	}
 	if !sameParts(c.Parts, w.written) {
@@ -237,7 +241,8 @@ func (w *writer) writeClaims() error {
 			return err
 		}
 	}
-	if w.written = slices.Clone(w.old.Parts); len(difference) == 0 {
+	w.written = slices.Clone(w.old.Parts)
+	if len(difference) == 0 {
 		return nil
 	}
 	if err := w.compact(); err != nil {
@@ -254,7 +259,8 @@ func (w *writer) withdrawRed(latest map[string]*claim.Claim) (revoked []claim.Cl
 		if other := latest[c.Key()]; other != nil && other.Revoked {
 			continue
 		}
-		if latest[c.Key()] = c; !w.previousClaim(c).Revoked {
+		latest[c.Key()] = c
+		if !w.previousClaim(c).Revoked {
 			w.update.Removed++
 			revoked = append(revoked, *c)
 		}
@@ -319,7 +325,8 @@ func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 func (w *writer) recordChange(c *claim.Claim) bool {
 	before := w.previousClaim(c)
 	if c.Seen.IsZero() && !w.complete {
-		if c.Seen = before.Seen; w.now.Sub(c.Seen) > claim.Day {
+		c.Seen = before.Seen
+		if w.now.Sub(c.Seen) > claim.Day {
 			c.Seen = w.now
 		}
 	}
@@ -346,9 +353,12 @@ func (w *writer) recordChange(c *claim.Claim) bool {
 // compact rewrites a source when most of its claims are superseded or expired. Otherwise it merges the source's last
 // parts if there are too many small ones.
 func (w *writer) compact() error {
-	dead, rows, keep := 0, 0, 0
+	dead := 0
+	rows := 0
+	keep := 0
 	for p, t := range w.old.tables {
-		if rows += t.Len(); t.Len() > index.PartClaims/4 {
+		rows += t.Len()
+		if t.Len() > index.PartClaims/4 {
 			keep = p + 1
 		}
 		for row := range t.Len() {
@@ -388,7 +398,8 @@ func (w *writer) writeParts(claims []claim.Claim) error {
 		if err != nil {
 			return err
 		}
-		if w.freeBytes -= t.Bytes; w.freeBytes < 0 || len(w.written) == partsMax {
+		w.freeBytes -= t.Bytes
+		if w.freeBytes < 0 || len(w.written) == partsMax {
 			if w.freeBytes < 0 {
 				w.l.overLimit.Add(1)
 			}
@@ -397,7 +408,8 @@ func (w *writer) writeParts(claims []claim.Claim) error {
 		if err := w.put(body); err != nil {
 			return err
 		}
-		claims, w.nextAdded = claims[taken:], w.nextAdded.Add(time.Duration(taken)*time.Microsecond)
+		claims = claims[taken:]
+		w.nextAdded = w.nextAdded.Add(time.Duration(taken) * time.Microsecond)
 	}
 	return nil
 }
@@ -407,6 +419,7 @@ func (w *writer) put(body []byte) (err error) {
 	if !w.dryRun {
 		p.Ref, err = w.parts.put(body)
 	}
-	w.written, w.update.Bytes = append(w.written, p), w.update.Bytes+int64(len(body))
+	w.written = append(w.written, p)
+	w.update.Bytes = w.update.Bytes + int64(len(body))
 	return err
 }

@@ -134,7 +134,8 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 	if slices.ContainsFunc(voices, func(c claim.Voice) bool { return c.Source == claim.ManualSource && c.Weight > 0 }) {
 		g = &v.manualGuard
 	}
-	if e.Why = g.Check(parsed.Observable()); e.Why != "" && e.InForce() {
+	e.Why = g.Check(parsed.Observable())
+	if e.Why != "" && e.InForce() {
 		e.State = claim.Held
 	}
 	return e
@@ -165,7 +166,8 @@ func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	var text [64]byte
 	var x *match.Indicator
 	all := f.view().index
-	if a = a.Unmap(); all.HasAddr(a) {
+	a = a.Unmap()
+	if all.HasAddr(a) {
 		x = f.Find(match.IP, a.AppendTo(text[:0]))
 	}
 	for _, bits := range all.Lengths(a) {
@@ -201,7 +203,8 @@ func (r *reader) value(at index.Place) string {
 	}
 	if t := s.tables[at.Part]; t != r.table && r.err == nil {
 		var body []byte
-		if body, r.err = r.parts.get(s.Parts[at.Part].Ref); r.err == nil {
+		body, r.err = r.parts.get(s.Parts[at.Part].Ref)
+		if r.err == nil {
 			r.table = t
 			r.values, r.err = index.Values(body)
 		}
@@ -226,7 +229,8 @@ func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedCla
 		for row := range t.Len() {
 			if at := (index.Place{Source: source, Part: p, Row: row}); s.added(at).After(after) && !r.index.Overruled(at) {
 				d := datedClaim{t.Claim(row), s.added(at)}
-				if d.Value = r.value(at); r.err != nil || !yield(d) {
+				d.Value = r.value(at)
+				if r.err != nil || !yield(d) {
 					return r.err
 				}
 			}

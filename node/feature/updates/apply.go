@@ -97,10 +97,12 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 		return s.importIndicators(ctx, u, body)
 	}
 	if u.Kind != policy.KindCatalog {
-		if body, u.result.Skipped, err = s.cfg.Policies.SkipRefused(ctx, u.Kind, u.ID, body); err != nil {
+		body, u.result.Skipped, err = s.cfg.Policies.SkipRefused(ctx, u.Kind, u.ID, body)
+		if err != nil {
 			return err
 		}
-		if u.result.Entries = edit.Entries(u.Kind, body); u.result.Skipped != nil && 2*u.result.Entries < entries {
+		u.result.Entries = edit.Entries(u.Kind, body)
+		if u.result.Skipped != nil && 2*u.result.Entries < entries {
 			return failf(failRefused, "more than half of its %d rules are refused, such as %s", entries, u.result.Skipped.Reasons[0])
 		}
 	}
@@ -115,7 +117,8 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 func (u *update) checkSize() error {
 	minEntries := u.Entries - u.Entries/4
 	if u.Kind == policy.KindIndicators {
-		if minEntries = u.Entries / 2; u.Entries < 20 {
+		minEntries = u.Entries / 2
+		if u.Entries < 20 {
 			minEntries = 1
 		}
 	}
@@ -130,12 +133,14 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 		return err
 	}
 	done, err := s.cfg.Import(ctx, threatintel.Import{Source: u.ID, File: u.ID, Content: body, Replace: true, Feed: true})
-	if u.result.State = stateUpdated; done.New+done.Changed+done.Removed == 0 {
+	u.result.State = stateUpdated
+	if done.New+done.Changed+done.Removed == 0 {
 		u.result.State = stateUnchanged
 	}
 	var skipped api.SkippedRules
 	for _, l := range done.Losses {
-		if skipped.Count += l.Count; len(skipped.Reasons) < 20 {
+		skipped.Count += l.Count
+		if len(skipped.Reasons) < 20 {
 			skipped.Reasons = append(skipped.Reasons, fmt.Sprintf("%.300s", fmt.Sprintf("%d × %s: %s (%s)", l.Count, l.What, l.Why, l.Example)))
 		}
 	}
@@ -185,7 +190,10 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 		return failure{failShrunk, err}
 	}
 	if err == nil {
-		u.result.State, u.result.Version, u.result.Staged, u.Digest = stateUpdated, issued.Version, r.Rollout != nil, digest
+		u.result.State = stateUpdated
+		u.result.Version = issued.Version
+		u.result.Staged = r.Rollout != nil
+		u.Digest = digest
 	}
 	return err
 }

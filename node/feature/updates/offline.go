@@ -48,7 +48,8 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 		if err != nil {
 			return err
 		}
-		keys, auditText := slices.DeleteFunc(slices.Clone(p.Keys), func(other UpdateKey) bool { return other.Fingerprint == k.Fingerprint }), "no longer trusted"
+		keys := slices.DeleteFunc(slices.Clone(p.Keys), func(other UpdateKey) bool { return other.Fingerprint == k.Fingerprint })
+		auditText := "no longer trusted"
 		switch {
 		case trusted && len(keys) >= keysMax:
 			return fmt.Errorf("%w: a site trusts %d keys", docstore.ErrFull, keysMax)
@@ -83,7 +84,8 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 			outcome = s.apply(ctx, u)
 		}
 		r, err := s.record(ctx, u, outcome)
-		if s.running.Delete(u.ID); err != nil {
+		s.running.Delete(u.ID)
+		if err != nil {
 			return nil, err
 		}
 		results = append(results, r)
@@ -111,7 +113,8 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 	for _, k := range p.Keys {
 		trusted = append(trusted, k.Fingerprint)
 	}
-	switch opened, err = bundle.OpenUpdate(in.Content, trusted); {
+	opened, err = bundle.OpenUpdate(in.Content, trusted)
+	switch {
 	case errors.Is(err, bundle.ErrUpdateSigner):
 		return nil, nil, api.Problemf(api.CodeRefused, "ask its maker for the key's fingerprint by another way than the package came, then: fengsui updates trust FINGERPRINT", "%v", err)
 	case err != nil:
@@ -128,7 +131,8 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 		if err != nil {
 			return nil, nil, err
 		}
-		if c.Kind = cmp.Or(c.Kind, kind); c.Kind != kind {
+		c.Kind = cmp.Or(c.Kind, kind)
+		if c.Kind != kind {
 			return nil, nil, docstore.Invalidf("the package has %s as %.40s, this site as %s", name, kind, c.Kind)
 		}
 		if err := checkNameAndKind(name, kind); err != nil {
@@ -162,7 +166,8 @@ func Pack(ctx context.Context, sources []string, via client.Endpoint, key *gmcry
 		if err := checkNameAndKind(name, kind); err != nil {
 			return nil, err
 		}
-		if location = cmp.Or(location, lookupKnown(name).URL); location == "" {
+		location = cmp.Or(location, lookupKnown(name).URL)
+		if location == "" {
 			return nil, fmt.Errorf("%s: want %s:%[1]s=URL, or a file in place of the URL", name, kind)
 		}
 		if slices.ContainsFunc(files, func(f bundle.UpdateFile) bool { return strings.HasSuffix(f.Name, "/"+name) }) {

@@ -152,7 +152,8 @@ func (s *Service) pull(ctx context.Context, u *update) (UpdateResult, error) {
 	defer s.running.Delete(u.ID)
 	var err error
 	u.fetchedAt = time.Now()
-	if u.content, err = Fetch(ctx, u.endpoint()); err != nil {
+	u.content, err = Fetch(ctx, u.endpoint())
+	if err != nil {
 		return s.record(ctx, u, failure{failUnreachable, err})
 	}
 	return s.record(ctx, u, s.apply(ctx, u))
@@ -174,7 +175,9 @@ func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateR
 	if ctx.Err() != nil {
 		return r, ctx.Err()
 	}
-	r.Source, r.At, r.Offline = u.ID, time.Now(), u.offline
+	r.Source = u.ID
+	r.At = time.Now()
+	r.Offline = u.offline
 	if outcome != nil {
 		f := failure{failRefused, outcome}
 		errors.As(outcome, &f)
@@ -187,14 +190,17 @@ func (s *Service) record(ctx context.Context, u *update, outcome error) (UpdateR
 			return err
 		}
 		raise = outcome != nil && (c.Last == nil || c.Last.Failure != r.Failure || time.Since(c.Alerted) >= alertRepeatInterval)
-		if c.Kind, c.Last = u.Kind, &r; raise {
+		c.Kind, c.Last = u.Kind, &r
+		if raise {
 			c.Alerted = r.At
 		}
 		if !u.offline && c.Endpoint == u.Endpoint {
 			c.Tried = r.At
 		}
 		if r.State == stateUpdated || r.State == stateUnchanged {
-			c.Updated, c.Entries, c.Digest = u.fetchedAt, r.Entries, u.Digest
+			c.Updated = u.fetchedAt
+			c.Entries = r.Entries
+			c.Digest = u.Digest
 		}
 		auditText := fmt.Sprintf("%s, %d entries", r.State, r.Entries)
 		if outcome != nil {

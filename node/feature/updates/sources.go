@@ -140,13 +140,15 @@ func (s *Service) List() (out Updates, err error) {
 			Name: name, Kind: c.Kind, Title: k.Title, Licence: k.Licence, Custom: k.Name == "", URL: cmp.Or(shown.URL, k.URL), OwnURL: shown.URL != "", Proxy: shown.Proxy,
 			Enabled: c.Enabled, Hours: c.hours(), AtOnce: c.AtOnce, Rollout: c.Rollout, Entries: c.Entries, Updated: c.Updated, Last: c.Last,
 		}
-		if _, row.Running = s.running.Load(name); c.Enabled {
+		_, row.Running = s.running.Load(name)
+		if c.Enabled {
 			row.Next = c.nextFetch()
 		}
 		out.Sources = append(out.Sources, row)
 	}
 	p, err := s.loadPackageState()
-	out.Keys, out.Package = append([]UpdateKey{}, p.Keys...), p.Created
+	out.Keys = append([]UpdateKey{}, p.Keys...)
+	out.Package = p.Created
 	return out, err
 }
 
@@ -161,7 +163,8 @@ func (s *Service) Set(ctx context.Context, name string, to UpdateSettings, opera
 		if err != nil {
 			return err
 		}
-		if c.Kind = cmp.Or(c.Kind, to.Kind); to.Kind != "" && to.Kind != c.Kind {
+		c.Kind = cmp.Or(c.Kind, to.Kind)
+		if to.Kind != "" && to.Kind != c.Kind {
 			return docstore.Invalidf("%s is of the kind %s", name, c.Kind)
 		}
 		if err := checkNameAndKind(name, c.Kind); err != nil {

@@ -29,7 +29,8 @@ func (svc *Service) Packages() []Package { return svc.catalog.Load().packages }
 
 // Build implements policy.Builder. Where policies disagree, that of the higher site wins.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	k, refused := &activeCatalog{Catalog: catalog.New()}, map[policy.Key]string{}
+	k := &activeCatalog{Catalog: catalog.New()}
+	refused := map[policy.Key]string{}
 	for _, d := range slices.Backward(docs) {
 		if policy.Empty(d.Body) {
 			continue

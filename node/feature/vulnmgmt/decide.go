@@ -25,7 +25,8 @@ type Decision struct {
 // apply records the decision in a vulnerability's tracking state. A nil Decision clears the false-positive and accepted
 // marks.
 func (d *Decision) apply(c *tracking) {
-	c.FalsePositive, c.Accepted = d != nil && d.State == FalsePositive, 0
+	c.FalsePositive = d != nil && d.State == FalsePositive
+	c.Accepted = 0
 	switch {
 	case d == nil:
 	case d.State == Accepted:

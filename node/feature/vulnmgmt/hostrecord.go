@@ -111,7 +111,8 @@ func (svc *Service) mergeReports(host string, k *activeCatalog) (*mergedReports,
 	}
 	for _, it := range reports {
 		st := it.Value
-		if all.sources[st.Source] = true; !isPassive(st.Source) {
+		all.sources[st.Source] = true
+		if !isPassive(st.Source) {
 			all.Surveyed = max(all.Surveyed, st.At.UnixMilli())
 		}
 		all.Name, all.findings, all.products = cmp.Or(all.Name, st.Name), append(all.findings, st.Findings...), append(all.products, st.Products...)
@@ -135,7 +136,9 @@ func (svc *Service) mergeReports(host string, k *activeCatalog) (*mergedReports,
 		l := entryOf(w, all.findings)
 		l.ID = hashLetters(idPrefixLetters, svc.cfg.Site.String(), host, w.ID, w.Subject) + portPart(w.Port, w.Protocol)
 		if l.Number == "" { // numbered vulnerabilities have public titles and need no masking
-			l.Title, l.TitleZH, l.Component = svc.cfg.Mask(l.Title), svc.cfg.Mask(l.TitleZH), svc.cfg.Mask(l.Component)
+			l.Title = svc.cfg.Mask(l.Title)
+			l.TitleZH = svc.cfg.Mask(l.TitleZH)
+			l.Component = svc.cfg.Mask(l.Component)
 		}
 		all.Entries, all.members = append(all.Entries, l), append(all.members, w.Findings)
 	}
@@ -149,10 +152,13 @@ func entryOf(w vuln.Vulnerability, findings []vuln.Finding) entry {
 	}}
 	for _, i := range w.Findings {
 		f := &findings[i]
-		l.TitleZH, l.FixedIn = cmp.Or(l.TitleZH, truncate(f.TitleZH, 200)), cmp.Or(l.FixedIn, truncate(f.FixedIn, 100))
-		l.Component, l.Local = cmp.Or(l.Component, truncate(strings.TrimSpace(f.Component+" "+f.Version), 100)), l.Local || givesNoFoothold(f.Vector)
+		l.TitleZH = cmp.Or(l.TitleZH, truncate(f.TitleZH, 200))
+		l.FixedIn = cmp.Or(l.FixedIn, truncate(f.FixedIn, 100))
+		l.Component = cmp.Or(l.Component, truncate(strings.TrimSpace(f.Component+" "+f.Version), 100))
+		l.Local = l.Local || givesNoFoothold(f.Vector)
 		first := clampTime(f.FirstSeen, f.Seen).UnixMilli()
-		l.First, l.Seen = min(cmp.Or(l.First, first), first), max(l.Seen, f.Seen.UnixMilli())
+		l.First = min(cmp.Or(l.First, first), first)
+		l.Seen = max(l.Seen, f.Seen.UnixMilli())
 		for _, kind := range []string{KindConfiguration, KindPassword} {
 			if slices.Contains(f.Tags, kind) {
 				l.Kind = kind
@@ -173,12 +179,15 @@ func givesNoFoothold(vector string) bool {
 // reuseIDs gives each entry that continues an old entry the old ID, and returns the old entries by ID. A vulnerability
 // thus keeps its identity when a second tool adds its port.
 func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
-	byID, orphans, present := make(map[string]entry, len(old)), map[string]entry{}, make(map[string]bool, len(r.Entries))
+	byID := make(map[string]entry, len(old))
+	orphans := map[string]entry{}
+	present := make(map[string]bool, len(r.Entries))
 	for _, l := range r.Entries {
 		present[l.ID] = true
 	}
 	for _, l := range old {
-		if byID[l.ID] = l; !present[l.ID] {
+		byID[l.ID] = l
+		if !present[l.ID] {
 			orphans[l.ID[:idPrefixLetters]] = l
 		}
 	}
@@ -198,8 +207,11 @@ func (r *mergedReports) carryOver(old []entry, k *activeCatalog, now time.Time, 
 	for i := range r.Entries {
 		l := &r.Entries[i]
 		o, known := rest[l.ID]
-		if delete(rest, l.ID); known && (o.Fixed == 0 || l.Seen <= o.Fixed && o.Seen != 0) {
-			l.First, l.Fixed, l.Ticket = min(o.First, l.First), o.Fixed, o.Ticket
+		delete(rest, l.ID)
+		if known && (o.Fixed == 0 || l.Seen <= o.Fixed && o.Seen != 0) {
+			l.First = min(o.First, l.First)
+			l.Fixed = o.Fixed
+			l.Ticket = o.Ticket
 		} else {
 			out.New++
 		}
@@ -240,7 +252,9 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 	if err != nil {
 		return err
 	}
-	k, now, changed := svc.catalog.Load(), time.Now(), map[string]hostRecord{}
+	k := svc.catalog.Load()
+	now := time.Now()
+	changed := map[string]hostRecord{}
 	for _, host := range hosts {
 		old, had, errOld := svc.hostRecords.Get(svc.cfg.Site, host)
 		all, err := svc.mergeReports(host, k)
@@ -253,7 +267,8 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 		all.carryOver(old.Entries, k, now, out)
 		for i := range all.Entries {
 			c := &all.Entries[i].tracking
-			if decisions[c.ID].apply(c); edit != nil {
+			decisions[c.ID].apply(c)
+			if edit != nil {
 				edit(c)
 			}
 		}

@@ -64,7 +64,8 @@ func (svc *Service) Import(ctx context.Context, u Upload) (Imported, error) {
 // survey converts a report to a survey and the list of scanned hosts. An error means that the report must not be
 // stored.
 func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, err error) {
-	s, hosts = vuln.Survey{Source: cmp.Or(report.Tool, strings.ToLower(u.Tool)), Scope: "report", Findings: report.Findings}, report.Hosts
+	s = vuln.Survey{Source: cmp.Or(report.Tool, strings.ToLower(u.Tool)), Scope: "report", Findings: report.Findings}
+	hosts = report.Hosts
 	for i := range s.Findings {
 		s.At = later(s.At, s.Findings[i].Seen)
 	}
@@ -79,7 +80,8 @@ func (u *Upload) survey(report *scan.Report) (s vuln.Survey, hosts []vuln.Host, 
 		if s.Source == scan.ToolTrivy {
 			named = []vuln.Host{{Name: text}}
 		}
-		if hosts = append(hosts, named...); named == nil {
+		hosts = append(hosts, named...)
+		if named == nil {
 			return s, hosts, fmt.Errorf("the scanned host %.80q is not an address, a name or a list of these", text)
 		}
 		if len(hosts) > len(report.Hosts)+namedHostsMax {

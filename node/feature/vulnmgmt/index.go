@@ -131,7 +131,8 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 		}
 	}
 	i.bySite[it.Origin] += len(h.items)
-	if *count += len(h.items); had {
+	*count += len(h.items)
+	if had {
 		i.hosts[at] = h
 	} else {
 		i.hosts = slices.Insert(i.hosts, at, h)
@@ -200,13 +201,15 @@ func Level(s vuln.Severity) int { return 1 + int(vuln.Critical-max(s, vuln.Low))
 // Worst returns the number of vulnerabilities that need a fix at an address, and the level of the most severe, or 0 if
 // there is none.
 func (svc *Service) Worst(site identity.Site, addr netip.Addr) (count, level int) {
-	h, now := svc.index.get(site, addr.Unmap().String()), time.Now().UnixMilli()
+	h := svc.index.get(site, addr.Unmap().String())
+	now := time.Now().UnixMilli()
 	if h == nil {
 		return 0, 0
 	}
 	for i := range h.items {
 		if it := &h.items[i]; it.state(now).NeedsFix() {
-			count, level = count+1, min(cmp.Or(level, 4), Level(it.definition.Value().Severity))
+			count = count + 1
+			level = min(cmp.Or(level, 4), Level(it.definition.Value().Severity))
 		}
 	}
 	return count, level

@@ -124,7 +124,10 @@ func (svc *Service) List(f Filter) (Listing, error) {
 		return Listing{}, err
 	}
 	out := Listing{Rows: []Row{}, Catalog: g.catalog.entryCount > 0}
-	s, top, byFacetMask, groups := newSearch(f), topRanked{want: paging.End(f.Offset, f.Limit)}, make([]int, 1<<len(facets)), grouper{by: f.By, named: map[string]int{}}
+	s := newSearch(f)
+	top := topRanked{want: paging.End(f.Offset, f.Limit)}
+	byFacetMask := make([]int, 1<<len(facets))
+	groups := grouper{by: f.By, named: map[string]int{}}
 	var a lookup.Asset
 	for _, h := range g.Hosts {
 		if len(h.items) == 0 || s.Host != "" && s.Host != h.Host && s.Host != h.name && !s.network.Contains(h.Addr) {
@@ -132,11 +135,13 @@ func (svc *Service) List(f Filter) (Listing, error) {
 		}
 		a = g.Assets.At(h.Site, h.Addr)
 		label := a.Label()
-		zone, system := cmp.Or(zoneOf(h, &a), None), cmp.Or(label.System, None)
+		zone := cmp.Or(zoneOf(h, &a), None)
+		system := cmp.Or(label.System, None)
 		if cmp.Or(f.Zone, zone) != zone || cmp.Or(f.System, system) != system {
 			continue
 		}
-		hostMissing, hostGroup := s.missingWords(h.Host, h.name, label.Name, label.System, label.Unit), Group{Value: h.Host, Site: h.Site, Name: label.Name}
+		hostMissing := s.missingWords(h.Host, h.name, label.Name, label.System, label.Unit)
+		hostGroup := Group{Value: h.Host, Site: h.Site, Name: label.Name}
 		for w := range g.Of(h, &a) {
 			if w.missingWords == unsearched {
 				w.missingWords = s.missingWords(w.Number, w.Alias, w.Title, w.TitleZH, w.Component, w.Tools)
@@ -145,7 +150,8 @@ func (svc *Service) List(f Filter) (Listing, error) {
 				continue
 			}
 			mask := w.facetMask()
-			if byFacetMask[mask]++; mask&s.state != 0 && mask&s.only != 0 {
+			byFacetMask[mask]++
+			if mask&s.state != 0 && mask&s.only != 0 {
 				out.Total, hostGroup.Hosts = out.Total+1, 1
 				hostGroup.Levels[w.level-1]++
 				top.offer(&w)
@@ -157,7 +163,8 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	for _, w := range top.page(f.Offset, f.Limit) {
 		out.Rows = append(out.Rows, g.Row(w))
 	}
-	out.Counts, out.Groups = s.count(byFacetMask), groups.mostSevere()
+	out.Counts = s.count(byFacetMask)
+	out.Groups = groups.mostSevere()
 	return out, nil
 }
 
@@ -189,7 +196,8 @@ func (r *topRanked) offer(w *Ranked) {
 	if r.held >= r.want && priority <= r.floor {
 		return
 	}
-	r.byPriority[priority], r.held = append(r.byPriority[priority], *w), r.held+1
+	r.byPriority[priority] = append(r.byPriority[priority], *w)
+	r.held = r.held + 1
 	for ; r.floor < vuln.PriorityMax && r.held-len(r.byPriority[r.floor]) >= r.want; r.floor++ {
 		r.held, r.byPriority[r.floor] = r.held-len(r.byPriority[r.floor]), nil
 	}
@@ -224,7 +232,8 @@ func (g *grouper) add(host Group, zone, system string) {
 		g.rest.add(&host)
 		return
 	case g.by == "asset":
-		if g.groups = append(g.groups, host); len(g.groups) == 2*groupsMax {
+		g.groups = append(g.groups, host)
+		if len(g.groups) == 2*groupsMax {
 			g.trim()
 		}
 		return
@@ -253,7 +262,8 @@ func (g *grouper) trim() {
 }
 
 func (g *grouper) mostSevere() []Group {
-	if g.trim(); g.rest.Hosts > 0 {
+	g.trim()
+	if g.rest.Hosts > 0 {
 		return append(g.groups, g.rest)
 	}
 	return g.groups

@@ -70,8 +70,12 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	}
 	k = &EnrichedDefinition{Definition: handle.Value(), missingWords: unsearched}
 	e := r.catalog.Entry(k.Number)
-	k.Alias, k.Exploited, k.EPSS, k.TitleZH = e.Alias, e.Exploited, e.EPSS, cmp.Or(k.TitleZH, e.TitleZH)
-	if k.Severity, k.Local = cmp.Or(k.Severity, e.Severity), k.Local || givesNoFoothold(e.Vector); k.Title == k.Number {
+	k.Alias = e.Alias
+	k.Exploited = e.Exploited
+	k.EPSS = e.EPSS
+	k.TitleZH = cmp.Or(k.TitleZH, e.TitleZH)
+	k.Severity, k.Local = cmp.Or(k.Severity, e.Severity), k.Local || givesNoFoothold(e.Vector)
+	if k.Title == k.Number {
 		k.Title = cmp.Or(e.Title, truncate(e.Description, 120), k.Title)
 	}
 	for i := range 4 {
@@ -111,7 +115,8 @@ func (r *Ranking) Of(h *Host, a *lookup.Asset) iter.Seq[Ranked] {
 			it := &h.items[i]
 			w := Ranked{EnrichedDefinition: r.enrich(it.definition), State: it.state(r.now), important: important, host: h, tracking: &it.tracking}
 			w.Exposed = exposed && a.Exposed(w.Port)
-			if w.Priority = int(w.priorities[bit(w.Exposed)][bit(important)]); !yield(w) {
+			w.Priority = int(w.priorities[bit(w.Exposed)][bit(important)])
+			if !yield(w) {
 				return
 			}
 		}
@@ -127,7 +132,8 @@ func bit(set bool) uint16 {
 
 // HostsWith returns the hosts that have a wanted vulnerability, whether or not it is fixed.
 func (r *Ranking) HostsWith(wanted func(*EnrichedDefinition) bool) map[*Host]bool {
-	hosts, verdicts := map[*Host]bool{}, map[unique.Handle[Definition]]bool{}
+	hosts := map[*Host]bool{}
+	verdicts := map[unique.Handle[Definition]]bool{}
 	for _, h := range r.Hosts {
 		for i := range h.items {
 			definition := h.items[i].definition

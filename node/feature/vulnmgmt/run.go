@@ -54,11 +54,14 @@ func (svc *Service) Run(ctx context.Context) error {
 		var changed <-chan struct{}
 		var poll <-chan time.Time
 		if len(svc.index.localHosts()) > 0 {
-			changed, poll = svc.cfg.Cases.Log.Ledger.Watch(), time.After(leaderPollInterval)
-			if errs = append(errs, svc.review(ctx)); svc.cfg.IsLeader() {
+			changed = svc.cfg.Cases.Log.Ledger.Watch()
+			poll = time.After(leaderPollInterval)
+			errs = append(errs, svc.review(ctx))
+			if svc.cfg.IsLeader() {
 				errs = append(errs, svc.syncTickets(ctx, tickets))
 				if now := time.Now(); now.Sub(lastExpiry) > expireInterval {
-					lastExpiry, errs = now, append(errs, svc.expireVanished(svc.cfg.Docs.Clock.Now()))
+					lastExpiry = now
+					errs = append(errs, svc.expireVanished(svc.cfg.Docs.Clock.Now()))
 				}
 			}
 		}

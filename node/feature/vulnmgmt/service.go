@@ -75,7 +75,8 @@ func New(cfg Config) *Service {
 	r.catalog.Store(&activeCatalog{Catalog: catalog.New()})
 	r.load = sync.OnceValue(func() error {
 		return r.hostRecords.Watch(func(it lwwstore.Item[hostRecord]) {
-			if r.dropped.Add(uint64(r.index.put(it))); it.Origin == cfg.Site {
+			r.dropped.Add(uint64(r.index.put(it)))
+			if it.Origin == cfg.Site {
 				r.wakeRun()
 			}
 		})

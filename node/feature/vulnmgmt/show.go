@@ -70,10 +70,13 @@ func (svc *Service) Show(id string, raw bool) (Detail, error) {
 		}
 		for _, member := range all.members[i][:min(len(all.members[i]), 20)] {
 			f := all.findings[member]
-			if f.Evidence = svc.cfg.Mask(f.Evidence); !raw && f.Tool != catalog.Tool && f.Tool != traffic.Source {
+			f.Evidence = svc.cfg.Mask(f.Evidence)
+			if !raw && f.Tool != catalog.Tool && f.Tool != traffic.Source {
 				f.Evidence = ""
 			}
-			d.Findings, d.Description, d.Solution = append(d.Findings, f), cmp.Or(d.Description, f.Description), cmp.Or(d.Solution, f.Solution)
+			d.Findings = append(d.Findings, f)
+			d.Description = cmp.Or(d.Description, f.Description)
+			d.Solution = cmp.Or(d.Solution, f.Solution)
 		}
 	}
 	return d, nil
@@ -89,7 +92,9 @@ var (
 
 // Table returns the vulnerability list (漏洞清单) for export.
 func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
-	f.Offset, f.Limit, f.By = 0, exportMax, ""
+	f.Offset = 0
+	f.Limit = exportMax
+	f.By = ""
 	list, err := svc.List(f)
 	t := spreadsheet.Table{Name: "漏洞清单", Columns: strings.Fields("优先级 站点 主机 端口 资产 业务系统 单位 编号 名称 等级 组件 修复建议 发现者 状态 工单 首次发现")}
 	if list.Total > exportMax {

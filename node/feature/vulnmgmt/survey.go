@@ -82,7 +82,9 @@ func normalizeHost(s string) string {
 
 // splitSurvey splits a survey into source reports, indexed by host and key.
 func (svc *Service) splitSurvey(s vuln.Survey, partlyScanned []vuln.Host, out *Outcome) map[string]map[string]*sourceReport {
-	reports, at, resolve := map[string]map[string]*sourceReport{}, clampTime(s.At, time.Now()), svc.index.resolver()
+	reports := map[string]map[string]*sourceReport{}
+	at := clampTime(s.At, time.Now())
+	resolve := svc.index.resolver()
 	reportFor := func(h vuln.Host) *sourceReport {
 		name := normalizeHost(h.String())
 		if !isValidName(name) {
@@ -108,7 +110,8 @@ func (svc *Service) splitSurvey(s vuln.Survey, partlyScanned []vuln.Host, out *O
 	products := slices.Clip(s.Products)
 	for _, f := range s.Findings {
 		f.Tool, f.Status, f.Seen = cmp.Or(f.Tool, s.Source), cmp.Or(f.Status, vuln.Open), clampTime(f.Seen, at)
-		if products = append(products, f.Products()...); f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.Stands() {
+		products = append(products, f.Products()...)
+		if f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.Stands() {
 			out.Information++
 			continue
 		}
@@ -148,9 +151,16 @@ func truncate(s string, bytes int) string {
 }
 
 func trimFinding(f vuln.Finding) vuln.Finding {
-	f.Host, f.CPEs, f.Protocol, f.Severity = vuln.Host{}, nil, transport(f.Port, f.Protocol), min(max(f.Severity, vuln.Unrated), vuln.Critical)
-	f.Title, f.Description, f.Solution, f.Evidence = truncate(f.Title, 1000), truncate(f.Description, 2000), truncate(f.Solution, 1000), truncate(f.Evidence, 1000)
-	f.URLs, f.References = f.URLs[:min(len(f.URLs), 10)], f.References[:min(len(f.References), 5)]
+	f.Host = vuln.Host{}
+	f.CPEs = nil
+	f.Protocol = transport(f.Port, f.Protocol)
+	f.Severity = min(max(f.Severity, vuln.Unrated), vuln.Critical)
+	f.Title = truncate(f.Title, 1000)
+	f.Description = truncate(f.Description, 2000)
+	f.Solution = truncate(f.Solution, 1000)
+	f.Evidence = truncate(f.Evidence, 1000)
+	f.URLs = f.URLs[:min(len(f.URLs), 10)]
+	f.References = f.References[:min(len(f.References), 5)]
 	return f
 }
 
@@ -192,7 +202,9 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 		out.Stale += len(update.Findings)
 		return
 	}
-	fullScan, repeated, newer := !update.Covered.IsZero(), map[string]bool{}, map[string]bool{}
+	fullScan := !update.Covered.IsZero()
+	repeated := map[string]bool{}
+	newer := map[string]bool{}
 	for i := range update.Findings {
 		repeated[findingKey(&update.Findings[i])] = true
 	}
@@ -215,7 +227,9 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 		st.Products = append(slices.DeleteFunc(st.Products, func(p vuln.Product) bool { return fullScan || repeated[productKey(p)] }), update.Products...)
 		st.At = update.At
 	}
-	st.Source, st.Name, st.Covered = update.Source, cmp.Or(update.Name, st.Name), cmp.Or(update.Covered, st.Covered)
+	st.Source = update.Source
+	st.Name = cmp.Or(update.Name, st.Name)
+	st.Covered = cmp.Or(update.Covered, st.Covered)
 	out.Dropped += st.trimToFit()
 }
 

@@ -46,7 +46,8 @@ func (svc *Service) Ticket(ctx context.Context, caller cases.Caller, o Order) (c
 	var list []Detail
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(o.IDs))) {
 		d, err := svc.Show(id, false)
-		switch list = append(list, d); {
+		list = append(list, d)
+		switch {
 		case err != nil:
 			return cases.Row{}, err
 		case d.State != Open:
@@ -59,7 +60,8 @@ func (svc *Service) Ticket(ctx context.Context, caller cases.Caller, o Order) (c
 		return cases.Row{}, docstore.Invalidf("a ticket wants a weakness")
 	}
 	in := svc.draftTicket(list)
-	if in.Unit = cmp.Or(o.Unit, svc.cfg.Cases.Directory.Asset(in.Site, in.Address).Unit); in.Unit == "" {
+	in.Unit = cmp.Or(o.Unit, svc.cfg.Cases.Directory.Asset(in.Site, in.Address).Unit)
+	if in.Unit == "" {
 		return cases.Row{}, docstore.Invalidf("no unit owns %s: enter it in the directory, or name a unit", in.Address)
 	}
 	v, err := svc.cfg.Cases.Open(ctx, caller, in)
@@ -74,12 +76,14 @@ func (svc *Service) draftTicket(list []Detail) cases.Opening {
 	slices.SortStableFunc(list, func(a, b Detail) int { return b.Priority - a.Priority })
 	worst := list[0]
 	in := cases.Opening{Kind: cases.KindTicket, Source: ticketSource, Site: worst.Site, Address: worst.Host, Severity: Level(worst.Severity)}
-	if in.Title = cmp.Or(worst.Asset.Name, worst.Host) + "：" + cmp.Or(worst.TitleZH, worst.Title); len(list) > 1 {
+	in.Title = cmp.Or(worst.Asset.Name, worst.Host) + "：" + cmp.Or(worst.TitleZH, worst.Title)
+	if len(list) > 1 {
 		in.Title += fmt.Sprintf(" 等 %d 个漏洞", len(list))
 	}
 	var lines []string
 	for _, d := range list {
-		name, where := cmp.Or(d.Number, truncate(cmp.Or(d.TitleZH, d.Title), 90)), d.Host
+		name := cmp.Or(d.Number, truncate(cmp.Or(d.TitleZH, d.Title), 90))
+		where := d.Host
 		if d.Port != 0 {
 			where += fmt.Sprintf(" 的 %d 端口", d.Port)
 		}
@@ -173,7 +177,8 @@ func newTicketState(v cases.View) *ticketState {
 		case retestAsked:
 			t.asked = l.Entered
 		case retested:
-			t.asked, t.passed = time.Time{}, l.Attrs["result"].EN == "passed"
+			t.asked = time.Time{}
+			t.passed = l.Attrs["result"].EN == "passed"
 		}
 	}
 	return t
@@ -198,7 +203,8 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 	for number := range open {
 		if tickets[number] == nil {
 			v, err := svc.cfg.Cases.View(ctx, systemCaller, number)
-			if errs = append(errs, err); err != nil {
+			errs = append(errs, err)
+			if err != nil {
 				continue
 			}
 			tickets[number] = newTicketState(v)

@@ -55,7 +55,8 @@ func alertKinds() []alertKind {
 func (mo *monitor) updateFindings(lens CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string) (changed bool) {
 	const maxPerKind = 10
 	signs = webpage.Gravest(checks.Mask(signs), maxPerKind)
-	before, newSigns := mo.Findings, map[webpage.Kind][]webpage.Sign{}
+	before := mo.Findings
+	newSigns := map[webpage.Kind][]webpage.Sign{}
 	mo.Findings = slices.DeleteFunc(slices.Clone(before), func(f Finding) bool { return f.Lens == lens })
 	for _, s := range signs {
 		f := Finding{Sign: s, ID: docstore.NewID(), Lens: lens, Since: time.Now()}
@@ -71,7 +72,8 @@ func (mo *monitor) updateFindings(lens CheckType, signs []webpage.Sign, saveEvid
 		evidence = sync.OnceValue(func() string { return saveEvidence(signs) })
 	}
 	alerted := mo.updateEpisodes(newSigns, evidence)
-	if changed = alerted || len(before) != len(mo.Findings); changed || len(newSigns) > 0 {
+	changed = alerted || len(before) != len(mo.Findings)
+	if changed || len(newSigns) > 0 {
 		mo.publishedAt = time.Time{}
 	}
 	return changed
@@ -93,7 +95,8 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 		if !begins {
 			continue
 		}
-		mo.Episodes, alerted = slices.Insert(mo.Episodes, 0, Episode{Kind: m.kind, Since: now, Evidence: evidence()}), true
+		mo.Episodes = slices.Insert(mo.Episodes, 0, Episode{Kind: m.kind, Since: now, Evidence: evidence()})
+		alerted = true
 		if m.kind == checks.Down && len(mo.Entry.From) > 1 {
 			m.kind = kindDownHere
 		}
@@ -105,7 +108,8 @@ func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evid
 }
 
 func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evidence string) *alert.Alert {
-	m, name := alertKinds()[slices.IndexFunc(alertKinds(), func(m alertKind) bool { return m.kind == kind })], cmp.Or(s.Entry.Name, key.ID)
+	m := alertKinds()[slices.IndexFunc(alertKinds(), func(m alertKind) bool { return m.kind == kind })]
+	name := cmp.Or(s.Entry.Name, key.ID)
 	a := &alert.Alert{
 		Detector: "website", Rule: string(kind), Class: m.en, Grade: m.level, Severity: int(m.level), Entity: "website:" + key.ID,
 		Msg: fmt.Sprintf("%s: %s (%s)", m.en, name, s.Entry.URL), Proto: "TCP", AppProto: "http", Metadata: map[string][]string{},
@@ -138,7 +142,8 @@ func (s *schedule) alertIfDownEverywhere(k *policySet, now time.Time) {
 			continue
 		}
 		probes := s.probeSites(key, e, now)
-		if down[key] = reachOf(probes) == Down; down[key] && !s.downEverywhere[key] {
+		down[key] = reachOf(probes) == Down
+		if down[key] && !s.downEverywhere[key] {
 			var from []string
 			for _, v := range probes {
 				if v.Reach == Down {

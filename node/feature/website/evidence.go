@@ -55,7 +55,9 @@ func (mo *monitor) saveEvidence(signs []webpage.Sign, was *webpage.Outline, v ch
 		source := personal.Redact(v.Source)
 		e.Source = strings.ToValidUTF8(source[:min(len(source), sourceMax)], "")
 		if was != nil && v.Outline != nil {
-			e.Change, e.Removed, e.Added = webpage.Compare(was, v.Outline), excerpt(was.Lines, v.Outline.Lines), excerpt(v.Outline.Lines, was.Lines)
+			e.Change = webpage.Compare(was, v.Outline)
+			e.Removed = excerpt(was.Lines, v.Outline.Lines)
+			e.Added = excerpt(v.Outline.Lines, was.Lines)
 		}
 	}
 	var err error
@@ -92,7 +94,8 @@ func (mo *monitor) saveScreenshot(v checks.View) (err error) {
 			continue
 		}
 		if e, lookupErr := mo.w.Evidence(mo.w.Site, episode.Evidence); lookupErr == nil && e.After == nil {
-			e.After, e.Change.Picture = v.Screenshot, webpage.GridOf(e.Before).Differs(webpage.GridOf(v.Screenshot))
+			e.After = v.Screenshot
+			e.Change.Picture = webpage.GridOf(e.Before).Differs(webpage.GridOf(v.Screenshot))
 			err = errors.Join(err, mo.w.evidence.Put(episode.Evidence, e))
 		}
 	}

@@ -60,15 +60,19 @@ func (mo *monitor) applyPolicies(k *policySet) {
 		return
 	}
 	e := *k.entries[mo.key]
-	if mo.policies, e.document = k, ""; reflect.DeepEqual(e, mo.Entry) {
+	mo.policies, e.document = k, ""
+	if reflect.DeepEqual(e, mo.Entry) {
 		return
 	}
 	if e.URL != mo.Entry.URL {
 		mo.Sighting, mo.digest = Sighting{}, 0
 	} else if mo.markUrgent(); e.Asked != mo.Entry.Asked {
-		mo.NextCheckup, mo.checkupConsideredAt = time.Time{}, time.Time{}
+		mo.NextCheckup = time.Time{}
+		mo.checkupConsideredAt = time.Time{}
 	}
-	mo.Entry, mo.urgent[byPage], mo.publishedAt = e, true, time.Time{}
+	mo.Entry = e
+	mo.urgent[byPage] = true
+	mo.publishedAt = time.Time{}
 }
 
 func (mo *monitor) markUrgent() { mo.urgent[byAround], mo.urgent[byBrowser] = true, true }
@@ -136,7 +140,8 @@ func (mo *monitor) round(ctx context.Context) error {
 	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
 		mo.w.Late.Add(1)
 	}
-	if mo.At, mo.urgent[byPage], mo.digest = time.Now(), false, 0; mo.Entry.Paused {
+	mo.At, mo.urgent[byPage], mo.digest = time.Now(), false, 0
+	if mo.Entry.Paused {
 		return nil
 	}
 	l := mo.looker()
@@ -157,7 +162,8 @@ func (mo *monitor) round(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return nil
 	}
-	if mo.Status, mo.Phases, mo.Certificate, mo.Names = a.Status, a.Phases, a.Certificate, names; a.Address.IsValid() {
+	mo.Status, mo.Phases, mo.Certificate, mo.Names = a.Status, a.Phases, a.Certificate, names
+	if a.Address.IsValid() {
 		mo.Address = a.Address.String()
 	}
 	var saveEvidence func([]webpage.Sign) string
@@ -169,7 +175,8 @@ func (mo *monitor) round(ctx context.Context) error {
 	}
 	mo.updateFindings(byReach, append(signs, checks.Reach(a, mo.At)...), saveEvidence)
 	mo.countRound(mo.has(checks.Down))
-	if mo.w.Rounds.Add(1); mo.has(checks.Down) {
+	mo.w.Rounds.Add(1)
+	if mo.has(checks.Down) {
 		mo.w.Failed.Add(1)
 	}
 	if a.OK() || mo.has(checks.TurnedAway) { // a browser may still be admitted
@@ -187,7 +194,8 @@ func (mo *monitor) detectPlaceholder(l checks.Checker, b *webpage.Baseline, v *c
 	if v.Outline == nil {
 		return "", false
 	}
-	if notice, ok = b.StandIn(l.Lexicon, l.Client.Site, v.Page); ok {
+	notice, ok = b.StandIn(l.Lexicon, l.Client.Site, v.Page)
+	if ok {
 		v.Outline, v.Signs = nil, slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool { return s.Weight == webpage.Common })
 	}
 	return notice, ok
@@ -230,14 +238,16 @@ func (mo *monitor) surroundingsDue(time.Time) time.Time {
 
 // checkSurroundings checks the page for cloaking, and checks its files and links.
 func (mo *monitor) checkSurroundings(ctx context.Context) error {
-	mo.Around, mo.urgent[byAround] = Pass{At: time.Now(), Digest: mo.digest}, false
+	mo.Around = Pass{At: time.Now(), Digest: mo.digest}
+	mo.urgent[byAround] = false
 	reading, stop := context.WithTimeout(ctx, 5*time.Minute) // leaves the first attachment its full time limit
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	l, known := mo.looker(), &mo.baselines.Surroundings
 	usual := l.Read(ctx, l.Get(ctx))
-	if mo.detectPlaceholder(l, &mo.baselines.Page, &usual); usual.Outline == nil {
+	mo.detectPlaceholder(l, &mo.baselines.Page, &usual)
+	if usual.Outline == nil {
 		return nil
 	}
 	v, files := l.Cloaked(ctx, usual), known.Digest
@@ -260,7 +270,9 @@ func (mo *monitor) noteUnread(known *checks.Surroundings) {
 	const shown = 20
 	all := known.Unread()
 	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.Unread) {
-		mo.Unread, mo.UnreadCount, mo.publishedAt = list, len(all), time.Time{}
+		mo.Unread = list
+		mo.UnreadCount = len(all)
+		mo.publishedAt = time.Time{}
 	}
 	if known.Waiting() {
 		mo.Around.Digest = 0
@@ -278,7 +290,8 @@ func (mo *monitor) render(ctx context.Context) error {
 	if mo.Browser.At.IsZero() || mo.urgent[byBrowser] {
 		mo.publishedAt = time.Time{}
 	}
-	mo.Browser, mo.urgent[byBrowser] = Pass{At: time.Now(), Digest: mo.digest}, false
+	mo.Browser = Pass{At: time.Now(), Digest: mo.digest}
+	mo.urgent[byBrowser] = false
 	l := mo.looker()
 	l.Browser = mo.w.Browser()
 	v, err := l.Render(ctx)
@@ -291,7 +304,8 @@ func (mo *monitor) render(ctx context.Context) error {
 	// Content that the basic rounds consider bad must not become the browser's baseline.
 	b := mo.baselines.Browser
 	mo.detectPlaceholder(l, &webpage.Baseline{Outline: cmp.Or(b.Outline, mo.baselines.Page.Outline), Marks: slices.Concat(b.Marks, mo.baselines.Page.Marks)}, &v)
-	if mo.evaluate(byBrowser, &b, v, v.Outline != nil); !mo.has(webpage.Defaced) {
+	mo.evaluate(byBrowser, &b, v, v.Outline != nil)
+	if !mo.has(webpage.Defaced) {
 		mo.baselines.Browser = b
 	}
 	return errors.Join(err, mo.saveScreenshot(v))
@@ -311,7 +325,8 @@ func (mo *monitor) checkup(ctx context.Context) error {
 	if mo.w.KeyPeriod() {
 		period = day
 	}
-	if mo.checkupConsideredAt = now; now.Before(mo.NextCheckup) && now.Sub(mo.Checkups[0].At).Abs() < period {
+	mo.checkupConsideredAt = now
+	if now.Before(mo.NextCheckup) && now.Sub(mo.Checkups[0].At).Abs() < period {
 		return nil
 	}
 	client := mo.looker().Client
@@ -333,7 +348,9 @@ func (mo *monitor) checkup(ctx context.Context) error {
 	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures, max(mo.w.retryDelay/4, time.Second/time.Duration(max(allowed.Rate, 1))))
 	result.Permit = allowed.Reference
 	mo.Checkups = append([]vulnscan.Result{result}, mo.Checkups[:min(len(mo.Checkups), 1)]...)
-	mo.NextCheckup, mo.Forbidden, mo.publishedAt = now.Add(period), "", time.Time{}
+	mo.NextCheckup = now.Add(period)
+	mo.Forbidden = ""
+	mo.publishedAt = time.Time{}
 	var severe []webpage.Sign
 	for _, w := range result.Vulnerabilities {
 		if w.Grade() >= vuln.High {
@@ -341,7 +358,8 @@ func (mo *monitor) checkup(ctx context.Context) error {
 		}
 	}
 	if result.Error != "" {
-		if mo.NextCheckup = now.Add(day); len(severe) == 0 {
+		mo.NextCheckup = now.Add(day)
+		if len(severe) == 0 {
 			return nil
 		}
 	}

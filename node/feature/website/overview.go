@@ -104,7 +104,8 @@ func (w *Watcher) setSighting(key Key, from identity.Site, s *Sighting) {
 	if w.seen[key] == nil {
 		w.seen[key] = map[identity.Site]*Sighting{}
 	}
-	if w.seen[key][from] = s; s == nil {
+	w.seen[key][from] = s
+	if s == nil {
 		delete(w.seen[key], from)
 	}
 	if len(w.seen[key]) == 0 {
@@ -177,7 +178,8 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 		r.Hours.add(s.Hours.shiftedTo(now, time.Hour, hoursKept))
 		days := s.Days.shiftedTo(now, day, daysKept)
 		for i := range daysKept {
-			r.Rounds, r.Failed = r.Rounds+days.Rounds[i], r.Failed+days.Failed[i]
+			r.Rounds = r.Rounds + days.Rounds[i]
+			r.Failed = r.Failed + days.Failed[i]
 		}
 		if v.Reach == Up {
 			r.Took = max(r.Took, s.Phases.Total())
@@ -190,17 +192,20 @@ func (w *Watcher) row(key Key, e *Entry, now time.Time) Row {
 			found[f.Kind] = true
 		}
 	}
-	if r.Reach = reachOf(r.ProbeSites); e.Paused {
+	r.Reach = reachOf(r.ProbeSites)
+	if e.Paused {
 		r.Reach = Paused
 	} else if r.Reach == Down && len(r.ProbeSites) < len(e.From) {
 		r.Reach = Partly // as far as this site knows
 	}
-	found[checks.Down], found[kindDownHere] = r.Reach == Down, r.Reach == Partly
+	found[checks.Down] = r.Reach == Down
+	found[kindDownHere] = r.Reach == Partly
 	for _, m := range alertKinds() {
 		if !found[m.kind] {
 			continue
 		}
-		if r.Level = cmp.Or(r.Level, int(m.level)); m.kind != checks.Down && m.kind != kindDownHere {
+		r.Level = cmp.Or(r.Level, int(m.level))
+		if m.kind != checks.Down && m.kind != kindDownHere {
 			r.Problems = append(r.Problems, m.kind)
 		}
 	}
@@ -228,14 +233,19 @@ func (w *Watcher) Website(key Key) (Row, error) {
 
 // Overview lists the websites that are monitored here or below.
 func (w *Watcher) Overview(f Filter) Overview {
-	b, now, scope := Overview{Reach: map[Reach]int{}, Rows: []Row{}}, time.Now(), cmp.Or(identity.Site(f.Scope), w.Site)
+	b := Overview{Reach: map[Reach]int{}, Rows: []Row{}}
+	now := time.Now()
+	scope := cmp.Or(identity.Site(f.Scope), w.Site)
 	for key, e := range w.entries() {
 		r := w.row(key, e, now)
 		if len(r.ProbeSites) == 0 || key.Owner != scope && !slices.ContainsFunc(e.From, func(s identity.Site) bool { return w.Tree.Contains(scope, s) }) {
 			continue
 		}
 		b.Reach[r.Reach]++
-		b.All, b.Unsafe, b.Rounds, b.Failed = b.All+1, b.Unsafe+min(len(r.Problems), 1), b.Rounds+r.Rounds, b.Failed+r.Failed
+		b.All = b.All + 1
+		b.Unsafe = b.Unsafe + min(len(r.Problems), 1)
+		b.Rounds = b.Rounds + r.Rounds
+		b.Failed = b.Failed + r.Failed
 		if f.matches(r) {
 			for i := range r.ProbeSites {
 				r.ProbeSites[i].Sighting = nil

@@ -188,7 +188,8 @@ func (s *policySet) add(doc policy.Document) error {
 		if s.entries[key] != nil {
 			return fmt.Errorf("%s has entered the website %s twice", issuer, e.ID)
 		}
-		if s.entries[key], e.document = &e, doc.Name; len(e.From) == 0 {
+		s.entries[key], e.document = &e, doc.Name
+		if len(e.From) == 0 {
 			e.From = []identity.Site{issuer}
 		}
 	}

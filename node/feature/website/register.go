@@ -44,7 +44,8 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	return w.edit(ctx, name, func(d *document) error {
 		for _, e := range entries {
 			if i := d.index(e.ID); i >= 0 {
-				e.Asked, e.Accepted = d.Websites[i].Asked, d.Websites[i].Accepted
+				e.Asked = d.Websites[i].Asked
+				e.Accepted = d.Websites[i].Accepted
 				d.Websites[i] = e
 			} else {
 				e.Asked, e.Accepted = 0, nil

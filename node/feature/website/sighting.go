@@ -110,7 +110,8 @@ func (s Series) add(other Series) {
 func (s *Sighting) countRound(failed bool) {
 	s.Hours, s.Days = s.Hours.shiftedTo(s.At, time.Hour, hoursKept), s.Days.shiftedTo(s.At, day, daysKept)
 	for _, series := range []Series{s.Hours, s.Days} {
-		if series.Rounds[0]++; failed {
+		series.Rounds[0]++
+		if failed {
 			series.Failed[0]++
 		}
 	}

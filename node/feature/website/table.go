@@ -104,10 +104,12 @@ func (im *importer) importTable(t *table.Table) {
 // importLines reads one URL per line, and takes any other words on the line as the name.
 func (im *importer) importLines(body []byte) {
 	for number, line := range listfile.Lines(body) {
-		if line = office.Fold(line); strings.HasPrefix(line, "#") {
+		line = office.Fold(line)
+		if strings.HasPrefix(line, "#") {
 			continue
 		}
-		if im.Row(); im.Stopped() {
+		im.Row()
+		if im.Stopped() {
 			return
 		}
 		var urls, words []string
@@ -152,10 +154,13 @@ func entryOf(row table.Row) (e Entry, err error) {
 	}
 	e = Entry{ID: cell("id"), URL: cmp.Or(cell("url"), cell("domain")), Name: name("name"), Unit: name("unit")}
 	e.Expect, _ = row.Cell("expect") // matched against the page as it is
-	if e.Expect = strings.TrimSpace(e.Expect); cell("expect") == "" {
+	e.Expect = strings.TrimSpace(e.Expect)
+	if cell("expect") == "" {
 		e.Expect = ""
 	}
-	e.Addresses, e.Resolvers, e.Trusted = splitItems(cell("addresses")), splitItems(cell("resolvers")), splitItems(cell("trusted"))
+	e.Addresses = splitItems(cell("addresses"))
+	e.Resolvers = splitItems(cell("resolvers"))
+	e.Trusted = splitItems(cell("trusted"))
 	for _, site := range splitItems(cell("from")) {
 		e.From = append(e.From, identity.Site(site))
 	}
@@ -190,7 +195,8 @@ func parseYesNo(cell string) (bool, error) {
 
 // pageURL completes a URL as a browser does, and refuses one with a remark or a second URL in it.
 func pageURL(s string) (string, error) {
-	if s = strings.TrimRight(s, "。;, "); !strings.Contains(s, "://") {
+	s = strings.TrimRight(s, "。;, ")
+	if !strings.Contains(s, "://") {
 		s = "http://" + s
 	}
 	u, err := fetch.ParseURL(s)
@@ -214,7 +220,8 @@ func (im *importer) addWithDefaults(place string, e Entry) {
 	if !strings.Contains(e.URL, "://") {
 		im.Note(place, "%.60q is taken as %.70s", e.URL, full)
 	}
-	if e.URL = full; e.ID == "" { // not the row number: the ID must stay the same when rows are added
+	e.URL = full
+	if e.ID == "" { // not the row number: the ID must stay the same when rows are added
 		u, _ := fetch.ParseURL(full) // checked above
 		e.ID = fmt.Sprintf("%.64s", strings.Trim(notInID.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-"), "-"))
 	}

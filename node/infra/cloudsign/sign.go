@@ -69,7 +69,8 @@ func Tencent(r *http.Request, body []byte, key Key, service string, now time.Tim
 func canonical(r *http.Request, path, query string, body []byte, prefix string) (names, sum string) {
 	covered := map[string]string{"host": cmp.Or(r.Host, r.URL.Host)}
 	for name, values := range r.Header {
-		if name = strings.ToLower(name); name == "content-type" || prefix != "" && strings.HasPrefix(name, prefix) {
+		name = strings.ToLower(name)
+		if name == "content-type" || prefix != "" && strings.HasPrefix(name, prefix) {
 			covered[name] = strings.TrimSpace(strings.Join(values, ","))
 		}
 	}

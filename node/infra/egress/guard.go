@@ -49,7 +49,8 @@ func inNetworks(networks ...string) func(netip.Addr) bool {
 
 // Classify returns the class of an address. An IPv4-mapped address has the class of its IPv4 address.
 func Classify(a netip.Addr) Class {
-	switch a = a.Unmap().WithZone(""); {
+	a = a.Unmap().WithZone("")
+	switch {
 	case isMetadata(a): // checked first, because a metadata proxy may put the address on an interface
 		return Metadata
 	case a.IsLoopback() || isMachine(a):

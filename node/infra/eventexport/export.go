@@ -185,7 +185,8 @@ func (r *excelRows) begin(columns []string) (err error) {
 			r.times = append(r.times, i)
 		}
 	}
-	if r.out, err = spreadsheet.NewCSVWriter(r.w); err != nil {
+	r.out, err = spreadsheet.NewCSVWriter(r.w)
+	if err != nil {
 		return err
 	}
 	return r.out.Write(columns)

@@ -91,7 +91,8 @@ func splitFormat(format string) (fixed []string, verbs []verb) {
 			n, _ := strconv.Atoi(format[m[2]:m[3]]) // at most two digits, so it cannot fail
 			next = max(0, n-1)
 		}
-		fixed, verbs = append(fixed, ""), append(verbs, verb{next, format[end-1]})
+		fixed = append(fixed, "")
+		verbs = append(verbs, verb{next, format[end-1]})
 		next++
 	}
 	fixed[len(fixed)-1] += format[end:]

@@ -44,7 +44,8 @@ func parsePO(name, text string) ([]Entry, error) {
 	var current *string // the field that a continuation line appends to
 	previous := "msgstr"
 	for i, line := range strings.Split(text, "\n") {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
 			continue
 		}
 		position := fmt.Sprintf("%s:%d", name, i+1)

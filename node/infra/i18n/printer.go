@@ -85,7 +85,8 @@ func chineseDuration(d time.Duration) string {
 		name string
 	}{{time.Hour, "小时"}, {time.Minute, "分钟"}, {time.Second, "秒"}} {
 		if n := int64(d / unit.size); n > 0 {
-			parts, d = append(parts, fmt.Sprint(n, " ", unit.name)), d%unit.size
+			parts = append(parts, fmt.Sprint(n, " ", unit.name))
+			d = d % unit.size
 		}
 	}
 	return strings.Join(parts, " ")

@@ -81,12 +81,17 @@ func (in *index) isInLastParam(params []string, tail string) bool {
 // translateJoined translates the two messages on either side of the split point at. It returns text if neither has a
 // translation.
 func (in *index) translateJoined(text string, at, depth int) string {
-	head, tail, separator, end := text[:at], text[at+2:], "；", ""
+	head := text[:at]
+	tail := text[at+2:]
+	separator := "；"
+	end := ""
 	switch text[at] {
 	case ':':
 		separator = "："
 	case ' ':
-		tail, separator, end = tail[:len(tail)-1], "（", "）"
+		tail = tail[:len(tail)-1]
+		separator = "（"
+		end = "）"
 	}
 	first, rest := head, in.translate(tail, depth)
 	if separator != "：" || strings.Contains(head, " ") || head == "invalid" { // any other single word before a colon names a file, a key or a user
@@ -101,7 +106,9 @@ func (in *index) translateJoined(text string, at, depth int) string {
 // splitPoints returns the offsets at which messages may have been joined: at ": " and "; ", and before a final part in
 // brackets. It ignores separators inside quotes and brackets.
 func splitPoints(text string) (at []int) {
-	quoted, brackets, opened := false, 0, 0
+	quoted := false
+	brackets := 0
+	opened := 0
 	for i := 0; i < len(text) && len(at) < maxSplitPoints; i++ {
 		switch c := text[i]; {
 		case c == '\\' && quoted:
@@ -110,11 +117,13 @@ func splitPoints(text string) (at []int) {
 			quoted = !quoted
 		case quoted:
 		case c == '(':
-			if brackets++; brackets == 1 {
+			brackets++
+			if brackets == 1 {
 				opened = i
 			}
 		case c == ')' && brackets > 0:
-			if brackets--; brackets == 0 && i == len(text)-1 && opened > 1 && text[opened-1] == ' ' {
+			brackets--
+			if brackets == 0 && i == len(text)-1 && opened > 1 && text[opened-1] == ' ' {
 				at = append(at, opened-1)
 			}
 		case brackets == 0 && (c == ':' || c == ';') && strings.HasPrefix(text[i+1:], " "):

@@ -168,7 +168,9 @@ func (r *Runner) Stop() error {
 	for _, f := range slices.Backward(r.closers) {
 		errs = append(errs, f())
 	}
-	r.started, r.added, r.closers = nil, nil, nil
+	r.started = nil
+	r.added = nil
+	r.closers = nil
 	return errors.Join(errs...)
 }
 

@@ -182,7 +182,8 @@ func (d *Document) title() string {
 func (d *Document) render(out renderer) {
 	write := func(text string, s style) {
 		for line := range strings.Lines(sanitize(text)) {
-			if line = strings.TrimSpace(line); line != "" {
+			line = strings.TrimSpace(line)
+			if line != "" {
 				out.paragraph(line, s)
 			}
 		}

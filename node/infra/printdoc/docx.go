@@ -40,7 +40,8 @@ func writeDOCX(d *Document) ([]byte, error) {
 		wordPart("document.xml", "document.main", "document", "<w:body>"+w.body.String()+"</w:body>"),
 		wordPart("settings.xml", "settings", "settings", "<w:evenAndOddHeaders/>"),
 	}
-	marks, mark := "", style{size: 14, leading: 18, hei: true, align: right, colour: red}
+	marks := ""
+	mark := style{size: 14, leading: 18, hei: true, align: right, colour: red}
 	if d.Drill {
 		marks += drillMark
 	}

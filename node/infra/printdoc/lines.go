@@ -55,7 +55,8 @@ func (s style) charsOnLine(text []rune, available float64) int {
 		if i > 0 && canBreakBetween(text[i-1], r) {
 			lastBreak = i
 		}
-		if used += advance(r, s.hei); used*s.size > available && r != ' ' {
+		used += advance(r, s.hei)
+		if used*s.size > available && r != ' ' {
 			if lastBreak > 0 {
 				return lastBreak
 			}

@@ -145,9 +145,11 @@ func (p *pdfRenderer) tableFooter(g *grid) {
 
 // row draws the lines in the range [from, to) of a row's cells.
 func (p *pdfRenderer) row(g *grid, cells [][]string, from, to int, head bool) {
-	x, height := 0.0, float64(to-from)*g.style(0, head).leading+2*padding
+	x := 0.0
+	height := float64(to-from)*g.style(0, head).leading + 2*padding
 	for i, lines := range cells {
-		s, lines := g.style(i, head), lines[min(from, len(lines)):min(to, len(lines))]
+		s := g.style(i, head)
+		lines := lines[min(from, len(lines)):min(to, len(lines))]
 		y := p.y + (height-float64(len(lines))*s.leading)/2
 		for _, line := range lines {
 			p.line(line, x+padding, y, g.widths[i]-2*padding, s)
@@ -168,13 +170,15 @@ func (p *pdfRenderer) chart(c *Chart) {
 	note := style{size: 9, leading: 16, hei: true}
 	p.ensureSpace(chartHeight + 2*note.leading + textLine)
 	peak, top := c.peak()
-	step, ground := areaWidth/float64(len(c.Bars)), p.y+note.leading+chartHeight
+	step := areaWidth / float64(len(c.Bars))
+	ground := p.y + note.leading + chartHeight
 	label := func(text string, bar int, y float64) {
 		width := note.width(text)
 		p.line(text, max(0, min((float64(bar)+0.5)*step-width/2, areaWidth-width)), y, width, note)
 	}
 	for i, b := range c.Bars {
-		height, colour := chartHeight*float64(max(b.Value, 0))/top, uint32(grey)
+		height := chartHeight * float64(max(b.Value, 0)) / top
+		colour := uint32(grey)
 		if height == 0 {
 			continue
 		}

@@ -61,7 +61,8 @@ func findMatches(list []match, text []byte) []match {
 func nextCandidate(text []byte, i int) int {
 	for digits := 0; i < len(text); i++ {
 		mark := byteClasses[text[i]]
-		if digits++; mark != '0' {
+		digits++
+		if mark != '0' {
 			digits = 0
 		}
 		if mark > '0' {
@@ -156,7 +157,8 @@ const (
 func matchAssignment(list []match, text []byte, at int) ([]match, int) {
 	sign := 1
 	if text[at] == wideColon[0] {
-		if sign = len(wideColon); !bytes.HasPrefix(text[at:], []byte(wideColon)) {
+		sign = len(wideColon)
+		if !bytes.HasPrefix(text[at:], []byte(wideColon)) {
 			return list, 0
 		}
 	}

@@ -109,7 +109,11 @@ type span struct {
 func NewMasker(w *Transforms) *Masker { return &Masker{transforms: w} }
 
 // reset forgets the values of the previous event.
-func (m *Masker) reset() { m.text, m.known, m.overflow = m.text[:0], m.known[:0], nil }
+func (m *Masker) reset() {
+	m.text = m.text[:0]
+	m.known = m.known[:0]
+	m.overflow = nil
+}
 
 // Start begins an event by collecting the values of its sensitive fields. Call it before passing the event's values to
 // Text.

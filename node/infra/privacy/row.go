@@ -16,7 +16,8 @@ func (m *Masker) Row(row Row) func(i int) (text string, ok bool) {
 	for i := range names {
 		n, _ := event.Lookup(row.Name(i))
 		transform := m.transformFor(n, row.Name(i))
-		if names[i] = n; transform == nil {
+		names[i] = n
+		if transform == nil {
 			continue
 		}
 		if list, isList := parseList(row.Text(i)); isList {
@@ -47,7 +48,8 @@ func (t *Transforms) Map(e map[string]string) map[string]string {
 	for name, text := range e {
 		row = append(row, [2]string{name, text})
 	}
-	maskedText, out := NewMasker(t).Row(row), make(map[string]string, len(e))
+	maskedText := NewMasker(t).Row(row)
+	out := make(map[string]string, len(e))
 	for i := range row {
 		if text, ok := maskedText(i); ok {
 			out[row[i][0]] = text

@@ -91,9 +91,11 @@ func Parse(file, text string) (Rules, error) {
 		}
 		var r Rule
 		var ok bool
-		if r.Kind, ok = ParseKind(words[0]); !ok {
+		r.Kind, ok = ParseKind(words[0])
+		if !ok {
 			r.Kind = None
-			if r.Field, ok = event.Lookup(words[0]); !ok {
+			r.Field, ok = event.Lookup(words[0])
+			if !ok {
 				return nil, errorAt(words[0], "%q is neither a field (docs/fields.md lists them) nor one of %s", words[0], strings.Join(Kinds(), ", "))
 			}
 		}
@@ -115,7 +117,8 @@ func Parse(file, text string) (Rules, error) {
 		if len(words) == 2 {
 			r.Where = [numDestinations]bool{true, true, true}
 		}
-		if out = append(out, r); len(out) > rulesMax {
+		out = append(out, r)
+		if len(out) > rulesMax {
 			return nil, fmt.Errorf("%s:%d: more than %d rules", file, lineNumber, rulesMax)
 		}
 	}
@@ -167,7 +170,8 @@ func (r Rules) Transforms(where Where, seals *Seals) *Transforms {
 		case rule.Kind != None:
 			w.kinds[rule.Kind], w.dropKinds[rule.Kind] = transformFor(rule.How, rule.Kind), rule.How == Hide
 		default:
-			w.fields[rule.Field], w.drop[rule.Field] = transformFor(rule.How, kindOf(rule.Field)), rule.How == Hide
+			w.fields[rule.Field] = transformFor(rule.How, kindOf(rule.Field))
+			w.drop[rule.Field] = rule.How == Hide
 		}
 	}
 	for _, end := range [...]event.Name{event.SourceIP, event.DestinationIP} { // an alert's attacker and victim fields repeat these addresses

@@ -112,7 +112,8 @@ func (s *Seals) Sealing() *Sealing {
 // cachedTransform returns the encrypting transform for k with a cache of short values, because the same few thousand
 // recur.
 func (s *Sealing) cachedTransform(k Kind) Transform {
-	seal, cache := s.seals.transformForKey(0)(k), s.cache[accessClass(k)]
+	seal := s.seals.transformForKey(0)(k)
+	cache := s.cache[accessClass(k)]
 	return func(dst, value []byte) []byte {
 		if done, ok := cache[string(value)]; ok {
 			return append(dst, done...)

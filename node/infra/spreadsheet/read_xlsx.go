@@ -34,7 +34,9 @@ type workbook struct {
 // EachRow calls row for each row of every sheet of a workbook, including hidden sheets, whether or not the rows form a
 // table. Dates stay numbers. The caller must limit the number of sheets.
 func EachRow(files *zip.Reader, row func(cells []string) error) error {
-	b, texts, sheets := workbook{files: files}, "", map[string]bool{}
+	b := workbook{files: files}
+	texts := ""
+	sheets := map[string]bool{}
 	err := b.walk("_rels/workbook.xml.rels", func(e, _ *element) error {
 		switch kind, target := path.Base(e.attr("Type")), strings.TrimPrefix(e.attr("Target"), "/xl/"); {
 		case kind == "worksheet" && len(sheets) < len(files.File):
@@ -134,7 +136,8 @@ func (w *workbook) readRows(part string, add func(cells []string) error) error {
 	return w.walk(part, func(e, _ *element) (err error) {
 		switch {
 		case e.is("c"):
-			if column = columnOf(e.attr("r"), column+1); len(e.value) == 0 {
+			column = columnOf(e.attr("r"), column+1)
+			if len(e.value) == 0 {
 				return nil
 			}
 			if column > columnsMax {

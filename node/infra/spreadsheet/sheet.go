@@ -70,7 +70,8 @@ func writeXLSX(w io.Writer, tables []Table) error {
 	parts := []ooxml.File{{Name: "workbook.xml", Kind: "sheet.main"}, {Name: "styles.xml", Kind: "styles", Content: styles}}
 	sheets, taken := "", map[string]bool{"": true}
 	for i, t := range tables {
-		file, name := fmt.Sprintf("sheet%d.xml", i+1), fmt.Sprintf("%.26s", invalidSheetNameChars.ReplaceAllString(t.Name, ""))
+		file := fmt.Sprintf("sheet%d.xml", i+1)
+		name := fmt.Sprintf("%.26s", invalidSheetNameChars.ReplaceAllString(t.Name, ""))
 		for taken[strings.ToLower(name)] {
 			name += fmt.Sprint(i + 1)
 		}

@@ -196,7 +196,8 @@ func unpackRAR(in *bytes.Reader, dictionaryMax int64, member func(string, io.Rea
 	r, err := rardecode.NewReader(in, rardecode.MaxDictionarySize(dictionaryMax))
 	for members := 0; err == nil; members++ {
 		var h *rardecode.FileHeader
-		if h, err = r.Next(); err == nil {
+		h, err = r.Next()
+		if err == nil {
 			member(h.Name, r, nil)
 		} else if errors.Is(err, io.EOF) && members > 0 {
 			return nil
@@ -214,7 +215,8 @@ type crcReader struct {
 
 func (c *crcReader) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
-	if c.sum = crc32.Update(c.sum, crc32.IEEETable, p[:n]); errors.Is(err, io.EOF) && c.want != 0 && c.sum != c.want {
+	c.sum = crc32.Update(c.sum, crc32.IEEETable, p[:n])
+	if errors.Is(err, io.EOF) && c.want != 0 && c.sum != c.want {
 		err = errDamaged
 	}
 	return n, err

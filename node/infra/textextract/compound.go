@@ -23,7 +23,8 @@ func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (
 	storages := map[string]storage{".": {}}
 	err := runInChild(ctx, unpackJob, trimStart(data), func(p childResult) error {
 		dir := path.Dir(p.Name)
-		if firstErr = cmp.Or(firstErr, p.err()); storages[dir] == nil {
+		firstErr = cmp.Or(firstErr, p.err())
+		if storages[dir] == nil {
 			storages[dir] = storage{}
 		}
 		storages[dir][strings.ToLower(path.Base(p.Name))] = p.Data

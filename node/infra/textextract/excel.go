@@ -51,7 +51,8 @@ type xlsBook struct {
 
 // readXLS reads all sheets, including hidden ones, and the comments and text boxes.
 func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) error {
-	b, open := xlsBook{unicode: u16(stream, 4) >= 0x600 && u16(stream, 2) >= 16}, 0
+	b := xlsBook{unicode: u16(stream, 4) >= 0x600 && u16(stream, 2) >= 16}
+	open := 0
 	b.damaged = u16(stream, 0) != xlsBegin
 	for len(stream) >= 4 && (open > 0 || u16(stream, 0) == xlsBegin) { // padding follows the last sheet
 		kind, r := u16(stream, 0), xlsRecord{}
@@ -68,7 +69,8 @@ func (e *extraction) readXLS(ctx context.Context, stream []byte, depth int) erro
 		case xlsBegin:
 			open++
 		case xlsEnd:
-			if open--; open == 0 {
+			open--
+			if open == 0 {
 				if err := e.flushXLSSheet(ctx, &b); err != nil {
 					return err
 				}
@@ -93,7 +95,8 @@ func (e *extraction) flushXLSSheet(ctx context.Context, b *xlsBook) error {
 		for c.column = min(c.column, columnsMax); len(row) <= c.column; {
 			row = append(row, "")
 		}
-		if row[c.column] = strings.TrimSpace(row[c.column] + " " + c.text); i+1 == len(b.cells) || b.cells[i+1].row != c.row {
+		row[c.column] = strings.TrimSpace(row[c.column] + " " + c.text)
+		if i+1 == len(b.cells) || b.cells[i+1].row != c.row {
 			if err := s.writeRow(ctx, row); err != nil {
 				return err
 			}
@@ -130,7 +133,8 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 	case xlsNumber:
 		cell.text = long()
 	case xlsFormula:
-		if b.formula = cell; u16(data, 12) != 0xffff {
+		b.formula = cell
+		if u16(data, 12) != 0xffff {
 			cell.text = long()
 		}
 	case xlsFormulaText:
@@ -148,7 +152,8 @@ func (b *xlsBook) addRecord(kind int, r *xlsRecord) {
 	case xlsDrawings:
 		b.drawings = append(b.drawings, slices.Concat(r.parts...)...)
 	}
-	if b.damaged = b.damaged || r.truncated; cell.text != "" {
+	b.damaged = b.damaged || r.truncated
+	if cell.text != "" {
 		b.cells = append(b.cells, cell)
 	}
 }
@@ -183,7 +188,8 @@ func (r *xlsRecord) next() bool {
 func (r *xlsRecord) readBytes(size int) (data []byte) {
 	for len(data) < size && r.next() {
 		n := min(size-len(data), len(r.parts[0]))
-		data, r.parts[0] = append(data, r.parts[0][:n]...), r.parts[0][n:]
+		data = append(data, r.parts[0][:n]...)
+		r.parts[0] = r.parts[0][n:]
 	}
 	return data
 }

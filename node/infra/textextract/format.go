@@ -186,7 +186,8 @@ func unpackedName(name string) string { return strings.TrimSuffix(name, path.Ext
 
 // u16 and u32 read little-endian numbers, which are 0 beyond the end of data.
 func u16(data []byte, at int) int {
-	if data = sliceFrom(data, at); len(data) < 2 {
+	data = sliceFrom(data, at)
+	if len(data) < 2 {
 		return 0
 	}
 	return int(data[0]) | int(data[1])<<8

@@ -41,7 +41,8 @@ func pageText(words []word) (text string, misread int) {
 					out = out[:len(out)-1]
 				}
 			}
-			if out = append(out, w.text...); resemblesIdentity(w.text) && !isPersonalNumber(leadingDigits(w.text)) {
+			out = append(out, w.text...)
+			if resemblesIdentity(w.text) && !isPersonalNumber(leadingDigits(w.text)) {
 				misread++
 			}
 		}
@@ -75,7 +76,8 @@ func linesOf(words []word) (lines [][]*word) {
 		for n < len(sorted) && sorted[n].middle()-sorted[0].middle() < 0.35*min(sorted[0].height(), sorted[n].height()) {
 			n++
 		}
-		lines, sorted = append(lines, mergeTouching(sorted[:n:n])), sorted[n:]
+		lines = append(lines, mergeTouching(sorted[:n:n]))
+		sorted = sorted[n:]
 	}
 	return lines
 }
@@ -136,7 +138,8 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 			var best wrappedNumber
 			filled := true // all lines but the last fill the cell; an identity card may also be broken by hand
 			for next, at, parts := w, i, []*word{w}; len(parts) < wrapLinesMax; {
-				if next, at = wordBelow(lines, next, at); next == nil || used[next] || leadingDigits(next.text) == "" {
+				next, at = wordBelow(lines, next, at)
+				if next == nil || used[next] || leadingDigits(next.text) == "" {
 					break
 				}
 				more := leadingDigits(next.text)
@@ -145,7 +148,8 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				if filled && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) || isIdentityNumber(number) {
 					best = wrappedNumber{slices.Clone(parts), i, at, number}
 				}
-				if filled = filled && len(more) >= len(trailingDigits(w.text))-1; more != next.text {
+				filled = filled && len(more) >= len(trailingDigits(w.text))-1
+				if more != next.text {
 					break
 				}
 			}
@@ -203,7 +207,9 @@ func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 			}
 			if next, at := wordBelow(lines, w, i); at == i+2 && next.text != "" && !taken[next] && next.top-w.bottom < 0.8*w.height() {
 				merged := *w
-				merged.text, w.text, next.text = w.text+next.text, "", ""
+				merged.text = w.text + next.text
+				w.text = ""
+				next.text = ""
 				joined[i+1] = append(joined[i+1], &merged)
 			}
 		}

@@ -46,7 +46,8 @@ func eachToken(ctx context.Context, data []byte, visit func(xml.Token)) error {
 		}
 		switch limit = tokenMax; t := token.(type) {
 		case xml.StartElement:
-			if open++; isBinaryElement(t.Name.Local) && !hasPrefix(sliceFrom(data, int(in.InputOffset())), "<") {
+			open++
+			if isBinaryElement(t.Name.Local) && !hasPrefix(sliceFrom(data, int(in.InputOffset())), "<") {
 				limit = binaryMax
 			}
 		case xml.EndElement:
@@ -86,7 +87,8 @@ func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error 
 				text.add(string(t))
 			}
 		case xml.StartElement:
-			switch binary = isBinaryElement(t.Name.Local); t.Name.Local {
+			binary = isBinaryElement(t.Name.Local)
+			switch t.Name.Local {
 			case "tc", "table-cell", "Cell":
 				cells++
 			case "s": // a pivot table keeps a copy of its source
@@ -95,7 +97,8 @@ func (e *extraction) readXML(ctx context.Context, data []byte, depth int) error 
 				}
 			}
 		case xml.EndElement:
-			switch binary = false; t.Name.Local {
+			binary = false
+			switch t.Name.Local {
 			case "tc", "table-cell", "Cell":
 				cells = max(0, cells-1)
 				text.endCell()

@@ -31,7 +31,8 @@ func (e *extraction) readOFD(ctx context.Context, data []byte, depth int) error 
 	err := eachToken(ctx, data, func(token xml.Token) {
 		switch t := token.(type) {
 		case xml.StartElement:
-			if inCode = t.Name.Local == "TextCode"; inCode {
+			inCode = t.Name.Local == "TextCode"
+			if inCode {
 				code, text = t, text[:0]
 			} else if t.Name.Local == "TextObject" {
 				object = t
@@ -85,15 +86,20 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 	one := func(e xml.StartElement, name string) float64 {
 		return append(parseNumberList(attribute(e, name), 1), 0)[0]
 	}
-	size, box, m := cmp.Or(one(object, "Size"), 3.5), parseNumberList(attribute(object, "Boundary"), 2), parseNumberList(attribute(object, "CTM"), 6)
+	size := cmp.Or(one(object, "Size"), 3.5)
+	box := parseNumberList(attribute(object, "Boundary"), 2)
+	m := parseNumberList(attribute(object, "CTM"), 6)
 	if len(box) < 2 {
 		box = []float64{0, float64(serial) * 10 * size}
 	}
 	if len(m) < 6 || m[0] <= 0 || m[3] <= 0 { // rotated text is treated as upright
 		m = []float64{1, 0, 0, 1, 0, 0}
 	}
-	across, down := parseNumberList(attribute(code, "DeltaX"), len(text)), parseNumberList(attribute(code, "DeltaY"), len(text))
-	x, y, jumped := one(code, "X"), one(code, "Y"), true
+	across := parseNumberList(attribute(code, "DeltaX"), len(text))
+	down := parseNumberList(attribute(code, "DeltaY"), len(text))
+	x := one(code, "X")
+	y := one(code, "Y")
+	jumped := true
 	var run strings.Builder
 	for i, r := range []rune(text) {
 		wide := size
@@ -115,8 +121,11 @@ func placeCharacters(object, code xml.StartElement, text string, serial int) (wo
 		if i < len(down) {
 			dy = down[i]
 		}
-		words[len(words)-1].text, words[len(words)-1].right = run.String(), left+m[0]*wide
-		x, y, jumped = x+dx, y+dy, unicode.IsSpace(r) || math.Abs(dy) > size/3 || dx < 0 || dx > wide+size/3
+		words[len(words)-1].text = run.String()
+		words[len(words)-1].right = left + m[0]*wide
+		x = x + dx
+		y = y + dy
+		jumped = unicode.IsSpace(r) || math.Abs(dy) > size/3 || dx < 0 || dx > wide+size/3
 		if unicode.IsSpace(r) {
 			words[len(words)-1].right = left
 		} else if !jumped {

@@ -82,7 +82,8 @@ func rotateUpright(words []word) []word {
 		if utf8.RuneCountInString(w.text) < 4 {
 			continue
 		}
-		if tall--; w.height() > w.right-w.left {
+		tall--
+		if w.height() > w.right-w.left {
 			tall += 2
 		}
 	}
@@ -91,7 +92,8 @@ func rotateUpright(words []word) []word {
 	}
 	downward := words[len(words)-1].left < words[0].left
 	for i, w := range words {
-		if words[i] = (word{w.text, -w.bottom, w.left, -w.top, w.right}); downward {
+		words[i] = (word{w.text, -w.bottom, w.left, -w.top, w.right})
+		if downward {
 			words[i] = word{w.text, w.top, -w.right, w.bottom, -w.left}
 		}
 	}
@@ -105,7 +107,8 @@ func hasUsableText(text string) bool {
 		if unicode.IsSpace(r) {
 			continue
 		}
-		if size += utf8.RuneLen(r); r == unicode.ReplacementChar || unicode.In(r, unicode.Co, unicode.Cc) {
+		size += utf8.RuneLen(r)
+		if r == unicode.ReplacementChar || unicode.In(r, unicode.Co, unicode.Cc) {
 			odd += utf8.RuneLen(r)
 		}
 	}
@@ -124,7 +127,8 @@ func markPictures(ctx context.Context, data []byte, scans []bool) error {
 			continue
 		}
 		n := func(i int) float64 { v, _ := strconv.ParseFloat(f[i], 64); return v } // the heading line parses as page 0
-		page, inches := int(n(0)), max(n(3)/n(len(f)-4), n(4)/n(len(f)-3))
+		page := int(n(0))
+		inches := max(n(3)/n(len(f)-4), n(4)/n(len(f)-3))
 		if page >= 1 && page <= len(scans) && !(inches <= sealInches) && max(n(3), n(4)) >= scanpage.SideMin && (!seen[f[10]] || len(f) == 15) {
 			scans[page-1], seen[f[10]] = true, true
 		}

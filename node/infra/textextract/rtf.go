@@ -39,7 +39,8 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 	var outer []rtfGroup
 	for data = trimStart(data); len(data) > 0 && len(outer) < groupsMax; {
 		c := data[0]
-		switch data = data[1:]; c {
+		data = data[1:]
+		switch c {
 		case '{':
 			outer, r.binaryKind = append(outer, r.rtfGroup), ""
 			r.ignored = r.ignored || outer[len(outer)-1].binaryKind != ""
@@ -51,7 +52,9 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 				r.binary = nil
 			}
 			if len(outer) > 0 {
-				r.rtfGroup, outer, r.skip = outer[len(outer)-1], outer[:len(outer)-1], 0
+				r.rtfGroup = outer[len(outer)-1]
+				outer = outer[:len(outer)-1]
+				r.skip = 0
 			}
 		case '\\':
 			data = r.control(data)
@@ -60,7 +63,8 @@ func (e *extraction) readRTF(ctx context.Context, data []byte, depth int) (first
 			r.character(c)
 		}
 	}
-	if r.flush(); len(outer) > 0 {
+	r.flush()
+	if len(outer) > 0 {
 		firstErr = errDamaged
 	}
 	return cmp.Or(e.write(r.text.String()), firstErr)
@@ -122,11 +126,13 @@ func (r *rtfReader) control(data []byte) []byte {
 		r.fallbackImage = true
 	case "bin":
 		raw, _ := sliceAt(data, 0, n)
-		r.binary, data = hex.AppendEncode(r.binary, raw), data[len(raw):]
+		r.binary = hex.AppendEncode(r.binary, raw)
+		data = data[len(raw):]
 	case "intbl", "pard":
 		r.inCell = word == "intbl"
 	case "u", "par", "line", "tab", "cell", "nestcell", "row", "nestrow", "page", "sect":
-		if r.flush(); !r.ignored {
+		r.flush()
+		if !r.ignored {
 			r.mark(word, n)
 		}
 	default:

@@ -43,14 +43,16 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			if p.Fault != "" {
 				return p.err()
 			}
-			if page++; turns == 0 {
+			page++
+			if turns == 0 {
 				best = append(best, ocrResult{})
 			}
 			if p.Page.Image == nil || page >= len(best) || turns > 0 && best[page].isLegible() {
 				return nil
 			}
 			if turns == 0 {
-				if e.scansLeft--; e.scansLeft < 0 {
+				e.scansLeft--
+				if e.scansLeft < 0 {
 					return errTooManyScans
 				}
 			}
@@ -61,19 +63,22 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			return err
 		})
 		if errors.Is(err, ErrFormat) && len(best) == 0 { // tesseract decodes more variants
-			if e.scansLeft--; e.scansLeft < 0 {
+			e.scansLeft--
+			if e.scansLeft < 0 {
 				return errTooManyScans
 			}
 			r, err := recognise(ctx, scanpage.Page{Image: data})
 			best, firstErr = []ocrResult{r}, err
 			break
 		}
-		if firstErr = err; err != nil || !slices.ContainsFunc(best, func(r ocrResult) bool { return !r.isLegible() }) {
+		firstErr = err
+		if err != nil || !slices.ContainsFunc(best, func(r ocrResult) bool { return !r.isLegible() }) {
 			break
 		}
 	}
 	for _, r := range best {
-		if firstErr = cmp.Or(firstErr, e.write(r.text)); !r.isLegible() || r.misread > 0 {
+		firstErr = cmp.Or(firstErr, e.write(r.text))
+		if !r.isLegible() || r.misread > 0 {
 			firstErr = cmp.Or(firstErr, ErrIllegible)
 		}
 	}
@@ -99,7 +104,8 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 		const pageHeight = 1 << 16
 		w := word{f[11], n(6), n(7) + (n(1)-1)*pageHeight, n(6) + n(8), n(7) + n(9) + (n(1)-1)*pageHeight}
 		size := utf8.RuneCountInString(w.text)
-		if r.characters += size; n(10) >= confident || isPersonalNumber(w.text) {
+		r.characters += size
+		if n(10) >= confident || isPersonalNumber(w.text) {
 			r.confident += size
 		}
 		line := strings.Join(f[1:5], " ")

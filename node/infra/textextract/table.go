@@ -28,7 +28,8 @@ func cellText(text string) string {
 		last := i // last word of the longest number that begins here
 		for n, number := 1, trailingDigits(words[i]); number != "" && n < wrapLinesMax && i+n < len(words); n++ {
 			more := leadingDigits(words[i+n])
-			if number += more; more != "" && isPersonalNumber(number) {
+			number += more
+			if more != "" && isPersonalNumber(number) {
 				last = i + n
 			}
 			if more != words[i+n] {
@@ -85,7 +86,8 @@ type textBuilder struct {
 func (b *textBuilder) add(text string) { b.open.WriteString(text) }
 
 func (b *textBuilder) endParagraph(inCell bool) {
-	if b.open.WriteByte('\n'); !inCell {
+	b.open.WriteByte('\n')
+	if !inCell {
 		b.done.WriteString(b.open.String())
 		b.open.Reset()
 	}

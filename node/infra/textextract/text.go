@@ -61,7 +61,8 @@ type Limits struct {
 func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Limits) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errExhausted)
 	defer cancel()
-	x, size := extraction{out: w, bytesLeft: cmp.Or(l.Unpacked, 256<<20), scansLeft: cmp.Or(l.Scans, 20), scanned: map[[32]byte]bool{}}, int64(streamedMax)
+	x := extraction{out: w, bytesLeft: cmp.Or(l.Unpacked, 256<<20), scansLeft: cmp.Or(l.Scans, 20), scanned: map[[32]byte]bool{}}
+	size := int64(streamedMax)
 	err := x.readFile(ctx, name, budgetReader{file, &size}, 0)
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		return errDamaged
@@ -79,7 +80,8 @@ type extraction struct {
 
 // charge deducts expanded bytes from the budget. It fails if the budget is exhausted or ctx has ended.
 func (e *extraction) charge(ctx context.Context, size int) error {
-	if e.bytesLeft -= int64(size); e.bytesLeft < 0 {
+	e.bytesLeft -= int64(size)
+	if e.bytesLeft < 0 {
 		return ErrTooLarge
 	}
 	return context.Cause(ctx)

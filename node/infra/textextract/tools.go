@@ -39,7 +39,8 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 	if _, err := file.WriteAt(data, 0); err != nil {
 		return nil, err
 	}
-	out, stderr := cappedBuffer{limit: inMemoryMax}, cappedBuffer{limit: 4096}
+	out := cappedBuffer{limit: inMemoryMax}
+	stderr := cappedBuffer{limit: 4096}
 	cmd.Stdin, cmd.Stderr, cmd.Env = file, &stderr, append(cmd.Env, "OMP_THREAD_LIMIT=1", "LC_ALL=C.UTF-8")
 	stdout, err := cmd.StdoutPipe()
 	if pipe, ok := cmd.Stdout.(*os.File); ok {

@@ -65,7 +65,8 @@ func addDOCPiece(text *textBuilder, data []byte, size int, markAt func(end int) 
 			continue
 		}
 		text.add(decodeOfficeText(data[start:at], size == 2))
-		switch start = at + size; {
+		start = at + size
+		switch {
 		case c == cellEnd && markAt(start) == endsRow && strings.TrimSpace(text.open.String()) == "":
 			text.endRow()
 		case c == cellEnd:
@@ -107,7 +108,8 @@ func paragraphMarks(main, table []byte) map[int]paragraphMark {
 			if page[at] == 0 {
 				properties, _ = sliceAt(page, at+2, 2*int(page[at+1]))
 			}
-			switch properties = sliceFrom(properties, 2); {
+			properties = sliceFrom(properties, 2)
+			switch {
 			case bytes.Contains(properties, []byte("\x17\x24\x01")), hasPrefix(properties, "\x46\x66"): // the properties of a wide row are stored elsewhere
 				marks[u32(page, 4*j+4)] = endsRow
 			case bytes.Contains(properties, []byte("\x16\x24\x01")):

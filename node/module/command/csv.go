@@ -68,7 +68,8 @@ func flatten(name string, v json.RawMessage, set func(name, cell string)) error 
 	for err == nil && in.More() {
 		var key json.Token
 		var member json.RawMessage
-		if key, err = in.Token(); err == nil {
+		key, err = in.Token()
+		if err == nil {
 			err = in.Decode(&member)
 		}
 		if text, ok := key.(string); ok && err == nil {

@@ -17,7 +17,8 @@ type LazyFile struct {
 // Write implements io.Writer.
 func (l *LazyFile) Write(p []byte) (n int, err error) {
 	if l.File == nil {
-		if l.File, err = os.OpenFile(l.Path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600); err != nil {
+		l.File, err = os.OpenFile(l.Path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+		if err != nil {
 			return 0, fmt.Errorf("writing what was recorded: %w", err)
 		}
 	}

@@ -133,7 +133,8 @@ func (l *List) String() string { return strings.Join(*l, ",") }
 
 func (l *List) Set(s string) error {
 	for _, item := range strings.Split(s, ",") {
-		if item = strings.TrimSpace(item); item == "" {
+		item = strings.TrimSpace(item)
+		if item == "" {
 			return errors.New("is empty")
 		}
 		*l = append(*l, item)

@@ -130,7 +130,8 @@ func (f *Flags) remoteNode() (string, error) {
 func remoteClient(e Env, url string) (_ *api.Client, err error) {
 	r := api.Remote{URL: url}
 	if file := e.Getenv("FENGSUI_CLIENT_ROOT"); file != "" {
-		if r.Roots, err = os.ReadFile(file); err != nil {
+		r.Roots, err = os.ReadFile(file)
+		if err != nil {
 			return nil, fmt.Errorf("read FENGSUI_CLIENT_ROOT: %w", err)
 		}
 		r.Roots = document.PlainText(r.Roots)
@@ -146,7 +147,8 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if r.Credential, err = tlcp.LoadCredential(certificate, key, passphrase); err != nil {
+		r.Credential, err = tlcp.LoadCredential(certificate, key, passphrase)
+		if err != nil {
 			return nil, err
 		}
 	case r.Token == "":

@@ -139,7 +139,8 @@ func LossLines(losses []document.Loss) string {
 // Labelled indents an untrusted text, with label in front of its first line.
 func Labelled(label, body string) (s string) {
 	for line := range strings.Lines(body) {
-		s, label = s+"  "+terminal.Pad(label, 12)+terminal.Clean(strings.TrimRight(line, "\r\n"))+"\n", ""
+		s = s + "  " + terminal.Pad(label, 12) + terminal.Clean(strings.TrimRight(line, "\r\n")) + "\n"
+		label = ""
 	}
 	return s
 }

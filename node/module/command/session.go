@@ -175,7 +175,8 @@ type stream struct {
 
 func (s *stream) Write(p []byte) (int, error) {
 	if s.isStdout && len(p) > 0 {
-		if s.s.wrote.Store(true); s.s.shaper != nil {
+		s.s.wrote.Store(true)
+		if s.s.shaper != nil {
 			return s.s.shaper.Write(p)
 		}
 		if !s.s.json && !s.s.showsTime.Load() && zonelessTime.Match(p[:min(len(p), 1024)]) {

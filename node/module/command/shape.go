@@ -33,7 +33,8 @@ type shape struct {
 // member is "", are the printed objects themselves. Rows("") is implied by PrintAll, by printing an array, and by a
 // command named "… list". Call Rows before printing.
 func (f *Flags) Rows(member string) {
-	f.Env.session.shape.list, f.Env.session.shape.member = true, member
+	f.Env.session.shape.list = true
+	f.Env.session.shape.member = member
 }
 
 // Stream declares that the command prints until it is interrupted: always, or when one of the named flags is given. Then -o json means jsonl, and csv is
@@ -79,7 +80,8 @@ func (s *shaper) Write(p []byte) (int, error) {
 	if s.passthrough {
 		return s.out.Write(p)
 	}
-	if s.pending = append(s.pending, p...); len(s.pending) > maxBufferedBytes {
+	s.pending = append(s.pending, p...)
+	if len(s.pending) > maxBufferedBytes {
 		return 0, errTooLarge
 	}
 	if bytes.IndexByte(p, '\n') < 0 {
@@ -115,7 +117,8 @@ func (s *shaper) drain(last bool) error {
 }
 
 func (s *shaper) startPassthrough() error {
-	if s.passthrough = true; s.values > 0 {
+	s.passthrough = true
+	if s.values > 0 {
 		if err := s.finish(); err != nil {
 			return err
 		}
@@ -131,7 +134,8 @@ func (s *shaper) addValue(v json.RawMessage) error {
 		if err := json.Unmarshal(v, &members); err != nil {
 			return err
 		}
-		if v = members[s.shape.member]; v == nil { // omitted when empty
+		v = members[s.shape.member]
+		if v == nil { // omitted when empty
 			return nil
 		}
 	}

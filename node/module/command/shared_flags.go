@@ -53,7 +53,8 @@ func (f *Flags) applyFormat() {
 	if f.format != "" {
 		*f.JSON = f.format != FormatTable
 	}
-	if s.json, s.shaper = *f.JSON, nil; s.json && f.format != "" {
+	s.json, s.shaper = *f.JSON, nil
+	if s.json && f.format != "" {
 		s.shaper = &shaper{out: terminal.Unwrap(f.Env.Stdout), format: f.format, shape: &s.shape, terminal: terminal.IsTerminal(f.Env.Stdout)}
 		if s.stdout != nil {
 			s.shaper.out = s.stdout
@@ -171,7 +172,8 @@ func CommonFlags(e Env, args []string, endless bool) ([]string, error) {
 		}
 	}
 	f := NewFlags(e)
-	if f.Rows(""); endless {
+	f.Rows("")
+	if endless {
 		f.Stream()
 	}
 	err := f.ParseArgs(common, 0, 0, "")
@@ -187,7 +189,8 @@ func (f *Flags) Alias(listed string, older ...string) {
 	names := append([]string{listed}, older...)
 	target := f.Lookup(names[slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })])
 	for _, name := range names {
-		if f.hidden[name] = name != listed; name == target.Name {
+		f.hidden[name] = name != listed
+		if name == target.Name {
 			continue
 		}
 		declare := f.Func
@@ -223,7 +226,8 @@ func (f *Flags) Visit(fn func(*flag.Flag)) {
 func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
 	limit, timed := ifUnset, false
 	setLimit := func(v string) (err error) {
-		if limit, err = time.ParseDuration(v); err != nil {
+		limit, err = time.ParseDuration(v)
+		if err != nil {
 			return errors.New("want a time such as 30s or 5m")
 		}
 		timed = true

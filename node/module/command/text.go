@@ -124,13 +124,15 @@ func syntaxError(text []byte, offset int, cause string) error {
 	case inString && r == '\n':
 		cause = "a closing quote is missing"
 	case inString && r >= ' ':
-		offset, cause = bytes.LastIndexByte(text[:offset], '\\'), `a backslash that escapes nothing; type \\`
+		offset = bytes.LastIndexByte(text[:offset], '\\')
+		cause = `a backslash that escapes nothing; type \\`
 	case inString:
 		cause = "a tab or control character inside quotes"
 	case lookalikes[r] != "":
 		cause = lookalikes[r]
 	case (r == '}' || r == ']') && bytes.HasSuffix(before, []byte(",")):
-		offset, cause = len(before)-1, fmt.Sprintf("a trailing comma before %c; remove it", r)
+		offset = len(before) - 1
+		cause = fmt.Sprintf("a trailing comma before %c; remove it", r)
 	case r == '/':
 		cause = lookalikes['#']
 	case r >= utf8.RuneSelf && folded == "":

@@ -77,7 +77,8 @@ func labels(list []*wire.Alert_Label) map[string][]string {
 
 // ToAPI converts an alert to the local API's form, without its position in the ledger.
 func ToAPI(a *wire.Alert, origin string, id []byte) api.Alert {
-	src, dst := endpoint(a.SrcIp, a.SrcPort), endpoint(a.DestIp, a.DestPort)
+	src := endpoint(a.SrcIp, a.SrcPort)
+	dst := endpoint(a.DestIp, a.DestPort)
 	out := api.Alert{
 		ID: fmt.Sprintf("%x", id), Origin: origin, Sensor: a.Node,
 		Time: timeFromNanos(a.Timestamp), Detected: timeFromNanos(a.Detected),

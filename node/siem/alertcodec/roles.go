@@ -41,7 +41,8 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 			metadata[key] = append(metadata[key], value)
 		}
 	}
-	if put(labelVictim, r.Victim.String()); r.Victim == alert.SideUnknown {
+	put(labelVictim, r.Victim.String())
+	if r.Victim == alert.SideUnknown {
 		put(labelVictim, unknownSide)
 	}
 	put(labelAttacker, r.Attacker.String())
@@ -99,10 +100,12 @@ func SetRoles(out *api.Alert) {
 		Src: netip.AddrPortFrom(src, out.SrcPort), Dst: netip.AddrPortFrom(dst, out.DestPort),
 	})
 	at := [...]string{alert.SideSource: out.SrcIP, alert.SideDestination: out.DestIP}
-	if out.Attacker = at[r.Attacker]; out.Attacker != "" {
+	out.Attacker = at[r.Attacker]
+	if out.Attacker != "" {
 		out.AttackerInside, out.AttackerAsset = inside(r.Attacker), firstOf(out.Metadata, labelAttackerAsset)
 	}
-	if out.Victim = at[r.Victim]; out.Victim != "" {
+	out.Victim = at[r.Victim]
+	if out.Victim != "" {
 		out.VictimInside = inside(r.Victim)
 	}
 	// An older node labelled the destination's asset, or else the source's. If both ends are inside, the name is

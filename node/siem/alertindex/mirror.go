@@ -213,7 +213,8 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 	}
 	oldest := m.Clock.Now().Add(-m.retention).UnixNano()
 	for i := range b.Len() {
-		if b.Event(i, &e); !has[ids[i]] && max(e.Time, e.Ingest) > oldest {
+		b.Event(i, &e)
+		if !has[ids[i]] && max(e.Time, e.Ingest) > oldest {
 			missing.Add(&e)
 		}
 	}
@@ -228,7 +229,9 @@ func (m *Mirror) Current(ctx context.Context) bool {
 	want, err := m.ledger.Place()
 	for err == nil {
 		m.mu.Lock()
-		at, generation, moved := m.at, m.generation, m.advanced
+		at := m.at
+		generation := m.generation
+		moved := m.advanced
 		m.mu.Unlock()
 		if generation != 0 && generation == m.store.Generation(event.ClassAlert) && at[0] >= want[0] && at[1] >= want[1] {
 			return m.store.Flush(ctx, event.ClassAlert) == nil

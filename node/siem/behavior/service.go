@@ -105,7 +105,8 @@ func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, er
 	_, err := Inside(s.homeNet(), s.Vars)
 	for _, d := range sortHighestFirst(docs) {
 		var reasons []string
-		if list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: s.Values}); err != nil {
+		list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: s.Values})
+		if err != nil {
 			reasons = append(reasons, err.Error())
 		}
 		if len(reasons) > 0 {
@@ -169,7 +170,8 @@ func sortHighestFirst(docs []policy.Document) []policy.Document {
 func (svc *Service) rebuild(set func()) (err error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if set(); !svc.loaded {
+	set()
+	if !svc.loaded {
 		return nil
 	}
 	replaced := func(s *scenario.Scenario) bool {
@@ -189,7 +191,8 @@ func (svc *Service) rebuild(set func()) (err error) {
 	}
 	model := svc.model
 	if model == nil {
-		if model, err = dnswatch.Shipped(); err != nil {
+		model, err = dnswatch.Shipped()
+		if err != nil {
 			return err
 		}
 	}

@@ -51,7 +51,8 @@ func PlayAsNode(ctx context.Context, path string, sink pipeline.Sink) error {
 func Load(paths []string, options rule.Options) (list []*scenario.Scenario, err error) {
 	texts := []sigma.File{{Name: "shipped", Text: []byte(scenario.Shipped)}}
 	if len(paths) > 0 {
-		if texts, err = files.ReadRules(paths); err != nil {
+		texts, err = files.ReadRules(paths)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -159,10 +160,12 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 			continue
 		}
 		name := dnswatch.Split(columns[0])
-		if v.Name, v.Score, rest = cmp.Or(v.Name, columns[0]), v.Score+m.ScoreName(name)/float64(size), rest+1; rest < size {
+		v.Name, v.Score, rest = cmp.Or(v.Name, columns[0]), v.Score+m.ScoreName(name)/float64(size), rest+1
+		if rest < size {
 			continue
 		}
-		if v.Generated, v.Score = v.Score > threshold, math.Round(v.Score*1000)/1000; v.Generated && !batches {
+		v.Generated, v.Score = v.Score > threshold, math.Round(v.Score*1000)/1000
+		if v.Generated && !batches {
 			for _, f := range m.Reasons(name) {
 				v.Reasons = append(v.Reasons, f.Name)
 			}

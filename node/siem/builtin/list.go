@@ -36,9 +36,11 @@ func (s *Service) list(chosen builtin.Switches) api.Builtin {
 		}
 		i := slices.IndexFunc(out.Groups, func(g api.BuiltinGroup) bool { return g.Part == one.Part && g.Category == one.Category })
 		if i < 0 {
-			i, out.Groups = len(out.Groups), append(out.Groups, api.BuiltinGroup{Part: one.Part, Category: one.Category})
+			i = len(out.Groups)
+			out.Groups = append(out.Groups, api.BuiltinGroup{Part: one.Part, Category: one.Category})
 		}
-		if out.Groups[i].Total++; one.On {
+		out.Groups[i].Total++
+		if one.On {
 			out.Groups[i].On++
 		}
 	}

@@ -92,7 +92,8 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 		w.c.recordPanic("a mapping pack", from, e, panicErr)
 		w.reader = logread.New(w.c.cfg.Packs, &w.c.memory)
 	}
-	if w.held = result == logread.Held; !result.IsEvent() {
+	w.held = result == logread.Held
+	if !result.IsEvent() {
 		w.c.countLine(from, len(raw), now.UnixNano())
 		return nil
 	}

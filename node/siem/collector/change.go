@@ -60,7 +60,8 @@ func (c *Collector) inputByName(name string) *input {
 func (c *Collector) setRunning(r *runState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.running = r; r != nil {
+	c.running = r
+	if r != nil {
 		for _, in := range c.inputs {
 			c.startLocked(in)
 		}

@@ -155,7 +155,9 @@ const shutdownGracePeriod = 10 * time.Second
 
 // runHousekeeping flushes batches that are not filling up, and checks for senders that have gone silent.
 func (c *Collector) runHousekeeping(ctx context.Context) {
-	batches, silence, forget := time.NewTicker(maxBatchAge), time.NewTicker(silenceCheckInterval), time.NewTicker(day)
+	batches := time.NewTicker(maxBatchAge)
+	silence := time.NewTicker(silenceCheckInterval)
+	forget := time.NewTicker(day)
 	defer batches.Stop()
 	defer silence.Stop()
 	defer forget.Stop()
@@ -227,7 +229,8 @@ func (c *Collector) checkSilentSenders(now time.Time) {
 
 // countLine counts a line for its sender.
 func (c *Collector) countLine(from *logs.Sender, size int, now int64) {
-	if from.Took(size, now); from.Back() {
+	from.Took(size, now)
+	if from.Back() {
 		for _, in := range c.list() {
 			if in.Name == from.Input {
 				in.restoreSender(from)

@@ -100,7 +100,10 @@ func (in *input) run(ctx context.Context) {
 func (in *input) setState(state string, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.state, in.err, in.listenAddrs, in.unreadable = state, err, nil, nil
+	in.state = state
+	in.err = err
+	in.listenAddrs = nil
+	in.unreadable = nil
 }
 
 func (in *input) setUnreadable(files []logs.UnreadableFile) {
@@ -129,7 +132,9 @@ func (in *input) Standby(waits bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if waits {
-		in.state, in.err, in.unreadable = StateStandby, nil, nil
+		in.state = StateStandby
+		in.err = nil
+		in.unreadable = nil
 		for _, s := range in.senders { // their silence on this node is expected
 			in.forgotten.Add(s.Leave())
 		}
@@ -152,7 +157,8 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 	}
 	if s == nil {
 		s = &logs.Sender{Input: in.Name, Kind: in.Kind, Name: name, Addr: addr, Unit: in.Unit, Pack: in.Pack, Zone: in.Zone, Encoding: in.Encoding}
-		if in.senders[name] = s; name == overflowSender {
+		in.senders[name] = s
+		if name == overflowSender {
 			s.Ends()
 		}
 	}
@@ -279,7 +285,10 @@ func (c *Collector) Status() []Status {
 		s := Status{Name: in.Name, Kind: in.Kind, State: cmp.Or(in.state, StateWaiting), At: slices.Clone(in.listenAddrs), Err: in.err, Unreadable: in.unreadable}
 		if in.forgotten.Lines > 0 || len(in.forgotten.Faults) > 0 {
 			was := in.forgotten
-			was.Input, was.Kind, was.Name, was.Faults = in.Name, in.Kind, Gone, slices.Clone(was.Faults)
+			was.Input = in.Name
+			was.Kind = in.Kind
+			was.Name = Gone
+			was.Faults = slices.Clone(was.Faults)
 			s.Senders = append(s.Senders, was)
 		}
 		for _, was := range in.silent {

@@ -51,7 +51,8 @@ func (w *worker) keepLast() {
 	var e event.Event
 	for i, from := range w.senders {
 		t := of(from.Input)
-		if t.left--; t.left < recentLinesMax && t.input != nil {
+		t.left--
+		if t.left < recentLinesMax && t.input != nil {
 			w.batch.Event(i, &e)
 			t.input.last.add(&e)
 		}

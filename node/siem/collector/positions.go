@@ -83,7 +83,9 @@ func (c *Collector) resetPositionExpiry(input string) {
 	c.owners.mu.Lock()
 	defer c.owners.mu.Unlock()
 	if o := c.owners.byInput[input]; o != nil && !o.Checked.IsZero() {
-		o.Removed, o.Checked, c.owners.changed = 0, time.Time{}, true
+		o.Removed = 0
+		o.Checked = time.Time{}
+		c.owners.changed = true
 		c.saveOwnersLocked()
 	}
 }
@@ -102,7 +104,8 @@ func (c *Collector) saveOwnersLocked() {
 	if err == nil {
 		err = durable.WriteFile(filepath.Join(c.cfg.Dir, ownersFile), text, 0o600)
 	}
-	if c.owners.changed = err != nil; err != nil {
+	c.owners.changed = err != nil
+	if err != nil {
 		c.cfg.Logger.Error("the owners of positions cannot be saved", "error", err)
 	}
 }
@@ -127,7 +130,8 @@ func (c *Collector) expirePositions(now time.Time) {
 		if !o.Checked.IsZero() {
 			o.Removed += min(max(now.Sub(o.Checked), 0), day) // a clock jump or downtime counts as one day at most
 		}
-		if o.Checked, c.owners.changed = now, true; o.Removed < c.cfg.PositionsKept {
+		o.Checked, c.owners.changed = now, true
+		if o.Removed < c.cfg.PositionsKept {
 			continue
 		}
 		if err := c.deletePositions(o); err != nil {

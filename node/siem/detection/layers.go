@@ -29,7 +29,9 @@ type ruleRefusal struct{ file, reason string }
 // ID does not cause any policy to be refused.
 func (l *layeredSet[File, Set]) build(issued []File, documents map[string]policy.Key) (func(context.Context) (int, error), map[policy.Key]string) {
 	l.mu.Lock()
-	builtin, overrides, changes := l.builtin, l.Overrides, l.changes
+	builtin := l.builtin
+	overrides := l.Overrides
+	changes := l.changes
 	l.mu.Unlock()
 
 	set, refusals := l.compile(slices.Concat(issued, builtin), overrides)
@@ -45,7 +47,8 @@ func (l *layeredSet[File, Set]) build(issued []File, documents map[string]policy
 	return func(context.Context) (int, error) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		if l.issued = issued; l.changes != changes {
+		l.issued = issued
+		if l.changes != changes {
 			return l.recompile(), nil
 		}
 		return l.install(set), nil

@@ -61,8 +61,10 @@ func NewRules(cfg *config.Config) *Rules {
 		Engine: engine.New(nil), Shared: &signature.Shared{}, others: map[string]engine.Detector{},
 		Opt: signature.Options{HomeNet: cfg.HomeNet, ExternalNet: cfg.ExternalNet, Vars: cfg.Vars, Names: &signature.Names{}},
 	}
-	r.SignatureSet.compile, r.SignatureSet.install = r.compileSignatures, r.installSignatures
-	r.SigmaSet.compile, r.SigmaSet.install = r.compileSigma, r.installSigma
+	r.SignatureSet.compile = r.compileSignatures
+	r.SignatureSet.install = r.installSignatures
+	r.SigmaSet.compile = r.compileSigma
+	r.SigmaSet.install = r.installSigma
 	return r
 }
 
@@ -168,7 +170,8 @@ func (r *Rules) Use(name string, d engine.Detector) {
 	if old, ok := r.others[name].(*webattack.Detector); ok && r.others[name] != d {
 		r.webUnawaited += old.Stats().Hurried
 	}
-	if r.others[name] = d; d == nil {
+	r.others[name] = d
+	if d == nil {
 		delete(r.others, name)
 	}
 	r.swapLocked()
@@ -254,8 +257,10 @@ func (r *Rules) installSigma(set *sigma.Set) int {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	_, r.sigmaEvicted = r.sigmaGroupsLocked()
-	if r.sigma, r.sigmaRuleCount = nil, len(set.Rules()); r.sigmaRuleCount > 0 {
-		if r.sigma = sigma.NewDetector(set); r.SigmaGroupsMax > 0 {
+	r.sigma, r.sigmaRuleCount = nil, len(set.Rules())
+	if r.sigmaRuleCount > 0 {
+		r.sigma = sigma.NewDetector(set)
+		if r.SigmaGroupsMax > 0 {
 			r.sigma.Limit(r.SigmaGroupsMax)
 		}
 	}

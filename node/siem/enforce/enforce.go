@@ -310,7 +310,10 @@ func (e *Enforcer) Remove(ctx context.Context) error {
 	if err := e.kernel.remove(); err != nil {
 		return e.addNodeName(err)
 	}
-	e.written, e.pending, e.outage, e.refusal = nil, nil, nil, nil
+	e.written = nil
+	e.pending = nil
+	e.outage = nil
+	e.refusal = nil
 	e.since = e.cfg.Now()
 	return nil
 }

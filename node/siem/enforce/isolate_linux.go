@@ -118,7 +118,9 @@ const (
 // belongs to the other machine.
 func isolationExceptions(remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set) [][]expr.Any {
 	const loopback = 1
-	local, device, udp := destination-remote, expr.MetaKeyIIF, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
+	local := destination - remote
+	device := expr.MetaKeyIIF
+	udp := metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
 	if remote == destination {
 		device = expr.MetaKeyOIF
 	}
@@ -173,9 +175,13 @@ func (s side) matchPort(number uint16) []expr.Any {
 }
 
 func (s side) matchPrefix(p netip.Prefix) []expr.Any {
-	family, first, size := byte(unix.NFPROTO_IPV6), uint32(8), uint32(16)
+	family := byte(unix.NFPROTO_IPV6)
+	first := uint32(8)
+	size := uint32(16)
 	if p.Addr().Is4() {
-		family, first, size = unix.NFPROTO_IPV4, 12, 4
+		family = unix.NFPROTO_IPV4
+		first = 12
+		size = 4
 	}
 	return append(metaIs(expr.MetaKeyNFPROTO, family),
 		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: first + size*uint32(s), Len: size},

@@ -73,7 +73,8 @@ func Open(cfg *config.Config, log *slog.Logger) (*Addresses, error) {
 	k := &Addresses{Assets: &asset.Live{}, file: filepath.Join(cfg.Data, firstSeenFile)}
 	if cfg.Places != "" {
 		var err error
-		if k.Places, err = openPlaces(cfg.Places); err != nil {
+		k.Places, err = openPlaces(cfg.Places)
+		if err != nil {
 			return nil, fmt.Errorf("places_file: %w", err)
 		}
 	}

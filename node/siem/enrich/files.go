@@ -105,7 +105,8 @@ func openPlaces(path string) (*place.Table, error) {
 	}
 	head, _ := in.Peek(sniffBytes) // a read error recurs at the next read
 	if len(head) == sniffBytes {
-		if head = head[:bytes.LastIndexByte(head, '\n')+1]; len(head) > 0 && utf8.Valid(head) && bytes.IndexByte(head, 0) < 0 {
+		head = head[:bytes.LastIndexByte(head, '\n')+1]
+		if len(head) > 0 && utf8.Valid(head) && bytes.IndexByte(head, 0) < 0 {
 			return place.Open(path)
 		}
 	}

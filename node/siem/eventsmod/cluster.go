@@ -171,7 +171,9 @@ Events and logs are kept for 184 days and alerts for 366; the site's own setting
 
 func runStoreServe(ctx context.Context, e command.Env, args []string) (err error) {
 	f := command.NewFlags(e)
-	dir, listen, keyFile := f.String("dir", "", "where events are kept"), f.String("listen", ":7410", "TCP address"), f.String("key", "", "file from fengsui store key")
+	dir := f.String("dir", "", "where events are kept")
+	listen := f.String("listen", ":7410", "TCP address")
+	keyFile := f.String("key", "", "file from fengsui store key")
 	days := []*int{f.Int("events", 184, "days"), f.Int("logs", 184, "days"), f.Int("alerts", 366, "days")}
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err

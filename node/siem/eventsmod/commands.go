@@ -65,7 +65,8 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	err = wal.Follow(ctx, filepath.Join(dir, format.EventsDir), cred.Sealer, *last, !*stop, func(b *event.Batch) error {
 		for i := range b.Len() {
 			b.Event(i, &ev)
-			if row.Set(&ev, node); !filter.Match(&row) {
+			row.Set(&ev, node)
+			if !filter.Match(&row) {
 				continue
 			}
 			if *f.JSON {

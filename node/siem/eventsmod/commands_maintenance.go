@@ -59,13 +59,15 @@ func eachStorage(data string, f func(s classStorage) error) error {
 
 // loadNodeIdentity loads a node's configuration and credentials from its data directory.
 func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *enrol.Credentials, err error) {
-	if dir, err = f.DataDir(); err != nil {
+	dir, err = f.DataDir()
+	if err != nil {
 		return dir, nil, nil, err
 	}
 	if err := format.Check(dir); err != nil {
 		return dir, nil, nil, err
 	}
-	if cfg, err = config.Load(filepath.Join(dir, config.FileName), config.Overrides{}); err != nil {
+	cfg, err = config.Load(filepath.Join(dir, config.FileName), config.Overrides{})
+	if err != nil {
 		return dir, nil, nil, err
 	}
 	if migrate.Due(cfg) {
@@ -242,10 +244,14 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	}
 	cluster := own
 	if cfg.Store.URL != "" {
-		cluster.Dir, cluster.Command, cluster.URL = "", nil, cfg.Store.URL
+		cluster.Dir = ""
+		cluster.Command = nil
+		cluster.URL = cfg.Store.URL
 	} else { // run alongside the node, with separate engines and outboxes
-		cluster.Dir, cluster.Purpose = filepath.Join(own.Dir, "move"), " move"
-		cluster.KeyFile, cluster.Nodes = cfg.Store.KeyFile, func() []string { return cfg.Store.Nodes }
+		cluster.Dir = filepath.Join(own.Dir, "move")
+		cluster.Purpose = " move"
+		cluster.KeyFile = cfg.Store.KeyFile
+		cluster.Nodes = func() []string { return cfg.Store.Nodes }
 	}
 	from, err := victorialogs.New(own)
 	if err != nil {

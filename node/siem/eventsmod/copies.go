@@ -63,7 +63,8 @@ func (m *Module) openCopies() (err error) {
 		IsRejected: isRefusal,
 		Stored: func() uint64 {
 			accounts := m.Pump.Accounts()
-			logs, alerts := accounts[event.ClassLog], accounts[event.ClassAlert]
+			logs := accounts[event.ClassLog]
+			alerts := accounts[event.ClassAlert]
 			return logs.Taken - logs.Waiting + alerts.Taken - alerts.Waiting
 		},
 		StoreFlushDelay: victorialogs.DurabilityDelay, Keep: m.Store.Retention(event.ClassLog),
@@ -72,7 +73,8 @@ func (m *Module) openCopies() (err error) {
 	if m.Config.Store.IsExternal() {
 		cfg.Keep = externalStoreCopyTTL
 	}
-	if m.copies, err = logcopy.Open(cfg); err != nil {
+	m.copies, err = logcopy.Open(cfg)
+	if err != nil {
 		return err
 	}
 	m.mesh.Link.Handle(link.KindLogCopy, func(ctx context.Context, s *link.Stream) { m.copies.Serve(ctx, s.Peer().Node, s) })

@@ -51,7 +51,8 @@ func (m *Module) openCounts() {
 		c.dir = filepath.Join(m.Config.Data, format.StoreDir, c.name)
 		c.engine = embeddedCounter(c.dir)
 		var err error
-		if c.record, err = counts.Load(c.dir); err != nil {
+		c.record, err = counts.Load(c.dir)
+		if err != nil {
 			m.Log.Error("the counts of stored events are damaged and begin anew", "error", err)
 		}
 		if node := m.Site.String() + "/" + m.Config.Node; c.record.Node != node {
@@ -183,7 +184,10 @@ func (m *Module) raiseLoss(c *classCounts, rule string, n uint64, hours ...strin
 func (m *Module) checkCounts() (telemetry.State, string) {
 	for _, c := range m.eventCounts {
 		c.mu.Lock()
-		r, dropped, droppedAt, countErr := c.record, c.dropped, c.droppedAt, c.err
+		r := c.record
+		dropped := c.dropped
+		droppedAt := c.droppedAt
+		countErr := c.err
 		c.mu.Unlock()
 		gaps, err := r.Gaps(c.dir, m.Clock.Now())
 		missing := sumMissing(gaps)
@@ -223,7 +227,8 @@ func verifyCounts(ctx context.Context, e command.Env, data string, accept bool) 
 		}
 		var found, acknowledged uint64
 		for _, d := range r.Days {
-			found, acknowledged = found+d.Found, acknowledged+d.Acknowledged
+			found = found + d.Found
+			acknowledged = acknowledged + d.Acknowledged
 		}
 		lines = append(lines, "counts", e.Sprintf("%d of %d %s acknowledged until %s are stored (%s)", found, acknowledged, command.Word(s.class), command.FormatTime(r.Mark.At), command.Word(how)))
 		gaps, unreadable := r.Gaps(s.dir, time.Now())

@@ -23,7 +23,8 @@ import (
 // there is one.
 func (m *Module) openEvents() (err error) {
 	log := m.Log.With("part", "events")
-	if m.Journal, err = wal.Open(wal.Config{Dir: filepath.Join(m.Config.Data, format.EventsDir), BytesMax: m.Config.Limits.EventBytes, Sign: m.signJournalManifest, Sealer: m.Cred.Sealer, Logger: log}); err != nil {
+	m.Journal, err = wal.Open(wal.Config{Dir: filepath.Join(m.Config.Data, format.EventsDir), BytesMax: m.Config.Limits.EventBytes, Sign: m.signJournalManifest, Sealer: m.Cred.Sealer, Logger: log})
+	if err != nil {
 		return err
 	}
 	if m.Config.Store.Off || len(m.Engine) == 0 && m.Config.Store.URL == "" {
@@ -35,7 +36,8 @@ func (m *Module) openEvents() (err error) {
 		Retention: victorialogs.Kept{days(m.Config.Store.EventDays), days(m.Config.Store.LogDays), days(m.Config.Store.AlertDays)},
 	}
 	if cfg.URL == "" {
-		cfg.Dir, cfg.Command = filepath.Join(m.Config.Data, format.StoreDir), m.Engine
+		cfg.Dir = filepath.Join(m.Config.Data, format.StoreDir)
+		cfg.Command = m.Engine
 		cfg.Repair = m.repairStore
 		cfg.Clock = m.Clock
 	}
@@ -117,7 +119,8 @@ func (m *Module) EventsStatus() api.EventsStatus {
 			row.Error = a.Err.Error()
 		}
 		if i := slices.IndexFunc(states, func(s victorialogs.State) bool { return s.Class == a.Class }); i >= 0 {
-			row.Days, row.Starts = int(states[i].Kept/(24*time.Hour)), states[i].Starts
+			row.Days = int(states[i].Kept / (24 * time.Hour))
+			row.Starts = states[i].Starts
 		}
 		out.Classes = append(out.Classes, row)
 	}

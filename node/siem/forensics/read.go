@@ -23,7 +23,8 @@ type Evidence struct {
 
 // Read adds the digest and the transcript to evidence that has packets.
 func Read(ctx context.Context, a *api.Alert, stored api.AlertEvidence) (e Evidence, err error) {
-	if e.AlertEvidence = stored; len(stored.Capture) == 0 {
+	e.AlertEvidence = stored
+	if len(stored.Capture) == 0 {
 		return e, nil
 	}
 	endpoint := func(ip string, port uint16) netip.AddrPort {

@@ -177,7 +177,8 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 		}
 		options.Names = &signature.Names{} // a fresh registry, because the running engine's holds its data sets
 		// If the rule no longer exists, the packets are returned without match positions.
-		if explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID, req.Rule.SID); err == nil {
+		explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID, req.Rule.SID)
+		if err == nil {
 			inspectors = append(inspectors, explainer)
 		}
 	}

@@ -65,7 +65,8 @@ func (s *Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.R
 	}
 	n := uint64(0)
 	for piece := range slices.Chunk(payload, rowBytes) {
-		if n++; !found(&wire.Row{Origin: s.Site, Type: evidenceStore, Id: binary.BigEndian.AppendUint64(make([]byte, 8), n), Payload: piece}) {
+		n++
+		if !found(&wire.Row{Origin: s.Site, Type: evidenceStore, Id: binary.BigEndian.AppendUint64(make([]byte, 8), n), Payload: piece}) {
 			break
 		}
 	}
@@ -77,13 +78,16 @@ func (s *Searcher) Search(ctx context.Context, q *wire.Query, found func(*wire.R
 func isLocalCaller(ctx context.Context) bool { return api.CallerOf(ctx) != nil }
 
 func (s *Searcher) collect(ctx context.Context, q *wire.Query, r *request) (e api.AlertEvidence, err error) {
-	if e.Capture, err = s.readCapture(r.Packets); err != nil {
+	e.Capture, err = s.readCapture(r.Packets)
+	if err != nil {
 		return e, err
 	}
-	if e.Events, err = s.findEvents(ctx, q, r); err != nil || e.Capture == nil && e.Events == nil {
+	e.Events, err = s.findEvents(ctx, q, r)
+	if err != nil || e.Capture == nil && e.Events == nil {
 		return e, err
 	}
-	if e.Rule, err = s.Rules.Text(ctx, r.Rule); err != nil || e.Capture == nil {
+	e.Rule, err = s.Rules.Text(ctx, r.Rule)
+	if err != nil || e.Capture == nil {
 		return e, err
 	}
 	return e, s.Rules.replayCapture(ctx, r, &e)

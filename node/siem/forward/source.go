@@ -62,7 +62,8 @@ type ledgerSource struct {
 
 func (s *ledgerSource) Next(ctx context.Context, b *event.Batch) (err error) {
 	if s.at == "" {
-		if s.at, err = s.initialPosition(); err != nil {
+		s.at, err = s.initialPosition()
+		if err != nil {
 			return fmt.Errorf("find where to go on with alerts: %w", err)
 		}
 	}

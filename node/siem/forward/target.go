@@ -152,7 +152,8 @@ func (t *Target) encodeBatch(b *event.Batch) (list [][]byte) {
 	for i := range b.Len() {
 		b.Event(i, &e)
 		if t.cfg.Filter != nil {
-			if row.Set(&e, t.cfg.Node); !t.cfg.Filter.Match(&row) {
+			row.Set(&e, t.cfg.Node)
+			if !t.cfg.Filter.Match(&row) {
 				continue
 			}
 		}

@@ -101,8 +101,12 @@ func (w *Watch) currentFeeds() (list []api.Feed, more int) {
 }
 
 func (w *Watch) senderFeed(f api.Feed, s api.SenderStatus) api.Feed {
-	f.ID, f.Name, f.Last = f.ID+":"+s.Name, cmp.Or(s.Name, f.Name), s.Last
-	f.Total.Read, f.Total.Unread, f.Total.Lost = saturatingSub(s.Lines, s.Unread+s.Shed), s.Unread, s.Shed
+	f.ID = f.ID + ":" + s.Name
+	f.Name = cmp.Or(s.Name, f.Name)
+	f.Last = s.Last
+	f.Total.Read = saturatingSub(s.Lines, s.Unread+s.Shed)
+	f.Total.Unread = s.Unread
+	f.Total.Lost = s.Shed
 	for _, m := range s.Malformed {
 		m.Sample = "" // viewing raw data requires a different right
 		f.Malformed = append(f.Malformed, m)

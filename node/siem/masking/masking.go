@@ -48,10 +48,12 @@ func Open(cfg *config.Config, sealer *gmcrypto.Sealer) (*Service, error) {
 	}
 	b.Seals = privacy.NewSeals(sealer, b.encryptedKinds)
 	var err error
-	if b.Builtin, err = privacy.Parse("built in", privacy.Builtin); err != nil {
+	b.Builtin, err = privacy.Parse("built in", privacy.Builtin)
+	if err != nil {
 		return nil, err
 	}
-	if b.localRules, err = ReadMasking(cfg.Masking); err != nil {
+	b.localRules, err = ReadMasking(cfg.Masking)
+	if err != nil {
 		return nil, err
 	}
 	b.rules.Store(new(b.Builtin.OverriddenBy(b.localRules)))

@@ -21,7 +21,8 @@ func (s *Service) Traffic(t recent.Traffic) recent.Traffic {
 		for _, f := range run {
 			var p packet.Packet
 			f.Data = bytes.Clone(f.Data)
-			if p.Decode(f.Time, f.Data, f.OrigLen, f.Link); len(p.Payload) > 0 {
+			p.Decode(f.Time, f.Data, f.OrigLen, f.Link)
+			if len(p.Payload) > 0 {
 				ways.Overwrite(p.Payload)
 			} else if p.Fragment {
 				ways.Overwrite(p.IPPayload)

@@ -59,7 +59,8 @@ func (r *Reader) auditBatch(e *journal.Entry, f *api.AuditFilter, reveal func(*a
 	records, err := r.cfg.Codec.Records(e, r.cfg.Sealer)
 	for i := len(records) - 1; i >= 0 && err == nil; i-- {
 		line := r.auditLine(e, uint64(i), &records[i])
-		if reveal(&line); f.Matches(&line) && (f.Before == 0 || line.Position < f.Before) {
+		reveal(&line)
+		if f.Matches(&line) && (f.Before == 0 || line.Position < f.Before) {
 			err = yield(&line)
 		}
 	}
@@ -77,11 +78,18 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 	}
 	l, err := audit.Decode(rec.Parts[0].Data)
 	if err != nil { // one bad entry, from any site, must not hide the rest
-		out.What, out.Topics = "unreadable", []string{audit.TopicNotable}
+		out.What = "unreadable"
+		out.Topics = []string{audit.TopicNotable}
 		return out
 	}
-	out.Kind, out.Object, out.What, out.Refused, out.Digest = l.Kind, l.Object, l.What, l.Text, l.Digest
-	out.Topics, out.Roles, out.Actor = l.Topics(), l.ActorRoles(), l.Actor.String()
+	out.Kind = l.Kind
+	out.Object = l.Object
+	out.What = l.What
+	out.Refused = l.Text
+	out.Digest = l.Digest
+	out.Topics = l.Topics()
+	out.Roles = l.ActorRoles()
+	out.Actor = l.Actor.String()
 	if l.Actor == ledger.ActorUser && l.Number == 0 {
 		out.Actor = "stranger"
 	} else if l.Number != 0 || len(rec.Parts) > 1 {

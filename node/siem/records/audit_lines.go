@@ -21,7 +21,8 @@ type AuditLines func(take func(*api.AuditLine) error) error
 func (lines AuditLines) First(n int) ([]api.AuditLine, error) {
 	out := []api.AuditLine{}
 	err := lines(func(l *api.AuditLine) error {
-		if out = append(out, *l); len(out) >= n {
+		out = append(out, *l)
+		if len(out) >= n {
 			return errStopWalk
 		}
 		return nil
@@ -34,7 +35,8 @@ func (lines AuditLines) First(n int) ([]api.AuditLine, error) {
 
 // Count counts the entries by topic.
 func (lines AuditLines) Count() (api.AuditSummary, error) {
-	sum, locked := api.AuditSummary{Topics: map[string]int{}}, map[string]bool{}
+	sum := api.AuditSummary{Topics: map[string]int{}}
+	locked := map[string]bool{}
 	err := lines(func(l *api.AuditLine) error {
 		sum.Lines++
 		for _, t := range l.Topics {

@@ -27,7 +27,8 @@ func (r *Reader) Holdings() *wire.Holdings {
 // searches all of them, and otherwise only those beyond the site's holdings. The returned counts include only sites
 // that have anything to search.
 func (r *Reader) SearchCopies(ctx context.Context, q Query, sites map[identity.Site]*wire.Holdings, found func(*Found)) (map[identity.Site]uint64, error) {
-	matched, beyond := map[identity.Site]uint64{}, map[journal.Lane]uint64{}
+	matched := map[identity.Site]uint64{}
+	beyond := map[journal.Lane]uint64{}
 	_, streams, err := r.alertStreams()
 	for _, l := range streams {
 		held, wanted := sites[l.Origin]

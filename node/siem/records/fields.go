@@ -28,7 +28,8 @@ func parseMatcher(expr string) (matcher, error) {
 	case fields == nil:
 		return matcherOf(filter), nil
 	}
-	if filter, err = logsql.ParseFilter("*", now); err != nil {
+	filter, err = logsql.ParseFilter("*", now)
+	if err != nil {
 		return matcher{}, err
 	}
 	j := matcherOf(filter)

@@ -47,7 +47,8 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 		if err != nil {
 			return after, err
 		}
-		if from = w.cursor(); b.Len() > 0 {
+		from = w.cursor()
+		if b.Len() > 0 {
 			return from.String(), nil
 		}
 		select {
@@ -74,7 +75,8 @@ func (r *Reader) OfType(class wire.Class, recordType string) func(context.Contex
 			if rec.Type == recordType {
 				yield(e.Origin, rec.Payload())
 			}
-			if limit--; limit == 0 {
+			limit--
+			if limit == 0 {
 				return errStopWalk
 			}
 			return nil

@@ -28,7 +28,8 @@ func parseCursor(s string) (c cursor, err error) {
 		return c, errPosition
 	}
 	for i, p := range parts {
-		if c[i], err = strconv.ParseUint(p, 10, 62); err != nil || c[i] == 0 {
+		c[i], err = strconv.ParseUint(p, 10, 62)
+		if err != nil || c[i] == 0 {
 			return cursor{}, errPosition
 		}
 	}

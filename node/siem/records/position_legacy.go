@@ -16,7 +16,8 @@ const maxLegacyPositionBytes = 96 << 10
 // and the matcher skips the records already seen.
 func (m *matcher) startOf(after string) (cursor, error) {
 	var isLegacy bool
-	if m.seen, isLegacy = parseLegacyPosition(after); isLegacy {
+	m.seen, isLegacy = parseLegacyPosition(after)
+	if isLegacy {
 		after = ""
 	}
 	return startOf(after)

@@ -74,7 +74,8 @@ func newMatcher(expr string, since, until time.Time, origin string) (matcher, er
 	}
 	j.since, j.until = since, until
 	if origin != "" {
-		if j.origin, err = identity.ParseSite(origin); err != nil {
+		j.origin, err = identity.ParseSite(origin)
+		if err != nil {
 			return j, api.Problemf(api.CodeBadRequest, "", "origin: %v", err)
 		}
 	}
@@ -164,7 +165,8 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 	}
 	from := cursor{}
 	if !f.Newest {
-		if from, err = j.startOf(f.After); err != nil {
+		from, err = j.startOf(f.After)
+		if err != nil {
 			return page, err
 		}
 	}
@@ -182,7 +184,8 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 		}
 		return nil
 	})
-	if page.Unread = w.unread; err == nil && !end && !f.Newest {
+	page.Unread = w.unread
+	if err == nil && !end && !f.Newest {
 		page.Next = w.cursor().String()
 	}
 	return page, err
@@ -209,7 +212,8 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 		}
 		return nil
 	})
-	if page.Unread = w.unread; err == nil && !end {
+	page.Unread = w.unread
+	if err == nil && !end {
 		page.Next = w.cursor().String()
 	}
 	return page, err
@@ -326,7 +330,8 @@ func (r *Reader) search(ctx context.Context, q Query, wanted func(*journal.Entry
 	seen := 0
 	w := r.walk(cursor{}, true)
 	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && j.mayMatchBatch(e) }, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-		if seen++; seen > searchRecordsMax {
+		seen++
+		if seen > searchRecordsMax {
 			return ErrIncomplete
 		}
 		if a := r.decodeMatching(j, e, rec); a != nil {

@@ -120,7 +120,8 @@ func (r *Reader) exportClass(ctx context.Context, w *proof.Writer, class wire.Cl
 		}
 		var list []*journal.Entry
 		var err error
-		if list, at, end, err = r.page(ctx, class, at, false); err != nil {
+		list, at, end, err = r.page(ctx, class, at, false)
+		if err != nil {
 			return err
 		}
 		for _, e := range list {

@@ -54,13 +54,15 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 
 	w := s.r.walk(s.forward, false)
 	done, err = w.each(ctx, wanted, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if emit(e, seq, rec); limit <= 0 {
+		emit(e, seq, rec)
+		if limit <= 0 {
 			return errStopWalk
 		}
 		return nil
 	})
 	s.unread += w.unread
-	if s.forward = w.cursor(); !done || s.past == nil {
+	s.forward = w.cursor()
+	if !done || s.past == nil {
 		return done, err
 	}
 
@@ -74,10 +76,12 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 	}
 	tooOld := false
 	done, err = s.past.each(ctx, wantedPast, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if tooOld = e.ReceivedTime().Before(since); tooOld {
+		tooOld = e.ReceivedTime().Before(since)
+		if tooOld {
 			return errStopWalk
 		}
-		if emit(e, seq, rec); limit <= 0 && seq == e.First { // a backward walk can pause only between batches
+		emit(e, seq, rec)
+		if limit <= 0 && seq == e.First { // a backward walk can pause only between batches
 			return errStopWalk
 		}
 		return nil

@@ -157,7 +157,8 @@ func (r *Reader) Balance(top bool) (api.Balances, error) {
 // alertStreams returns this site's current epoch, and the alert streams of all origins.
 func (r *Reader) alertStreams() (epoch uint32, all []*journal.LaneState, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
-		if _, epoch, _, err = journal.Own(b); err != nil {
+		_, epoch, _, err = journal.Own(b)
+		if err != nil {
 			return err
 		}
 		for _, class := range alertClasses {

@@ -59,7 +59,9 @@ func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error)
 				if err != nil {
 					return nil, nil, err
 				}
-				s.list, s.next, s.end = list, next, end
+				s.list = list
+				s.next = next
+				s.end = end
 			}
 			if len(s.list) > 0 && (first == nil || w.before(s.list[0], first.list[0])) {
 				first = s
@@ -105,7 +107,8 @@ func (w *walk) before(a, b *journal.Entry) bool {
 
 // advancePast moves the position past an entry.
 func (c *journalCursor) advancePast(e *journal.Entry, back bool) {
-	if c.at = e.Position + uint64(e.Records); back {
+	c.at = e.Position + uint64(e.Records)
+	if back {
 		c.at = e.Position
 	}
 }
@@ -141,7 +144,8 @@ func (w *walk) each(ctx context.Context, wanted func(*journal.Entry) bool, f fun
 			if !w.back && at < s.at {
 				continue // seen before
 			}
-			if s.at = at; !w.back {
+			s.at = at
+			if !w.back {
 				s.at++
 			}
 			if err := f(e, e.First+uint64(i), &records[i]); err != nil {

@@ -88,7 +88,8 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case present == nil:
 		own, all := 0, 0
 		if err := forEachRecord(b, func(_ []byte, r *record) error {
-			if all++; r.Owner == owner {
+			all++
+			if r.Owner == owner {
 				own++
 			}
 			return nil

@@ -65,7 +65,8 @@ func (s *Site) searchEvents(ctx context.Context, c event.Class, q *wire.Query, f
 	case f.GetStep() > 0:
 		return a.histogram(f)
 	case f != nil:
-		if stats, err = a.top(f); err != nil {
+		stats, err = a.top(f)
+		if err != nil {
 			return 0, nil, err
 		}
 	case len(rows) < int(q.GetLimit()) && q.GetAfter() == nil:
@@ -100,7 +101,8 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Figures, err error) {
 	wanted := true
 	err = s.site.Store.Query(s.ctx, s.class, s.storeQuery, func(r victorialogs.Row) error {
 		id := rowID("", ^n) // preserves the order of the rows
-		if n++; wanted {
+		n++
+		if wanted {
 			wanted = s.found(&wire.Row{Origin: s.site.Records.Site().String(), Id: id, Type: TypeGroup, Payload: encodeRow(r)})
 		}
 		return nil
@@ -147,7 +149,8 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.sort(); len(p.rows) < remaining {
+	p.sort()
+	if len(p.rows) < remaining {
 		return append(rows, p.rows...), nil
 	}
 	oldest := p.rows[len(p.rows)-1].At
@@ -161,7 +164,8 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 // rowsAt returns the first rows with the timestamp at that follow the row after.
 func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row, error) {
 	storeQuery := s.storeQuery
-	storeQuery.Start, storeQuery.End = time.Unix(0, at), time.Unix(0, at+1)
+	storeQuery.Start = time.Unix(0, at)
+	storeQuery.End = time.Unix(0, at+1)
 	if after != nil && after.GetOrigin() == s.site.Records.Site().String() { // sequence numbers of other sites are unrelated to this site's
 		var sequence uint64
 		for _, b := range after.GetId()[:8] {
@@ -198,7 +202,8 @@ func (s *eventSearch) row(r victorialogs.Row) (*wire.Row, error) {
 func encodeRow(r victorialogs.Row) []byte {
 	b := []byte{'{'}
 	for limit := wire.RecordPayloadBytesMax; ; limit /= 2 {
-		if b = appendMembers(b[:1], r, limit); len(b) < wire.RecordPayloadBytesMax {
+		b = appendMembers(b[:1], r, limit)
+		if len(b) < wire.RecordPayloadBytesMax {
 			return append(b, '}')
 		}
 	}
@@ -212,7 +217,8 @@ func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 		case name == "_time":
 			name = "@timestamp"
 		case name == "_msg":
-			if name = "message"; v.Text == "-" { // the engine's placeholder for an empty message
+			name = "message"
+			if v.Text == "-" { // the engine's placeholder for an empty message
 				continue
 			}
 		case strings.HasPrefix(name, "_stream"):

@@ -64,7 +64,8 @@ func (l *ConcurrencyLimit) Acquire(caller string, limit int) (done func(), ok bo
 	return func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		if l.active[caller]--; l.active[caller] == 0 {
+		l.active[caller]--
+		if l.active[caller] == 0 {
 			delete(l.active, caller)
 		}
 	}, true

@@ -123,7 +123,8 @@ func (p *page) wants(r *wire.Row) bool {
 }
 
 func (p *page) add(r *wire.Row) {
-	if p.rows = append(p.rows, r); len(p.rows) >= 2*p.limit {
+	p.rows = append(p.rows, r)
+	if len(p.rows) >= 2*p.limit {
 		p.sort()
 	}
 }

@@ -78,7 +78,8 @@ func (s *alertSink) addAlert(a raisedAlert) {
 	s.raised.Add(1)
 	s.total.raised.Add(1)
 	passed := s.fold.Passed
-	if s.fold.Add(a.Alert); s.fold.Passed > passed {
+	s.fold.Add(a.Alert)
+	if s.fold.Passed > passed {
 		s.total.unfolded.Add(1)
 	}
 	s.folding.Store(int64(s.fold.Len()))
@@ -108,7 +109,8 @@ func (s *alertSink) flush() {
 // emit encodes an aggregated alert and passes it on. The caller holds mu.
 func (s *alertSink) emit(a *alert.Alert) {
 	now := time.Now()
-	if a = s.known.Label(a); s.replayed != "" {
+	a = s.known.Label(a)
+	if s.replayed != "" {
 		marked := *a
 		marked.Metadata = map[string][]string{api.LabelReplay: {s.replayed}}
 		maps.Copy(marked.Metadata, a.Metadata)
@@ -130,7 +132,8 @@ func (s *alertSink) emit(a *alert.Alert) {
 // enqueue passes a record on at once or, if another was just sent, adds it to the group. The caller holds mu.
 func (s *alertSink) enqueue(r ingest.Record) {
 	if s.timer != nil {
-		if s.group = append(s.group, r); len(s.group) >= groupRecordsMax {
+		s.group = append(s.group, r)
+		if len(s.group) >= groupRecordsMax {
 			s.flushGroup()
 		}
 		return

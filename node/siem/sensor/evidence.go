@@ -27,7 +27,8 @@ func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 	name := ""
 	switch {
 	case previous != nil && len(previous.Metadata[api.LabelEvidence]) > 0 && previous.Level() <= a.Level():
-		if name = previous.Metadata[api.LabelEvidence][0]; e.draft != nil {
+		name = previous.Metadata[api.LabelEvidence][0]
+		if e.draft != nil {
 			e.draft.Discard()
 		}
 	case e.draft != nil:
@@ -35,7 +36,8 @@ func (e *pendingEvidence) attach(a, previous *alert.Alert) {
 	default:
 		name = e.rec.Cut(e.request(a))
 	}
-	if delete(a.Metadata, api.LabelEvidence); name != "" { // a rule may have a label of that name
+	delete(a.Metadata, api.LabelEvidence)
+	if name != "" { // a rule may have a label of that name
 		a.Metadata[api.LabelEvidence] = []string{name}
 	}
 }
@@ -70,7 +72,8 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 		Origin: s.site.String(), Detector: a.Detector, SID: a.SID, Rule: a.Rule, Indicator: a.Indicator, Entity: a.Entity,
 		SrcIP: address(a.Src), DestIP: address(a.Dst), Detected: time.Now(),
 	}
-	if b.Time = cmp.Or(a.Time, b.Detected); s.replayed != "" {
+	b.Time = cmp.Or(a.Time, b.Detected)
+	if s.replayed != "" {
 		b.Time = b.Detected // see api.Alert.When
 	}
 	return b

@@ -111,7 +111,8 @@ func (s *Sensor) sampleHealth(now time.Time) map[string]Health {
 		l.updateLoss(Loss{Read: src.Packets, Dropped: src.Dropped, Evictions: sum.Shed.Budget.Times}, due)
 		out[src.Name], current[src.Name] = l.Health, l
 	}
-	if b.sources = current; due { // drops replays and removed sources
+	b.sources = current
+	if due { // drops replays and removed sources
 		b.sampled = now
 	}
 	return out
@@ -133,7 +134,8 @@ func (h *sourceHealth) update(now time.Time, packets, tcp uint64, total []pipeli
 	}
 	for i, then := range h.samples[0] {
 		f := &h.Recent[i]
-		f.Count, f.Of = f.Count-min(f.Count, then.Count), f.Of-min(f.Of, then.Of)
+		f.Count = f.Count - min(f.Count, then.Count)
+		f.Of = f.Of - min(f.Of, then.Of)
 	}
 }
 

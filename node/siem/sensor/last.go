@@ -51,10 +51,13 @@ type samplingSource struct {
 
 // Run implements source.Source.
 func (s samplingSource) Run(ctx context.Context, emit func(*source.Frame) error) error {
-	second, left, opened := int64(0), packetsKept, false
+	second := int64(0)
+	left := packetsKept
+	opened := false
 	return s.Source.Run(ctx, func(f *source.Frame) error {
 		if now := f.Time.Unix(); now != second {
-			if second, left = now, packetsKept; !opened {
+			second, left = now, packetsKept
+			if !opened {
 				opened = true
 				s.owner.reportOpened(nil)
 			}
@@ -99,7 +102,10 @@ func (h *frameHead) toLastPacket() api.LastPacket {
 	switch {
 	case p.Src.IsValid():
 		out.Protocol = cmp.Or(map[packet.Proto]string{1: "ICMP", 6: "TCP", 17: "UDP", 47: "GRE", 58: "ICMPv6"}[p.Proto], "IP "+strconv.Itoa(int(p.Proto)))
-		out.SrcIP, out.SrcPort, out.DestIP, out.DestPort = p.Src.String(), p.SrcPort, p.Dst.String(), p.DstPort
+		out.SrcIP = p.Src.String()
+		out.SrcPort = p.SrcPort
+		out.DestIP = p.Dst.String()
+		out.DestPort = p.DstPort
 	case p.EtherType == arp:
 		out.Protocol = "ARP"
 	}

@@ -122,7 +122,10 @@ func checkReadable(path string) error {
 
 func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 	defer j.cancel()
-	src, work, out := &timingSource{Source: j.src}, j.work, j.out // only this goroutine changes them
+	// only this goroutine changes them
+	src := &timingSource{Source: j.src}
+	work := j.work
+	out := j.out
 	err := s.pump(ctx, src, work, out)
 	out.flush()
 	state := "done"
@@ -141,10 +144,16 @@ func (s *Sensor) runReplay(ctx context.Context, j *replay) {
 		hints = s.cfg.Hints(s.cfg.Pipeline.Faults(&stats))
 	}
 	j.mu.Lock()
-	j.state, j.err, j.ended = state, err, time.Now()
+	j.state = state
+	j.err = err
+	j.ended = time.Now()
 	j.last = j.counters()
-	j.last.First, j.last.Last, j.last.Hints = src.first, src.last, hints
-	j.src, j.work, j.out = nil, nil, nil
+	j.last.First = src.first
+	j.last.Last = src.last
+	j.last.Hints = hints
+	j.src = nil
+	j.work = nil
+	j.out = nil
 	j.mu.Unlock()
 	close(j.done)
 	st := j.status()
@@ -158,7 +167,11 @@ func (r *replay) status() api.Replay {
 	if r.work != nil {
 		st = r.counters()
 	}
-	st.ID, st.Path, st.State, st.Started, st.Ended = r.id, r.path, r.state, r.started, r.ended
+	st.ID = r.id
+	st.Path = r.path
+	st.State = r.state
+	st.Started = r.started
+	st.Ended = r.ended
 	_, st.Committed = r.job.Counts()
 	if r.err != nil {
 		st.Error = r.err.Error()
@@ -230,7 +243,8 @@ func (s *Sensor) Replayed() []api.CaptureStatus {
 	all := api.CaptureStatus{Name: "replays", Kind: "pcap", State: "done", Packets: s.droppedJobPackets}
 	for _, j := range s.jobs {
 		st := j.status()
-		if all.Packets += st.Packets; st.State == "running" {
+		all.Packets += st.Packets
+		if st.State == "running" {
 			all.State = st.State
 		}
 	}

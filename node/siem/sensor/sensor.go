@@ -227,7 +227,10 @@ func (s *supervisedSource) set(state string, err error, out *alertSink, runs []s
 	for _, r := range s.runs {
 		s.before = addCounters(s.before, r.Counters())
 	}
-	s.state, s.err, s.out, s.runs = state, err, out, runs
+	s.state = state
+	s.err = err
+	s.out = out
+	s.runs = runs
 }
 
 func addCounters(a, b source.Counters) source.Counters {
@@ -284,7 +287,8 @@ func (s *Sensor) runSource(ctx context.Context, w *supervisedSource) error {
 		runs, job = []source.Source{src}, &ingest.Job{}
 	} else {
 		var err error
-		if runs, err = s.cfg.OpenInterface(w.Source, func(cause error) { s.onInterfaceChange(w, cause) }); err != nil {
+		runs, err = s.cfg.OpenInterface(w.Source, func(cause error) { s.onInterfaceChange(w, cause) })
+		if err != nil {
 			return err
 		}
 	}
@@ -316,7 +320,8 @@ func (s *Sensor) runSource(ctx context.Context, w *supervisedSource) error {
 func (s *Sensor) onInterfaceChange(w *supervisedSource, cause error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.err = cause; cause != nil {
+	w.err = cause
+	if cause != nil {
 		w.state = "waiting"
 		s.cfg.Logger.Error("nothing is captured until the interface comes back", "source", w.Name, "error", cause)
 		return

@@ -45,7 +45,8 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 	var sink pipeline.Sink
 	if s.cfg.Events != nil {
 		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, out.job != nil)
-		w.observer.enrich, w.observer.replayed = s.cfg.Enrich, out.replayed != ""
+		w.observer.enrich = s.cfg.Enrich
+		w.observer.replayed = out.replayed != ""
 		sink = zone.NewSink(s.cfg.Zones, w.observer)
 	}
 	w.source, w.pipe = name, pipeline.New(cfg, append(list, g), sink)
@@ -85,7 +86,9 @@ func (s *Sensor) retire(w *worker) {
 		s.health.addEndedWorker(w)
 		s.evicted += w.pipe.Stats().Flows.Evicted
 		st := w.pipe.Stats().Shed
-		st.Level, st.Budget.Most, st.Budget.Held = 0, 0, [budget.Uses]int64{}
+		st.Level = 0
+		st.Budget.Most = 0
+		st.Budget.Held = [budget.Uses]int64{}
 		s.shed = addShed(s.shed, st)
 	}
 }
@@ -210,7 +213,8 @@ func (an *annotator) FlowEnd(f *flow.Flow) {
 func (an *annotator) onAlert(a *alert.Alert) {
 	a.ID = an.id()
 	if f := an.flow; f != nil && f.ID == a.FlowID && a.Client == alert.SideUnknown {
-		if a.Client = alert.SideSource; a.Src == f.Server && a.Dst == f.Client {
+		a.Client = alert.SideSource
+		if a.Src == f.Server && a.Dst == f.Client {
 			a.Client = alert.SideDestination
 		}
 	}
@@ -226,7 +230,8 @@ func (an *annotator) onAlert(a *alert.Alert) {
 		vlan, vni := an.tags()
 		an.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(extra)
 	}
-	if a.Metadata = extra; an.rec == nil {
+	a.Metadata = extra
+	if an.rec == nil {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}

@@ -80,7 +80,8 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectChange) (api.Collec
 			if _, ok := in.Files()[key]; !ok {
 				return "", api.Problemf(api.CodeBadRequest, "", "%s does not name a file", key)
 			}
-			if values[key], err = storeFile(m.dir, strings.TrimPrefix(text, "\ufeff")); err != nil {
+			values[key], err = storeFile(m.dir, strings.TrimPrefix(text, "\ufeff"))
+			if err != nil {
 				return "", err
 			}
 		}

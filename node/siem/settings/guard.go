@@ -110,7 +110,8 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || confined && !s.Allows(name) {
 				continue
 			}
-			if refused = checkCanOpen(name); refused == nil {
+			refused = checkCanOpen(name)
+			if refused == nil {
 				break
 			}
 		}
@@ -125,7 +126,8 @@ func checkCanOpen(path string) error {
 	info, err := os.Stat(path)
 	if err == nil && (info.IsDir() || info.Mode().IsRegular()) { // opening a named pipe would block
 		var f *os.File
-		if f, err = os.Open(path); err == nil {
+		f, err = os.Open(path)
+		if err == nil {
 			return f.Close()
 		}
 	}

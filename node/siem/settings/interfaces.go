@@ -16,7 +16,8 @@ func (m *Manager) Interfaces() ([]api.NetworkInterface, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list the network interfaces: %w", err)
 	}
-	counts, running := receivedPackets(), m.current.Load().running()
+	counts := receivedPackets()
+	running := m.current.Load().running()
 	out := []api.NetworkInterface{}
 	for _, i := range list {
 		iface := api.NetworkInterface{

@@ -193,7 +193,9 @@ func (m *Manager) Settings() api.Settings {
 	for _, it := range current.sources {
 		c := it.toAPI()
 		if i := slices.IndexFunc(sources, func(s api.CaptureStatus) bool { return s.Name == it.name }); i >= 0 && it.disabledErr == nil {
-			c.State, c.Error, c.Count = sources[i].State, sources[i].Error, sources[i].Packets
+			c.State = sources[i].State
+			c.Error = sources[i].Error
+			c.Count = sources[i].Packets
 			sources = slices.Delete(sources, i, i+1) // the file may give two sources one name
 		}
 		out.Sources = append(out.Sources, c)
@@ -201,7 +203,10 @@ func (m *Manager) Settings() api.Settings {
 	for _, it := range current.inputs {
 		c := it.toAPI()
 		if i := slices.IndexFunc(inputs, func(s api.InputStatus) bool { return s.Name == it.name }); i >= 0 && it.disabledErr == nil {
-			c.State, c.Error, c.Count, c.Listens = inputs[i].State, inputs[i].Error, inputs[i].Lines, inputs[i].Listens
+			c.State = inputs[i].State
+			c.Error = inputs[i].Error
+			c.Count = inputs[i].Lines
+			c.Listens = inputs[i].Listens
 		}
 		out.Inputs = append(out.Inputs, c)
 	}
@@ -270,7 +275,8 @@ func (m *Manager) Setup(accounts, notified bool) api.Setup {
 	} {
 		state := "done"
 		if !step.done {
-			if state = "skipped"; !slices.Contains(current.stored.Skipped, step.id) {
+			state = "skipped"
+			if !slices.Contains(current.stored.Skipped, step.id) {
 				state, out.Complete = "open", false
 			}
 		}
@@ -285,7 +291,8 @@ func (m *Manager) Skip(ctx context.Context, step string, skipped bool) error {
 		return api.Problemf(api.CodeBadRequest, "", "only %s, %s and %s can be skipped", stepInterface, stepInputs, stepNotification)
 	}
 	return m.change(ctx, func(_ *state, s *stored) (string, error) {
-		if s.Skipped = slices.DeleteFunc(slices.Clone(s.Skipped), func(other string) bool { return other == step }); skipped {
+		s.Skipped = slices.DeleteFunc(slices.Clone(s.Skipped), func(other string) bool { return other == step })
+		if skipped {
 			s.Skipped = append(s.Skipped, step)
 		}
 		return "", nil

@@ -105,7 +105,8 @@ func (m *Manager) storedInput(file *config.Config, e entry, before []item) item 
 		files.Confine(remoteScope(file))
 		it.fingerprint += fmt.Sprint(remoteScope(file))
 	}
-	switch it.disabledErr = checkConflict(before, it); {
+	it.disabledErr = checkConflict(before, it)
+	switch {
 	case it.disabledErr != nil:
 	case file.Store.Off:
 		it.disabledErr = errors.New("this node keeps no logs: store.off is set in the configuration file")

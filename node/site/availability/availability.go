@@ -79,7 +79,8 @@ func (s *Service) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			break
 		}
-		if s.save(s.sample(serving)); time.Since(saved) >= saveInterval && serving {
+		s.save(s.sample(serving))
+		if time.Since(saved) >= saveInterval && serving {
 			s.save(s.currentSpan())
 			saved = time.Now()
 		}
@@ -105,7 +106,8 @@ func (s *Service) sample(serving bool) (ended span) {
 		s.current[1] = now
 		return span{}
 	}
-	if ended, s.current = s.current, (span{}); serving {
+	ended, s.current = s.current, (span{})
+	if serving {
 		s.current = span{now, now}
 	}
 	return ended

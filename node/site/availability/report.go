@@ -49,7 +49,8 @@ func (s *Service) Report() (AvailabilityReport, error) {
 	}
 	var planned []span
 	for _, w := range windows {
-		if planned = append(planned, span{w.From.Unix(), w.To.Unix()}); w.To.After(now) {
+		planned = append(planned, span{w.From.Unix(), w.To.Unix()})
+		if w.To.After(now) {
 			r.Windows = append(r.Windows, *w)
 		}
 	}
@@ -70,8 +71,11 @@ func (s *Service) Report() (AvailabilityReport, error) {
 			p.Planned += overlap(span{max(d[0], observed[0]), min(d[1], observed[1])}, planned)
 		}
 		p.Unplanned = overlap(observed, down) - p.Planned
-		if r.Months = append(r.Months, p.withPercentages()); len(r.Months) <= 12 {
-			r.Year.Observed, r.Year.Planned, r.Year.Unplanned = r.Year.Observed+p.Observed, r.Year.Planned+p.Planned, r.Year.Unplanned+p.Unplanned
+		r.Months = append(r.Months, p.withPercentages())
+		if len(r.Months) <= 12 {
+			r.Year.Observed = r.Year.Observed + p.Observed
+			r.Year.Planned = r.Year.Planned + p.Planned
+			r.Year.Unplanned = r.Year.Unplanned + p.Unplanned
 		}
 	}
 	r.Year = r.Year.withPercentages()
@@ -85,7 +89,8 @@ func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
 		}
 		return math.Floor(float64(of-down)*1e5/float64(of)) / 1e3
 	}
-	p.Percent, p.WithoutPlanned = percent(p.Planned+p.Unplanned, p.Observed), percent(p.Unplanned, p.Observed-p.Planned)
+	p.Percent = percent(p.Planned+p.Unplanned, p.Observed)
+	p.WithoutPlanned = percent(p.Unplanned, p.Observed-p.Planned)
 	p.Met = p.Percent >= Target
 	return p
 }

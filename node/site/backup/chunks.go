@@ -133,7 +133,8 @@ func (r *chunkReader) Read(p []byte) (n int, err error) {
 		if len(r.names) == 0 {
 			return 0, io.EOF
 		}
-		if r.rest, err = r.get(r.names[0]); err != nil {
+		r.rest, err = r.get(r.names[0])
+		if err != nil {
 			return 0, err
 		}
 		r.names = r.names[1:]

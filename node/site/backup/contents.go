@@ -34,7 +34,8 @@ func (w *Writer) Add(name string, write func(io.Writer) error) error {
 	names := []string{}
 	c := &chunker{emit: func(plain []byte) error {
 		chunk, fresh, err := w.contents.store.put(plain)
-		if names = append(names, chunk); fresh {
+		names = append(names, chunk)
+		if fresh {
 			w.fresh++
 		}
 		return errors.Join(err, w.ctx.Err())
@@ -61,7 +62,8 @@ func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names
 	if err != nil {
 		return nil, 0, err
 	}
-	if w.contents.Facts, err = json.Marshal(facts); err != nil {
+	w.contents.Facts, err = json.Marshal(facts)
+	if err != nil {
 		return nil, 0, err
 	}
 	list, err := json.Marshal(w.contents)
@@ -71,7 +73,8 @@ func (s *Site) writeContents(ctx context.Context, dir string, note *Note) (names
 	if len(list) > listBytesMax {
 		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(list)>>20, listBytesMax>>20)
 	}
-	if note.Contents, _, err = w.contents.store.put(list); err != nil {
+	note.Contents, _, err = w.contents.store.put(list)
+	if err != nil {
 		return nil, 0, err
 	}
 	for _, item := range w.contents.Items {
@@ -111,7 +114,8 @@ func (s *Site) verifyContents(c *Copy) error {
 	}
 	tried := 0
 	for name, item := range contents.Items {
-		if tried++; tried > sampleMax || len(item) == 0 {
+		tried++
+		if tried > sampleMax || len(item) == 0 {
 			continue
 		}
 		if _, err := contents.store.get(item[0]); err != nil {

@@ -138,7 +138,8 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 		return nil, fmt.Errorf("its note has format %d, this version reads %d", c.Format, manifestFormat)
 	}
 	var err error
-	if c.signature, err = base64.StdEncoding.DecodeString(strings.TrimSpace(string(tail))); err != nil {
+	c.signature, err = base64.StdEncoding.DecodeString(strings.TrimSpace(string(tail)))
+	if err != nil {
 		return nil, fmt.Errorf("its signature: %w", err)
 	}
 	if c.Keys == nil || c.State != filepath.Base(c.State) || !strings.HasSuffix(c.State, stateSuffix) {

@@ -72,7 +72,8 @@ func (m *Manager) Take(ctx context.Context, dir string) (made api.Backup, err er
 	if err != nil {
 		return api.Backup{}, err
 	}
-	if made.Planned = dir == ""; made.Planned {
+	made.Planned = dir == ""
+	if made.Planned {
 		m.lastErr.Store(nil)
 	}
 	return made, AddToHistory(m.Data, made)
@@ -144,7 +145,9 @@ func isDue(every time.Duration, made []api.Backup, keyAtStart, key string, runni
 
 // Run follows the plan until ctx ends.
 func (m *Manager) Run(ctx context.Context) error {
-	began, keyAtStart, pause := time.Now(), m.keyFingerprint(), pollInterval
+	began := time.Now()
+	keyAtStart := m.keyFingerprint()
+	pause := pollInterval
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for task.Sleep(ctx, pause) {
 		pause = pollInterval

@@ -84,7 +84,8 @@ func send(ctx context.Context, conn net.Conn, paths []string) (location string, 
 	defer end()
 	for _, path := range paths {
 		var sent bool
-		if location, sent, err = s.sendFile(path); err != nil {
+		location, sent, err = s.sendFile(path)
+		if err != nil {
 			return "", copied, fmt.Errorf("%s: %w", filepath.Base(path), err)
 		}
 		if sent && segmentName.MatchString(filepath.Base(path)) && !isChunk(path) {

@@ -117,7 +117,8 @@ func (st *Store) serve(s session, dir string) error {
 		if err := s.readMessage(&o); err != nil {
 			return err
 		}
-		path, segment := filepath.Join(dir, o.Name), segmentName.MatchString(o.Name)
+		path := filepath.Join(dir, o.Name)
+		segment := segmentName.MatchString(o.Name)
 		if o.Bytes < 0 || !segment && !datedName.MatchString(o.Name) {
 			return fmt.Errorf("%.80q %s", o.Name, notInBackupText)
 		}

@@ -152,7 +152,8 @@ func (s *Site) copySegments(ctx context.Context, dir string, note *Note, nameTim
 	if err != nil {
 		return 0, err
 	}
-	if note.Segments = len(named); s.Pieces == nil {
+	note.Segments = len(named)
+	if s.Pieces == nil {
 		return 0, nil
 	}
 	target, err := archive.Open(archive.Config{Dir: filepath.Join(dir, segmentsDir), Sealer: s.Credentials.Sealer, Source: s.Pieces})

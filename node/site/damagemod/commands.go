@@ -59,7 +59,8 @@ func runAcknowledge(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	if f.Rows(""); len(acknowledged) == 0 && !*f.JSON {
+	f.Rows("")
+	if len(acknowledged) == 0 && !*f.JSON {
 		e.Printf("no damaged file is reported\n")
 	}
 	for _, l := range acknowledged {

@@ -128,7 +128,8 @@ func isCompletePEM(b []byte) bool {
 	blocks, rest := 0, b
 	for {
 		var block *pem.Block
-		if block, rest = pem.Decode(rest); block == nil {
+		block, rest = pem.Decode(rest)
+		if block == nil {
 			return isText(b) && blocks > 0 && blocks == bytes.Count(b, []byte("-----BEGIN"))
 		}
 		blocks++

@@ -105,13 +105,15 @@ func (m *Module) checkHealth(context.Context) (telemetry.State, string) {
 	for _, l := range list {
 		text := "refilled, check the disk"
 		if l.Refilled.IsZero() {
-			state, text = telemetry.Degraded, "lost: "+l.Lost.EN+"; "+l.Remedy.EN
+			state = telemetry.Degraded
+			text = "lost: " + l.Lost.EN + "; " + l.Remedy.EN
 		}
 		i := slices.IndexFunc(groups, func(g *group) bool { return g.text == text })
 		if i < 0 {
 			i, groups = len(groups), append(groups, &group{text: text})
 		}
-		if groups[i].count += 1 + l.More; len(groups[i].files) < reportedFilesMax {
+		groups[i].count += 1 + l.More
+		if len(groups[i].files) < reportedFilesMax {
 			groups[i].files = append(groups[i].files, l.File+" ("+l.Problem+")")
 		}
 	}

@@ -84,7 +84,9 @@ const (
 // Run maintains the keys until ctx ends, and then returns nil.
 func (m *Manager) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		changed, lead, rootsChanged := m.cfg.Register.Changed(), m.cfg.LeaderChanged(), m.cfg.Roots.Changed()
+		changed := m.cfg.Register.Changed()
+		lead := m.cfg.LeaderChanged()
+		rootsChanged := m.cfg.Roots.Changed()
 		wait := pollInterval
 		more, err := m.step(ctx)
 		m.lastError.Store(nil)
@@ -149,7 +151,8 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 		}
 		shared.Chain, shared.Drawn = nil, now
 		if top {
-			if shared.Chain, err = c.SuccessorRoots(secrets.SiteKey.Public(), now); err != nil {
+			shared.Chain, err = c.SuccessorRoots(secrets.SiteKey.Public(), now)
+			if err != nil {
 				return false, err
 			}
 		}
@@ -187,7 +190,8 @@ func (m *Manager) issuerNoLongerAbove(chain []*identity.Certificate) bool {
 
 // learnRoots adopts the roots that were announced to the tree.
 func (m *Manager) learnRoots() (announced []*identity.Certificate, err error) {
-	if announced, err = m.cfg.Roots.Announced(); err != nil || len(announced) == 0 {
+	announced, err = m.cfg.Roots.Announced()
+	if err != nil || len(announced) == 0 {
 		return nil, err
 	}
 	changed, err := m.cfg.Credentials.UpdateRoots(announced, time.Now())
@@ -220,10 +224,12 @@ func (m *Manager) RenewRoot(ctx context.Context) ([]*identity.Certificate, error
 func (m *Manager) rotateRoot(ctx context.Context, shared *register.Shared) error {
 	c, secrets := m.cfg.Credentials, m.currentSecrets()
 	var err error
-	if secrets.SiteKey, err = gmcrypto.GenerateKey(); err != nil {
+	secrets.SiteKey, err = gmcrypto.GenerateKey()
+	if err != nil {
 		return err
 	}
-	if shared.Chain, err = c.SuccessorRoots(secrets.SiteKey.Public(), time.Now()); err != nil {
+	shared.Chain, err = c.SuccessorRoots(secrets.SiteKey.Public(), time.Now())
+	if err != nil {
 		return err
 	}
 	return m.commit(ctx, shared, secrets)
@@ -294,7 +300,8 @@ func (m *Manager) certify(ctx context.Context, shared *register.Shared) error {
 		return fmt.Errorf("asking the parent for a certificate: %w", err)
 	}
 	c := m.cfg.Credentials
-	if shared.Chain, err = register.Renew(ctx, conn, c.Member.Site, c.SiteKey(), m.site, c.Trust); err != nil {
+	shared.Chain, err = register.Renew(ctx, conn, c.Member.Site, c.SiteKey(), m.site, c.Trust)
+	if err != nil {
 		return err
 	}
 	if m.hasNewerIssuer(shared.Chain) {

@@ -70,7 +70,8 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 				return fmt.Errorf("%w: %s has seen it start %d times, the disk counts %d: empty the directory and enrol it anew (fengsui node remove %s at another node, then node invite)",
 					ErrOldCopy, s.Node, site.Starts, own, m.Cred.Member.Node)
 			}
-			if answered[s.Node] = true; len(answered) >= needed {
+			answered[s.Node] = true
+			if len(answered) >= needed {
 				m.confirmed = true
 				return nil
 			}

@@ -34,10 +34,12 @@ const knownAddressesFile = "known-addresses"
 // connect binds the port and opens the files. No connection is accepted until the services run.
 func (m *Mesh) connect() error {
 	var err error
-	if m.State, err = fsm.Open(filepath.Join(m.Config.Data, format.StateDir), m.Tables(m.Site)); err != nil {
+	m.State, err = fsm.Open(filepath.Join(m.Config.Data, format.StateDir), m.Tables(m.Site))
+	if err != nil {
 		return err
 	}
-	if m.starts, err = m.Cred.Starts(); err != nil {
+	m.starts, err = m.Cred.Starts()
+	if err != nil {
 		return err
 	}
 	m.Cluster = replica.New(replica.Config{
@@ -57,10 +59,11 @@ func (m *Mesh) connect() error {
 	}
 	m.Auth = peerauth.New(m.Site, m.Ledger.Table(schema.TableRegister), &m.Lineage, m.Cred.Member.NodeKeys)
 	m.restoreNodeKeys()
-	if m.Link, err = link.Open(m.withFormerAgents(link.Config{
+	m.Link, err = link.Open(m.withFormerAgents(link.Config{
 		Listen: m.Config.Listen, Advertise: m.Config.Advertise, Key: m.Cred.NodeKey, Chain: m.Cred.Chain, Verify: Verifier(m.Cred.Trust), Admit: m.Auth.Admit,
 		KnownFile: filepath.Join(m.Config.Data, knownAddressesFile), PacketConn: m.opt.Socket, Logger: m.Log.With("part", "link"),
-	})); err != nil {
+	}))
+	if err != nil {
 		return err
 	}
 	m.Link.Handle(link.KindForward, func(ctx context.Context, s *link.Stream) {
@@ -83,7 +86,9 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 		Layer: layer, Forward: m.forward, Confirm: m.confirmDisk, FreeBytesMin: uint64(m.Config.Limits.FreeBytes), Logger: m.Log.With("part", "raft"),
 	}
 	if size := uint64(m.Config.Limits.RaftLogBytes); size != 0 {
-		cfg.SnapshotBytes, cfg.TrailingBytes, cfg.SegmentBytes = size/3*2, size/3, min(size/12, 16<<20)
+		cfg.SnapshotBytes = size / 3 * 2
+		cfg.TrailingBytes = size / 3
+		cfg.SegmentBytes = min(size/12, 16<<20)
 	}
 	if m.opt.Raft != nil {
 		m.opt.Raft(&cfg)
@@ -131,7 +136,8 @@ func (m *Mesh) fetchState(ctx context.Context, dir string) error {
 			continue
 		}
 		var from net.Conn
-		if from, err = m.forward(ctx, g.Name); err == nil {
+		from, err = m.forward(ctx, g.Name)
+		if err == nil {
 			err = cluster.Fetch(ctx, dir, m.State, from, m.Log)
 		}
 		if err == nil {

@@ -49,7 +49,8 @@ func readKeys(dir string, site identity.Site, passphrase []byte) (*oldKeys, erro
 	if err != nil {
 		return nil, fmt.Errorf("open %s with the node's key: %w", filepath.Join(dir, dataKeyFile), err)
 	}
-	if k.siteKey, err = k.sealer.Open(nil, files[siteKeyFile], k.context); err != nil {
+	k.siteKey, err = k.sealer.Open(nil, files[siteKeyFile], k.context)
+	if err != nil {
 		return nil, fmt.Errorf("open %s with the site's data key: %w", filepath.Join(dir, siteKeyFile), err)
 	}
 	return k, nil

@@ -297,7 +297,8 @@ func copySparse(out *os.File, in io.Reader) error {
 				return err
 			}
 		}
-		if at += int64(n); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		at += int64(n)
+		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			return out.Truncate(at)
 		}
 		if err != nil {

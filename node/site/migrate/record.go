@@ -170,7 +170,8 @@ func eachField(b []byte, visit func(field)) error {
 			if more <= 0 {
 				return errMessage
 			}
-			if n += more; tag&7 == 0 {
+			n += more
+			if tag&7 == 0 {
 				f.value = v
 			} else {
 				size = v
@@ -186,7 +187,9 @@ func eachField(b []byte, visit func(field)) error {
 			return errMessage
 		}
 		end := n + int(size)
-		f.content, f.raw, b = b[n:end], b[:end], b[end:]
+		f.content = b[n:end]
+		f.raw = b[:end]
+		b = b[end:]
 		visit(f)
 	}
 	return nil

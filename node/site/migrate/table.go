@@ -112,7 +112,8 @@ func (oldTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	case kindAcked:
 		for n := r.number(2); n > 0 && r.err == nil && err == nil; n-- {
 			l, seq := getStream(b, r.stream()), r.number(8)
-			if l.delivered = max(l.delivered, min(seq, l.high)); l.high > 0 {
+			l.delivered = max(l.delivered, min(seq, l.high))
+			if l.high > 0 {
 				err = putStream(b, l)
 			}
 		}

@@ -49,7 +49,8 @@ func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, e
 		return h, err
 	}
 	defer func() { _ = old.Close() }() // a second Close; the error of the first is checked
-	if h, err = cluster.Replay(m.raft(cred, copies, old), translateEntry); err != nil {
+	h, err = cluster.Replay(m.raft(cred, copies, old), translateEntry)
+	if err != nil {
 		return h, err
 	}
 	m.afterStep("log")
@@ -183,7 +184,8 @@ func (c *converter) addEpoch(to journal.Importer, l journal.Lane) (err error) {
 	}
 	if site := c.cred.Member.Site; l.Origin != site {
 		grant := journal.Statement{Kind: journal.Granted, By: site, Lane: journal.Lane{Origin: l.Origin, Epoch: l.Epoch}, Head: epoch.Life, At: at}
-		if epoch.Grant, err = grant.Sign(signer{c.cred}); err != nil {
+		epoch.Grant, err = grant.Sign(signer{c.cred})
+		if err != nil {
 			return err
 		}
 	}
@@ -259,7 +261,8 @@ func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Lane]uint64, erro
 	}
 	for _, class := range classes {
 		for page := (&journal.Page{}); !page.End; {
-			if page, err = journal.Read(b, class, page.Next, 1<<20); err != nil {
+			page, err = journal.Read(b, class, page.Next, 1<<20)
+			if err != nil {
 				return nil, err
 			}
 			for _, e := range page.Entries {

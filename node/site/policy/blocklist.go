@@ -108,7 +108,8 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 			if _, err := identity.ParseSite(words[2]); err != nil {
 				problems = append(problems, fmt.Sprintf("line %d: %v", number, err))
 			}
-			if text = words[0]; words[2] != site {
+			text = words[0]
+			if words[2] != site {
 				continue
 			}
 			// Such lines come from the decisions of many users, who could not know that an address is protected. One of
@@ -135,7 +136,8 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 // if it covers one of its protected addresses.
 func BlocklistLine(line string) (entry, canonical bool) {
 	text, _, _ := strings.Cut(line, "#")
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		return false, true
 	}
 	if strings.ContainsFunc(text, unicode.IsSpace) {

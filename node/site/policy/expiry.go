@@ -62,7 +62,8 @@ func (w *window) dropExpired(body []byte, now time.Time) []byte {
 		switch {
 		case end.IsZero(): // no expiry: the line applies until it is withdrawn
 		case !now.Before(end):
-			if line = []byte("\n"); end.After(w.from) {
+			line = []byte("\n")
+			if end.After(w.from) {
 				w.from = end
 			}
 		case w.until.IsZero() || end.Before(w.until):

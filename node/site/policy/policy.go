@@ -248,7 +248,8 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 		var timed window
 		for i := range docs {
 			var err error
-			if docs[i].Body, err = decodeBody(docs[i].Body); err != nil {
+			docs[i].Body, err = decodeBody(docs[i].Body)
+			if err != nil {
 				refused[docs[i].Key] = err.Error()
 			} else if docs[i].hasExpiringLines() {
 				docs[i].Body = timed.dropExpired(docs[i].Body, a.Now())
@@ -319,7 +320,8 @@ func decodeBody(body []byte) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("the body is damaged gzip: %w", err)
 		}
-		if body, err = io.ReadAll(io.LimitReader(z, bodyBytesMax+1)); err != nil {
+		body, err = io.ReadAll(io.LimitReader(z, bodyBytesMax+1))
+		if err != nil {
 			return nil, fmt.Errorf("the body is damaged gzip: %w", err)
 		}
 	}

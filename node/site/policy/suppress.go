@@ -71,12 +71,14 @@ func parseSuppression(line string) (s Suppression, err error) {
 		if i < 0 {
 			return s, fmt.Errorf("%q is none of site, detector, rule, indicator, entity, source, target, until", name)
 		}
-		if *known[i].value, line, err = cutValue(rest); err != nil || *known[i].value == "" {
+		*known[i].value, line, err = cutValue(rest)
+		if err != nil || *known[i].value == "" {
 			return s, fmt.Errorf("%s has no value, or its quotes do not end", name)
 		}
 	}
 	if until != "" {
-		if s.Until, err = time.Parse(time.RFC3339, until); err != nil {
+		s.Until, err = time.Parse(time.RFC3339, until)
+		if err != nil {
 			return s, fmt.Errorf("until is %q, want a time such as 2027-03-12T08:00:00+08:00", until)
 		}
 	}
@@ -125,7 +127,8 @@ type Suppressions struct {
 
 // Build implements Builder.
 func (su *Suppressions) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
-	all, refused := map[suppressionKey]time.Time{}, map[Key]string{}
+	all := map[suppressionKey]time.Time{}
+	refused := map[Key]string{}
 	for _, d := range docs {
 		if err := su.read(string(d.Body), all); err != nil {
 			refused[d.Key] = err.Error()
@@ -140,7 +143,8 @@ func (su *Suppressions) Build(docs []Document) (func(context.Context) (int, erro
 func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) error {
 	never, number := time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC), 0
 	for line := range strings.Lines(body) {
-		if number++; number > suppressionsMax {
+		number++
+		if number > suppressionsMax {
 			return fmt.Errorf("more than %d lines", suppressionsMax)
 		}
 		if !isEntry([]byte(line)) {

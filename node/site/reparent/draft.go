@@ -30,7 +30,9 @@ type draft struct {
 
 func newDraft(current *topology.Document, self *wire.SiteState, reports []register.Report, now time.Time) *draft {
 	d := &draft{baseVersion: current.Number(), reports: map[identity.Site][]register.Report{}, now: now.UTC()}
-	d.Version, d.Top, d.Places = d.baseVersion+1, identity.Site(self.Site), map[identity.Site]topology.Place{}
+	d.Version = d.baseVersion + 1
+	d.Top = identity.Site(self.Site)
+	d.Places = map[identity.Site]topology.Place{}
 	if current != nil {
 		maps.Copy(d.Places, current.Places)
 		d.Stations = current.Stations
@@ -115,7 +117,10 @@ func (d *draft) advance() (progressed bool) {
 }
 
 func (d *draft) setParent(p *topology.Place, parent identity.Site) {
-	p.Parent, p.Next, p.Pinned, p.Direct = parent, "", false, p.Direct && parent != d.Top
+	p.Parent = parent
+	p.Next = ""
+	p.Pinned = false
+	p.Direct = p.Direct && parent != d.Top
 	if p.Backup == parent {
 		p.Backup = ""
 	}

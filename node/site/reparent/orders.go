@@ -41,7 +41,8 @@ func (d *draft) applyOrder(o topology.Order) error {
 	default:
 		err = wire.Refuse(wire.CodeMalformed, "%.20q is no order", o.Verb)
 	}
-	p.Past, p.Since = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Past, oldCarriers, p.Carriers())))), d.now
+	p.Past = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Past, oldCarriers, p.Carriers()))))
+	p.Since = d.now
 	d.Places[o.Site] = p
 	return err
 }

@@ -92,7 +92,8 @@ func ClocksOff(tree api.TopologySite) (text string, count int) {
 	var named []string
 	for s := range tree.All() {
 		if s.ClockOff && s.Site != tree.Site {
-			if count++; count <= namedMax {
+			count++
+			if count <= namedMax {
 				named = append(named, fmt.Sprintf("%s by %v from %s", s.Site, s.Offset.Round(time.Second), s.Parent))
 			}
 		}

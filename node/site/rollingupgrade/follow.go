@@ -217,7 +217,9 @@ func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Durati
 
 // superviseTrial monitors the health of this program until it is either confirmed or rolled back.
 func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
-	began, healthySince, reason := time.Now(), time.Now(), "it was too slow"
+	began := time.Now()
+	healthySince := time.Now()
+	reason := "it was too slow"
 	for time.Since(began) < t.Within {
 		for _, c := range f.Health(ctx) {
 			before, known := t.Before[c.Name]

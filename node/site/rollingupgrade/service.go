@@ -199,11 +199,13 @@ func (svc *Service) publish(ctx context.Context, o Order, targets []string) (Sta
 	o.ID = time.Now().UnixNano()
 	after := map[string]int64{}
 	for _, k := range known {
-		if o.ID = max(o.ID, k.ID+1); !k.own {
+		o.ID = max(o.ID, k.ID+1)
+		if !k.own {
 			after[k.Issuer] = k.ID
 		}
 	}
-	if draft.Body, err = json.Marshal(document{o, after}); err != nil {
+	draft.Body, err = json.Marshal(document{o, after})
+	if err != nil {
 		return Status{}, err
 	}
 	if _, err := svc.Publisher.Issue(ctx, draft); err != nil {

@@ -61,7 +61,8 @@ func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder
 			if json.Unmarshal(body, &read) != nil {
 				continue
 			}
-			if o.Order, o.after = read.Order, read.After; wanted(o) {
+			o.Order, o.after = read.Order, read.After
+			if wanted(o) {
 				found = append(found, o)
 			}
 		}
@@ -122,7 +123,8 @@ func (svc *Service) Nodes(ctx context.Context, o *StoredOrder) ([]Progress, erro
 
 // ReportStage writes this node's stage to the ledger, unless it is already stored there.
 func (svc *Service) ReportStage(ctx context.Context, o *StoredOrder, stage, detail string) error {
-	reason, self := wire.Clip(stage+": "+detail), []Progress{{Site: svc.Site.String(), Node: svc.Node}}
+	reason := wire.Clip(stage + ": " + detail)
+	self := []Progress{{Site: svc.Site.String(), Node: svc.Node}}
 	if err := svc.fillProgress(o, self); err != nil || self[0].Stage+": "+self[0].Detail == reason {
 		return err
 	}

@@ -43,7 +43,8 @@ func normalizeLevel(level string) string {
 
 // Problem returns a problem whose detail is truncated to the wire limit.
 func Problem(id, level, node, detail string) *wire.SiteProblem {
-	if detail = wire.Clip(detail); len(detail) > wire.ProblemDetailBytesMax {
+	detail = wire.Clip(detail)
+	if len(detail) > wire.ProblemDetailBytesMax {
 		detail = strings.ToValidUTF8(detail[:wire.ProblemDetailBytesMax-len("…")], "") + "…"
 	}
 	return &wire.SiteProblem{Id: id, Level: level, Node: node, Detail: detail}
@@ -66,8 +67,12 @@ func Merge(nodes ...*wire.SiteHealth) *wire.SiteHealth {
 	order := []string{EnforcementOff, EnforcementOn, EnforcementFailing}
 	out := &wire.SiteHealth{}
 	for _, n := range nodes {
-		out.Waiting, out.Captures, out.Inputs = out.Waiting+n.Waiting, out.Captures+n.Captures, out.Inputs+n.Inputs
-		out.Rules, out.Indicators, out.Blocked = max(out.Rules, n.Rules), max(out.Indicators, n.Indicators), max(out.Blocked, n.Blocked)
+		out.Waiting = out.Waiting + n.Waiting
+		out.Captures = out.Captures + n.Captures
+		out.Inputs = out.Inputs + n.Inputs
+		out.Rules = max(out.Rules, n.Rules)
+		out.Indicators = max(out.Indicators, n.Indicators)
+		out.Blocked = max(out.Blocked, n.Blocked)
 		if slices.Index(order, n.Enforcement) > slices.Index(order, out.Enforcement) {
 			out.Enforcement = n.Enforcement
 		}

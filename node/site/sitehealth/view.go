@@ -99,7 +99,8 @@ func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 		}
 		zh, en = append(zh, p.Title.ZH), append(en, p.Title.EN)
 		if p.ID == Ledger && h.Waiting > 0 {
-			zh, en = append(zh, fmt.Sprintf("%d 条告警等待入库", h.Waiting)), append(en, fmt.Sprintf("%d alerts wait", h.Waiting))
+			zh = append(zh, fmt.Sprintf("%d 条告警等待入库", h.Waiting))
+			en = append(en, fmt.Sprintf("%d alerts wait", h.Waiting))
 		}
 	}
 	return api.Wording{ZH: strings.Join(zh, "；"), EN: strings.Join(en, "; ")}
@@ -159,7 +160,8 @@ func Name(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.Wordi
 		zh, en = append(zh, name.ZH), append(en, name.EN)
 	}
 	if more := len(sites) - namedMax; more > 0 {
-		zh, en = append(zh, fmt.Sprintf("另有 %d 个", more)), append(en, fmt.Sprintf("and %d more", more))
+		zh = append(zh, fmt.Sprintf("另有 %d 个", more))
+		en = append(en, fmt.Sprintf("and %d more", more))
 	}
 	return api.Wording{ZH: strings.Join(zh, "、"), EN: strings.Join(en, ", ")}
 }

@@ -63,7 +63,8 @@ func (m *Module) Refusal() *ledger.ReadOnly {
 // DescribeReadOnly explains why the ledger accepts no writes from this node, since when, and what to do. It returns ""
 // if the ledger is writable.
 func DescribeReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
-	if ro = orStall(ro, in); ro == nil {
+	ro = orStall(ro, in)
+	if ro == nil {
 		return ""
 	}
 	if errors.Is(ro.Err, cluster.ErrNoLeader) {

@@ -31,13 +31,15 @@ const (
 // openHistory opens the archive, serves it to the site's other nodes, and creates the archiver that moves closed runs
 // into it.
 func (m *Module) openHistory() (err error) {
-	if m.Codec, err = journal.NewCodec(); err != nil {
+	m.Codec, err = journal.NewCodec()
+	if err != nil {
 		return err
 	}
 	client := fetch.NewClient(fetch.Config{BytesPerSecond: fetchBytesPerSecond, Nodes: m.mesh.LivePeers, Open: func(ctx context.Context, node string) (net.Conn, error) {
 		return m.mesh.OpenNode(ctx, node, link.KindSegment)
 	}})
-	if m.Archive, err = archive.Open(archive.Config{Dir: filepath.Join(m.Config.Data, format.ArchiveDir), Sealer: m.Cred.Sealer, Source: client, Rest: m.blockPause}); err != nil {
+	m.Archive, err = archive.Open(archive.Config{Dir: filepath.Join(m.Config.Data, format.ArchiveDir), Sealer: m.Cred.Sealer, Source: client, Rest: m.blockPause})
+	if err != nil {
 		return err
 	}
 	server := fetch.NewServer(m.Archive)

@@ -19,7 +19,8 @@ import (
 
 func (m *Module) openIntake() (err error) {
 	log := m.Log.With("part", "intake")
-	if m.spool, err = ingest.OpenSpool(filepath.Join(m.Config.Data, format.SpoolDir), m.Config.Limits.SpoolBytes, m.Clock, log); err != nil {
+	m.spool, err = ingest.OpenSpool(filepath.Join(m.Config.Data, format.SpoolDir), m.Config.Limits.SpoolBytes, m.Clock, log)
+	if err != nil {
 		return err
 	}
 	m.Lifecycle.OnClose(m.spool.Close)

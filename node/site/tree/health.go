@@ -151,7 +151,8 @@ func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	var parts []string
 	add := func(label string, is telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
 		if len(sites) > 0 {
-			parts, state = append(parts, label+": "+sitehealth.Name(sites, wanted).EN), max(state, is)
+			parts = append(parts, label+": "+sitehealth.Name(sites, wanted).EN)
+			state = max(state, is)
 		}
 	}
 	add("stuck", telemetry.Degraded, below.Stuck, sitehealth.AtLevel(api.SiteStuck))

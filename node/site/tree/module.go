@@ -71,7 +71,8 @@ type Tree struct {
 // New returns the module, not yet open.
 func New(mesh *mesh.Mesh) *Tree {
 	t := &Tree{mesh: mesh}
-	t.uplinks, t.KeptBlob = map[link.Kind]Uplink{}, func(blob.Ref) []byte { return nil }
+	t.uplinks = map[link.Kind]Uplink{}
+	t.KeptBlob = func(blob.Ref) []byte { return nil }
 	return t
 }
 

@@ -32,7 +32,10 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 		if err := t.checkNoPlatformOverlap(site); err != nil {
 			return api.Invite{}, err
 		}
-		inv.Purpose, inv.Site, inv.Node, inv.Approved = wire.PurposeSite, site, "", r.Approve
+		inv.Purpose = wire.PurposeSite
+		inv.Site = site
+		inv.Node = ""
+		inv.Approved = r.Approve
 		inv.Name = r.Name
 	}
 	token, err := t.Register.Invite(ctx, inv)
@@ -146,10 +149,12 @@ func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 		return err
 	}
 	start := register.Start{Node: node, Key: key.Public(), Count: 1, First: true}
-	if start.Request, err = identity.NewRequest(key, t.Site, node); err != nil {
+	start.Request, err = identity.NewRequest(key, t.Site, node)
+	if err != nil {
 		return err
 	}
-	if start.Instance, err = module.NewID(); err != nil {
+	start.Instance, err = module.NewID()
+	if err != nil {
 		return err
 	}
 	if err := t.Register.Started(ctx, start); err != nil {

@@ -29,7 +29,9 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		out.Error += " (this clock says " + time.Now().Format(time.DateTime+" MST") + ": a clock that is wrong, here or there, is a common reason)"
 	}
 	if beat := t.Up.heartbeat(); st.Connected && !beat.Connected { // a link on which the parent accepts nothing counts as down
-		out.Connected, out.Since, out.Error = false, beat.Since, "it answers at "+st.Addr+" and takes nothing from this site yet"
+		out.Connected = false
+		out.Since = beat.Since
+		out.Error = "it answers at " + st.Addr + " and takes nothing from this site yet"
 		if out.Since.IsZero() {
 			out.Since = st.Since
 		}
@@ -60,7 +62,8 @@ func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
 	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) && t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
 	switch {
 	case p.Holder == "":
-		if p.Error = "this site has no leader, and only the leader holds the link"; t.lacksQuorum() {
+		p.Error = "this site has no leader, and only the leader holds the link"
+		if t.lacksQuorum() {
 			p.Advice = &api.Wording{ZH: "启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", EN: api.QuorumAdvice}
 		}
 	case p.Holder != t.Config.Node:

@@ -60,9 +60,11 @@ func (t *Tree) AskAbove(ctx context.Context) (net.Conn, error) {
 // locateAncestor returns the addresses of a site above: those in the configuration if there are any, and otherwise
 // those in the ledger.
 func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
-	configured, known := t.Live.Load().Parent.AddressesOf(site.String()), t.Lineage.Document().Station(site).Addrs
+	configured := t.Live.Load().Parent.AddressesOf(site.String())
+	known := t.Lineage.Document().Station(site).Addrs
 	if home := t.Enrolment(); home.GetSite() == site.String() {
-		configured, known = slices.Concat(t.Live.Load().Parent.Via, configured), append(addresses(home), known...)
+		configured = slices.Concat(t.Live.Load().Parent.Via, configured)
+		known = append(addresses(home), known...)
 		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may hold only outdated addresses
 			known = append(known, m.Parent.Addrs...)
 		}

@@ -31,38 +31,43 @@ func (t *Tree) openServers() error {
 	sealer := t.Cred.Sealer
 	authority := enrol.Authority{Credentials: t.Cred, NodeKeys: t.mesh.NodeKeys, Clock: t.Clock}
 	var err error
-	if t.Register, err = register.NewServer(register.ServerConfig{
+	t.Register, err = register.NewServer(register.ServerConfig{
 		Site: t.Site, Node: t.Config.Node, Ledger: t.Table(schema.TableRegister), Issuer: authority, Secrets: authority,
 		Tree: &t.Lineage, Trust: enrol.Signatures{Credentials: t.Cred}, Above: t.AskAbove, ClockTrusted: t.Clock.Trusted,
 		Root: func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() }, Nodes: t.mesh.Addrs, Leads: t.Cluster.IsLeader, Alive: t.mesh.Alive, Logger: log,
 		Release: t.Version,
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
-	if t.upload, err = upload.NewServer(upload.ServerConfig{
+	t.upload, err = upload.NewServer(upload.ServerConfig{
 		Tree: &t.Lineage,
 		Site: t.Site, Ledger: t.Table(schema.TableJournal), Sealer: sealer, Codec: t.Codec, Away: t.History, Waits: t.History.ThrottleReason, Signer: t.Signer(), Trust: t.Cred.Trust.Present(), Logger: log,
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
-	if t.issue, err = issue.NewServer(issue.ServerConfig{
+	t.issue, err = issue.NewServer(issue.ServerConfig{
 		Site: t.Site, Tree: &t.Lineage, Ledger: t.Table(schema.TableIssue), Sealer: sealer, Logger: log,
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 	if err = t.openBlobs(); err != nil {
 		return err
 	}
-	if t.Publisher, err = issue.NewPublisher(issue.PublisherConfig{
+	t.Publisher, err = issue.NewPublisher(issue.PublisherConfig{
 		Site: t.Site, Tree: &t.Lineage, Ledger: t.Table(schema.TableIssue), Sealer: sealer, Signer: t.Signer(),
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
-	if t.Hub, err = query.NewHub(query.HubConfig{
+	t.Hub, err = query.NewHub(query.HubConfig{
 		Site: t.Site, Tree: &t.Lineage, Known: t.knownSites, Locate: t.locateChild, Forward: t.forwardQuery, Others: t.otherEventNodes, Logger: log,
 		Holdings: func() *wire.Holdings { return t.Holdings() },
 		Searcher: lateSearcher{t}, Living: t.aliveNodes, Foreign: func(child identity.Site) query.Searcher { return t.Platforms.Searcher(child) },
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 	t.Keys = keyrotation.New(keyrotation.Config{
@@ -203,10 +208,12 @@ func (t *Tree) announceStart(ctx context.Context) error {
 		return fmt.Errorf("count this start: %w", err)
 	}
 	start := register.Start{Node: t.Config.Node, Key: t.Cred.NodeKey.Public(), Count: count, First: t.Cred.Member.First}
-	if start.Request, err = identity.NewRequest(t.Cred.NodeKey, t.Site, t.Config.Node); err != nil {
+	start.Request, err = identity.NewRequest(t.Cred.NodeKey, t.Site, t.Config.Node)
+	if err != nil {
 		return err
 	}
-	if start.Instance, err = module.NewID(); err != nil {
+	start.Instance, err = module.NewID()
+	if err != nil {
 		return err
 	}
 	retry := task.Backoff{First: mesh.MinJoinRetryDelay, Max: mesh.MaxJoinRetryDelay}

@@ -109,7 +109,9 @@ func (t *Tree) parentChain() []*identity.Certificate {
 func (t *Tree) removeRevokedNodes(ctx context.Context) {
 	c := t.Cluster
 	for ctx.Err() == nil {
-		lead, changed, again := c.LeaderWatch(), t.Register.Changed(), time.Minute
+		lead := c.LeaderWatch()
+		changed := t.Register.Changed()
+		again := time.Minute
 		if c.IsLeader() {
 			for _, s := range c.Servers() {
 				if revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site, s.Node); err != nil || !revoked || s.Node == t.Config.Node {

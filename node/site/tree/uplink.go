@@ -36,7 +36,10 @@ type Upward struct {
 func (u *Upward) set(line *uplink.Uplink, up *upload.Client, beat *register.Heartbeat) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.line, u.upload, u.beat, u.since = line, up, beat, time.Now()
+	u.line = line
+	u.upload = up
+	u.beat = beat
+	u.since = time.Now()
 }
 
 // Offset returns the parent's clock minus this node's, from the last heartbeat. It returns false without a heartbeat
@@ -246,7 +249,8 @@ func (t *Tree) uplinkLoops(way topology.Way, leave func()) ([]func(context.Conte
 		line.Run, up.Run, t.restartOnTopologyChange(down.Run), queries.Run, beat.Run,
 		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindTopology)) },
 		func(ctx context.Context) error {
-			if t.selector.Watch(ctx, way); ctx.Err() == nil {
+			t.selector.Watch(ctx, way)
+			if ctx.Err() == nil {
 				line.Leave()
 				leave()
 			}
@@ -377,7 +381,9 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 			}
 		}
 		if meta, role := t.mesh.MetaOf(t.Config.Node), t.Role(); meta.Cut != cut || meta.Role != role || meta.Signs != t.isSigning() {
-			meta.Cut, meta.Role, meta.Signs = cut, role, t.isSigning()
+			meta.Cut = cut
+			meta.Role = role
+			meta.Signs = t.isSigning()
 			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // the update still spreads, only later
 				t.Log.Debug("the other nodes have not heard of the line upward yet", "error", err)
 			}

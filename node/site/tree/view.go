@@ -167,7 +167,8 @@ func (t *Tree) Departed() (func(site, node string) bool, error) {
 
 // ownState returns this site's report on itself.
 func (t *Tree) ownState() *wire.SiteState {
-	topo, certificate := t.Lineage.Document(), t.Cred.SiteCertificate()
+	topo := t.Lineage.Document()
+	certificate := t.Cred.SiteCertificate()
 	key := certificate.PublicKey().Fingerprint()
 	s := &wire.SiteState{
 		Site: t.Site.String(), Name: t.SiteName(), Version: t.Version, Since: t.Started.UnixNano(), Key: key[:], Certified: certificate.NotBefore().Unix(),
@@ -185,7 +186,8 @@ func (t *Tree) ownState() *wire.SiteState {
 		}
 		s.Nodes = append(s.Nodes, node)
 	}
-	if s.Parent = t.selector.Way().Site.String(); s.Parent != "" {
+	s.Parent = t.selector.Way().Site.String()
+	if s.Parent != "" {
 		st := t.Up.State()
 		s.Online, s.Since = st.Connected, st.Since.UnixNano()
 	}

@@ -25,7 +25,8 @@ func (e *Engine) hopsOfGroups(ctx context.Context, within identity.Site, groups 
 		if e.affectedAddress(site, hop) != hop.Target { // an alert names the asset at its own site's end, which is not the target here
 			hop.Asset = ""
 		}
-		hop.Asset, hop.How = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset), e.Mask(hop.How)
+		hop.Asset = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset)
+		hop.How = e.Mask(hop.How)
 		hops, first = append(hops, hop), cmp.Or(first, site)
 	}
 	slices.SortStableFunc(hops, func(a, b Hop) int { return a.At.Compare(b.At) })

@@ -81,7 +81,8 @@ func (e *Engine) archiveCases(ctx context.Context, list []*caseState) error {
 	var releasable []acts.Act
 	for number, events := range ready {
 		stored, storeErr := e.archiveCase(ctx, number, events, tree.Neighbours)
-		releasable, err = append(releasable, stored...), errors.Join(err, storeErr)
+		releasable = append(releasable, stored...)
+		err = errors.Join(err, storeErr)
 	}
 	if len(releasable) == 0 {
 		return err
@@ -129,11 +130,14 @@ func (c *caseState) stored() (item archive.Item, err error) {
 		stored = append(stored, archivedEvent{e.id(), e.act.Case.Topic, e.act.Case.Home, e.origin(), e.act.At, *e})
 	}
 	item.Name = archiveKeyPrefix + c.number
-	if item.Content, err = json.Marshal(stored); err != nil || !c.concerns(c.here) {
+	item.Content, err = json.Marshal(stored)
+	if err != nil || !c.concerns(c.here) {
 		return item, err
 	}
 	row := c.row(c.clocks())
-	item.Order, item.Tags, row.Urgent = row.sortKey(), row.tags(), nil
+	item.Order = row.sortKey()
+	item.Tags = row.tags()
+	row.Urgent = nil
 	item.Summary, err = json.Marshal(row)
 	return item, err
 }

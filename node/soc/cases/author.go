@@ -61,10 +61,12 @@ func (c *caseState) needsApprover(site identity.Site, text map[string]string) bo
 // addVerdict records who verified a ticket or warning when it was opened. If the plan requires a verdict and there is
 // none yet, the plan's gate holds the case back.
 func (ch *change) addVerdict(who Caller, in Opening) {
-	found, asks := in.Text != "" && !in.Unverified, slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verdictAsked })
+	found := in.Text != "" && !in.Unverified
+	asks := slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verdictAsked })
 	switch {
 	case asks && oneOf(ch.Kind, KindTicket, KindWarning):
-		if ch.add(&event{What: verdictAsked}); found {
+		ch.add(&event{What: verdictAsked})
+		if found {
 			ch.add(&event{What: assessed, Who: who.Person, texts: texts{Attrs: map[string]string{"result": "passed"}}})
 		}
 	case ch.Kind == KindWarning && found:

@@ -37,7 +37,8 @@ func (e *Engine) draftTickets(ctx context.Context) (err error) {
 }
 
 func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error {
-	site, since := e.Log.Site, time.Now().Add(-rule.Ticket-maxGroupAge)
+	site := e.Log.Site
+	since := time.Now().Add(-rule.Ticket - maxGroupAge)
 	waiting, err := e.Groups(ctx, GroupQuery{From: since, Severities: rule.Severities, Waiting: rule.Ticket})
 	if err != nil || len(waiting) == 0 {
 		return err
@@ -53,7 +54,8 @@ func (e *Engine) draftTicketsBy(ctx context.Context, rule plan.NotifyRule) error
 				covered[group] = true
 			}
 			if r.Kind == KindTicket && r.Site == site && r.Source == "alert" && r.Closed.IsZero() {
-				if covered[r.Address] = true; r.Sent.IsZero() {
+				covered[r.Address] = true
+				if r.Sent.IsZero() {
 					drafts++
 				}
 			}

@@ -74,7 +74,8 @@ func voidBackdatedOpenings(number string, events []*event, here identity.Site) [
 			first = e
 		case e.origin() != here && compareEvents(e, first) < 0:
 			void := *e
-			if void.Head = nil; void.What == opened {
+			void.Head = nil
+			if void.What == opened {
 				void.What = ""
 			}
 			events[i] = &void
@@ -107,14 +108,16 @@ func (e *Engine) newCaseState(number string, h *head, edition *activeplan.Editio
 
 func (c *caseState) replay() {
 	slices.SortFunc(c.allEvents, compareEvents)
-	c.events, c.byID = nil, make(map[string]*event, len(c.allEvents))
+	c.events = nil
+	c.byID = make(map[string]*event, len(c.allEvents))
 	c.shares = map[quotaKey]int{}
 	for _, e := range c.allEvents {
 		if c.byID[e.id()] != nil || !c.isTrusted(e) {
 			continue
 		}
 		s, limit := c.quotaOf(e.origin(), e)
-		if c.shares[s]++; c.shares[s] > limit {
+		c.shares[s]++
+		if c.shares[s] > limit {
 			continue
 		}
 		c.events, c.byID[e.id()] = append(c.events, e), e
@@ -200,7 +203,8 @@ func (c *caseState) isEvaluated(e *event) bool {
 func (c *caseState) toEvalEvent(e *event) eval.Event {
 	j := eval.Event{ID: e.id(), Number: uint64(len(c.evalCase.Events)), At: e.At.In(c.plan.Zone), What: e.What, By: e.By, To: e.To, Attrs: e.Attrs}
 	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == Recorded {
-		if j.By = cmp.Or(e.Attrs["unit"], e.By); len(r.Done) > 0 {
+		j.By = cmp.Or(e.Attrs["unit"], e.By)
+		if len(r.Done) > 0 {
 			j.What = r.Done[0].Event
 		}
 	}

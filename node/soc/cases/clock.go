@@ -186,7 +186,8 @@ func (c *caseState) showClock(who Caller, k clock) Clock {
 		k.Offer = c.offer(who, Entry{What: reported, By: k.derived.From, To: receiversOf(&k.derived), Attrs: map[string]string{"via": cmp.Or(k.derived.Via, byPhone)}})
 	default:
 		in := entryOf(rule.Done[0])
-		if in.To = k.derived.To; in.What != retested { // the party that made a fix does not retest it
+		in.To = k.derived.To
+		if in.What != retested { // the party that made a fix does not retest it
 			in.By = cmp.Or(in.By, k.derived.From)
 		}
 		k.Offer = c.offer(who, in)

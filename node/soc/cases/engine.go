@@ -142,7 +142,8 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	err = errors.New("it did not come with the case")
 	for _, a := range copies[0] {
 		var found *activeplan.Edition
-		if found, err = activeplan.Unpack(a.Body, h.Plan); err == nil {
+		found, err = activeplan.Unpack(a.Body, h.Plan)
+		if err == nil {
 			if len(e.editions.byDigest)%editionsMax == 0 {
 				e.editions.byDigest = map[string]*activeplan.Edition{}
 			}
@@ -210,7 +211,8 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 	}
 	var tree Tree
 	if who.Staff && c.Kind.isBroadcast() {
-		if tree, err = e.Tree(); err != nil {
+		tree, err = e.Tree()
+		if err != nil {
 			return View{}, err
 		}
 	}
@@ -260,7 +262,8 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, which string)
 		text, _ := c.finalText(f.Fields, nil)
 		p := c.document(Report{Form: f.Name, At: c.now, Site: c.here, Who: who.Person, Fields: inFormOrder(c.form(which), text), Approvals: f.Approvals})
 		for _, o := range f.Send {
-			p.By, p.To = c.officeName(o.Entry.By), append(p.To, c.officeNames(o.Entry.To)...)
+			p.By = c.officeName(o.Entry.By)
+			p.To = append(p.To, c.officeNames(o.Entry.To)...)
 		}
 		p.Draft = true
 		return p, nil

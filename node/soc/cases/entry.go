@@ -30,7 +30,8 @@ var requiredAttrs = map[string][]string{
 // itself, but not against the plan's rules.
 func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	e := &event{What: c.plan.StoredName("event", in.What), By: c.storedRoleName(in.By), Who: who.Person, Unit: c.unitOf(who), At: c.eventTime(in.At)}
-	e.Text, e.Stated = strings.TrimSpace(in.Text), strings.TrimSpace(in.Stated)
+	e.Text = strings.TrimSpace(in.Text)
+	e.Stated = strings.TrimSpace(in.Stated)
 	if !c.supportsEvent(e.What) {
 		return nil, invalidf("%q is nothing that can happen in this %s", in.What, c.Kind)
 	}
@@ -38,7 +39,8 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 		return nil, invalidf("it cannot have happened at %s", in.At.Format(time.RFC3339))
 	}
 	var err error
-	if e.Attrs, err = normalizeAttrs(c.plan, in.Attrs); err != nil {
+	e.Attrs, err = normalizeAttrs(c.plan, in.Attrs)
+	if err != nil {
 		return nil, err
 	}
 	for _, to := range in.To {
@@ -53,7 +55,8 @@ func (c *caseState) parseEntry(who Caller, in Entry) (*event, error) {
 	}
 	if !who.Staff { // a unit cannot grade anything or speak for another party
 		maps.DeleteFunc(e.Attrs, func(key, _ string) bool { return !oneOf(key, "task", "sm3", "via", "answered", "event") })
-		if e.At, e.Stated = c.eventTime(time.Time{}), ""; !c.isPermitted(who, e) {
+		e.At, e.Stated = c.eventTime(time.Time{}), ""
+		if !c.isPermitted(who, e) {
 			return nil, staffOnly()
 		}
 	}
@@ -112,7 +115,8 @@ func (c *caseState) supportsEvent(what string) bool {
 func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, error) {
 	out := map[string]string{}
 	for _, given := range slices.Sorted(maps.Keys(attrs)) {
-		key, v := p.StoredName("fact", given), strings.TrimSpace(attrs[given])
+		key := p.StoredName("fact", given)
+		v := strings.TrimSpace(attrs[given])
 		if v == "" {
 			continue
 		}
@@ -181,7 +185,8 @@ func (c *caseState) fillDefaults(who Caller, e *event) {
 		facts := c.facts()
 		maps.Copy(facts, e.Attrs)
 		advice := advise(c.plan, c.plan.Levels.Tables, facts)
-		if setDefault("level", advice.Level.Key); advice.Level.Key == e.Attrs["level"] {
+		setDefault("level", advice.Level.Key)
+		if advice.Level.Key == e.Attrs["level"] {
 			setDefault("clause", advice.Clause)
 		}
 	case warningProposed, warningIssued, warningRaised, warningLowered:
@@ -236,7 +241,8 @@ func (c *caseState) fillReportParties(who Caller, e *event) {
 				continue
 			}
 			if e.By == k.From || e.By == "" && c.holdsRole(who, k.From) {
-				if e.By = k.From; len(e.To) == 0 {
+				e.By = k.From
+				if len(e.To) == 0 {
 					e.To = receiversOf(&k)
 				}
 				return

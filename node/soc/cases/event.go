@@ -130,7 +130,8 @@ func (e *Engine) encode(ev event) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		ev.texts, ev.Unmasked = masked, e.Log.Sealer.Seal(nil, typed, unmaskedContext(ev.act.Case.Key))
+		ev.texts = masked
+		ev.Unmasked = e.Log.Sealer.Seal(nil, typed, unmaskedContext(ev.act.Case.Key))
 	}
 	body, err := json.Marshal(ev)
 	if len(body) > wire.ActBodyBytesMax {
@@ -165,7 +166,8 @@ func (e *Engine) decode(a acts.Act) (*event, error) {
 			return nil, err
 		}
 	} else if ev.Unit != "" {
-		if ev.usage.events = int64(len(a.Body)); ev.File != nil && ev.File.Here {
+		ev.usage.events = int64(len(a.Body))
+		if ev.File != nil && ev.File.Here {
 			ev.usage.files = ev.File.Bytes
 		}
 	}

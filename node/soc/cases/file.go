@@ -111,7 +111,8 @@ func (e *Engine) readFileContent(place acts.Case) (content []byte, pieces []acts
 	}
 	slices.SortFunc(read[0], func(a, b acts.Act) int { return cmp.Compare(a.Body[0], b.Body[0]) })
 	for i, piece := range read[0] {
-		content, read[0][i].Body = append(content, piece.Body[1:]...), nil
+		content = append(content, piece.Body[1:]...)
+		read[0][i].Body = nil
 	}
 	return content, read[0], nil
 }

@@ -87,8 +87,10 @@ func (c *caseState) draft(f *plan.Form, with *event) []FormItem {
 		}
 	}
 	for i, field := range f.Fields {
-		if fields[i].Name = field.Name; fields[i].Version == 0 {
-			fields[i].Value, fields[i].Source = cmp.Or(frozen[field.Name], c.fieldValue(field.From, with), fields[i].Value), field.From
+		fields[i].Name = field.Name
+		if fields[i].Version == 0 {
+			fields[i].Value = cmp.Or(frozen[field.Name], c.fieldValue(field.From, with), fields[i].Value)
+			fields[i].Source = field.From
 		}
 	}
 	return fields
@@ -178,7 +180,8 @@ func (c *caseState) formatMinute(t time.Time) string {
 func (c *caseState) finalText(draft []FormItem, overrides map[string]string) (text map[string]string, missing []string) {
 	text = map[string]string{}
 	for _, f := range draft {
-		if text[f.Name] = c.mask(strings.TrimSpace(cmp.Or(overrides[f.Name], f.Value))); text[f.Name] == "" {
+		text[f.Name] = c.mask(strings.TrimSpace(cmp.Or(overrides[f.Name], f.Value)))
+		if text[f.Name] == "" {
 			missing = append(missing, f.Name)
 		}
 	}
@@ -223,11 +226,13 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	if err := checkFields(overrides, fieldNames(f)); err != nil {
 		return err
 	}
-	if e.setAttr("form", f.EN); e.What == reported && c.isOffice(e.By) { // this program sends the report, so it knows the time
+	e.setAttr("form", f.EN)
+	if e.What == reported && c.isOffice(e.By) { // this program sends the report, so it knows the time
 		e.At = c.eventTime(time.Time{})
 	}
 	var missing []string
-	if e.Fields, missing = c.finalText(c.draft(f, e), overrides); missing != nil {
+	e.Fields, missing = c.finalText(c.draft(f, e), overrides)
+	if missing != nil {
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.FieldMissing, Missing: missing, Clause: f.Clause})
 	}
 	if !oneOf(e.Attrs["digest"], "", digestOf(e.Fields)) {
@@ -337,7 +342,8 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		r := c.report(e)
 		r.Form, r.Fields = Word(f.Word), inFormOrder(f, e.Fields)
 		old := before[f.EN]
-		if r.Version, r.Changed = old.Version, old.Changed; !slices.Equal(old.Fields, r.Fields) {
+		r.Version, r.Changed = old.Version, old.Changed
+		if !slices.Equal(old.Fields, r.Fields) {
 			r.Version, r.Changed = old.Version+1, nil
 			for i, field := range old.Fields {
 				if field != r.Fields[i] {

@@ -37,7 +37,10 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 		n := &Notice{Title: c.localize("event", e.What), Text: e.Text}
 		switch e.What {
 		case UsersWarned:
-			n.Title, n.Units, n.Everyone, n.Urgent = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}, []string{c.Unit.ID}, true, true
+			n.Title = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}
+			n.Units = []string{c.Unit.ID}
+			n.Everyone = true
+			n.Urgent = true
 		case reported:
 			n.Text, n.Units = c.number+" "+cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)+"："+c.Title+"\n"+c.mask(e.Text), c.unitsIn(e.To)
 		default:
@@ -50,7 +53,8 @@ func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 
 // unitsIn returns the IDs of this site's units that have one of the roles.
 func (c *caseState) unitsIn(roles []string) (ids []string) {
-	if roles = slices.DeleteFunc(slices.Clone(roles), func(role string) bool { return !c.isUnitRole(role) }); len(roles) == 0 {
+	roles = slices.DeleteFunc(slices.Clone(roles), func(role string) bool { return !c.isUnitRole(role) })
+	if len(roles) == 0 {
 		return nil
 	}
 	if oneOf(plan.AllUnits, roles...) {
@@ -82,7 +86,8 @@ func (c *caseState) acknowledgements(who Caller, k *eval.Clock) (list []Acknowle
 		if e := c.lastMatching(func(e *event) bool {
 			return e.What == Receipted && e.Attrs["event"] == report.id() && oneOf(to, e.To...)
 		}); e != nil {
-			a.At, a.Who = e.At, cmp.Or(e.Attrs["answered"], e.Who.Full, e.Who.Name)
+			a.At = e.At
+			a.Who = cmp.Or(e.Attrs["answered"], e.Who.Full, e.Who.Name)
 		} else {
 			a.Offer = c.offer(who, Entry{What: Receipted, To: []string{to}, Attrs: map[string]string{"event": report.id()}}, "answered")
 		}

@@ -51,10 +51,12 @@ func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
 		return err
 	}
 	defer x.mu.unlock()
-	if x.released, err = e.Log.Released(x.released, x.dropArchived); err != nil {
+	x.released, err = e.Log.Released(x.released, x.dropArchived)
+	if err != nil {
 		return err
 	}
-	if x.after, err = e.Log.Follow(x.after, isEventTopic, e.indexAct); err != nil {
+	x.after, err = e.Log.Follow(x.after, isEventTopic, e.indexAct)
+	if err != nil {
 		return err
 	}
 	use(x)
@@ -110,7 +112,9 @@ func (e *Engine) indexAct(a acts.Act) {
 		f = &indexEntry{number: number, heapIndex: -1}
 		x.entries[number] = f
 	}
-	f.events, f.retryAt, x.stale[f] = append(f.events, ev), time.Time{}, true
+	f.events = append(f.events, ev)
+	f.retryAt = time.Time{}
+	x.stale[f] = true
 	x.addUsage(ev, 1)
 	if series, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
 		x.highest[series] = max(x.highest[series], n)
@@ -128,7 +132,8 @@ func (i *index) dropArchived(held func(place uint64) bool) {
 				i.addUsage(e, -1)
 			}
 		}
-		f.events, i.stale[f] = slices.DeleteFunc(slices.Clone(f.events), func(e *event) bool { return !held(e.act.Place) }), true
+		f.events = slices.DeleteFunc(slices.Clone(f.events), func(e *event) bool { return !held(e.act.Place) })
+		i.stale[f] = true
 		if len(f.events) == 0 {
 			i.schedule(f, time.Time{})
 			delete(i.entries, number)
@@ -173,7 +178,8 @@ func (i *index) schedule(f *indexEntry, next time.Time) {
 	if f.heapIndex >= 0 {
 		heap.Remove(&i.queue, f.heapIndex)
 	}
-	if f.next = next; !next.IsZero() {
+	f.next = next
+	if !next.IsZero() {
 		heap.Push(&i.queue, f)
 	}
 }

@@ -52,7 +52,8 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	if c.concerns(c.here) {
 		all = slices.Concat(c.updateJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done), c.reachJobs(done), c.recordJobs(clocks))
 		for _, k := range clocks {
-			if all = append(all, c.reminderJobs(k)...); k.isOpen() && !k.Due.IsZero() {
+			all = append(all, c.reminderJobs(k)...)
+			if k.isOpen() && !k.Due.IsZero() {
 				later(k.Due.Add(time.Nanosecond))
 			}
 		}
@@ -106,7 +107,8 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 		list = append(list, job{key: fmt.Sprintf("%s/%s/%s/%d", kind, k.ID, k.derived.From, at.Unix()), at: at, notice: n})
 		return n
 	}
-	ours, end := responsibleDepth == depth(c.here), cmp.Or(k.Due, k.Alarm)
+	ours := responsibleDepth == depth(c.here)
+	end := cmp.Or(k.Due, k.Alarm)
 	if ours && !k.Again.IsZero() {
 		add("again", k.Again, "：该续报了", "the next one is due", k.derived.From)
 		if c.Kind == KindIncident {
@@ -125,7 +127,10 @@ func (c *caseState) reminderJobs(k clock) (list []job) {
 	}
 	if ours && !end.IsZero() {
 		n := add("due", end.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", k.derived.From)
-		n.Duty, n.Leader, n.Urgent, n.Left = true, true, c.Kind == KindIncident, plan.NoneLeft
+		n.Duty = true
+		n.Leader = true
+		n.Urgent = c.Kind == KindIncident
+		n.Left = plan.NoneLeft
 		if c.isResponding() {
 			n.Roles = append(n.Roles, c.noticeFor(n.Title, c.plan.Notify.Emergency...).Roles...)
 		}
@@ -231,7 +236,8 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 		list = append(list, job{key: key, at: at, notice: n})
 		return n
 	}
-	everybody, reminder := func(Receiver) bool { return true }, Word{"请确认收到。" + title.ZH, "please confirm: " + title.EN}
+	everybody := func(Receiver) bool { return true }
+	reminder := Word{"请确认收到。" + title.ZH, "please confirm: " + title.EN}
 	addNotice("news/"+a.id(), time.Time{}, title, everybody)
 	if at := c.after(a.At, c.plan.Warning.Remind); !at.IsZero() && (c.closingEvent() == nil || c.closingEvent() == a && c.now.Sub(at) < maxClearingReminderDelay) {
 		key := "remind/" + a.id()

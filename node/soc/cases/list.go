@@ -147,21 +147,25 @@ func (e *Engine) walk(ctx context.Context, who Caller, f Filter, maxArchiveRows 
 	more, shown := true, ""
 	downTo := func(order string) {
 		for ; more && len(live) > 0 && live[0].order >= order; live = live[1:] {
-			more, shown = each(new(live[0].row.redactFor(who))), live[0].order
+			more = each(new(live[0].row.redactFor(who)))
+			shown = live[0].order
 		}
 	}
 	var readErr error
 	if f.State != "open" {
 		err = e.Vault.ScanSummaries(from, before, f.tags(who), func(encoded []byte) bool {
 			var r Row
-			if readErr = cmp.Or(json.Unmarshal(encoded, &r), ctx.Err()); readErr != nil {
+			readErr = cmp.Or(json.Unmarshal(encoded, &r), ctx.Err())
+			if readErr != nil {
 				return false
 			}
 			order := r.sortKey()
-			if downTo(order); more && order != shown && wanted(&r) {
+			downTo(order)
+			if more && order != shown && wanted(&r) {
 				more = each(new(r.redactFor(who)))
 			}
-			if maxArchiveRows--; more && maxArchiveRows == 0 {
+			maxArchiveRows--
+			if more && maxArchiveRows == 0 {
 				more, stoppedAt = false, order
 			}
 			return more
@@ -277,8 +281,12 @@ func (e *Engine) Conduct(ctx context.Context, who Caller, f Filter) ([]Conduct, 
 				places[key], list = len(list), append(list, Conduct{Site: c.Site, Who: c.Who})
 			}
 			sum := &list[places[key]]
-			sum.OnTime, sum.Delayed, sum.Late = sum.OnTime+c.OnTime, sum.Delayed+c.Delayed, sum.Late+c.Late
-			sum.Missing, sum.False, sum.Withheld = sum.Missing+c.Missing, sum.False+c.False, sum.Withheld+c.Withheld
+			sum.OnTime = sum.OnTime + c.OnTime
+			sum.Delayed = sum.Delayed + c.Delayed
+			sum.Late = sum.Late + c.Late
+			sum.Missing = sum.Missing + c.Missing
+			sum.False = sum.False + c.False
+			sum.Withheld = sum.Withheld + c.Withheld
 			if c.faults() > 0 && len(sum.Cases) < maxFaultyCases {
 				sum.Cases = append(sum.Cases, r.Number)
 			}

@@ -30,7 +30,8 @@ func (c *caseState) offer(who Caller, in Entry, ask ...string) *Offer {
 	}
 	maps.DeleteFunc(placeholders, func(key, _ string) bool { return !oneOf(key, o.Ask...) })
 	maps.Copy(placeholders, in.Attrs)
-	if in.Attrs, in.Stated = placeholders, "-"; oneOf("text", o.Ask...) {
+	in.Attrs, in.Stated = placeholders, "-"
+	if oneOf("text", o.Ask...) {
 		in.Text = "-"
 	}
 	e, err := c.admit(who, in)
@@ -38,10 +39,12 @@ func (c *caseState) offer(who Caller, in Entry, ask ...string) *Offer {
 		return nil
 	}
 	o.Form, o.Foreign = e.Attrs["form"], !c.holdsRole(who, e.By)
-	if e.Stated = ""; in.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
+	e.Stated = ""
+	if in.What == DocumentApproved && c.refuseAuthor(e) != nil { // the author can only record another person's approval
 		o.Foreign = true
 	}
-	if o.Refusal, _ = errors.AsType[*Refusal](err); o.Refusal != nil && (c.closingEvent() != nil || in.What == Signed) {
+	o.Refusal, _ = errors.AsType[*Refusal](err)
+	if o.Refusal != nil && (c.closingEvent() != nil || in.What == Signed) {
 		return nil
 	}
 	if !oneOf("colour", o.Ask...) { // otherwise the role depends on the chosen colour

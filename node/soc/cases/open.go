@@ -39,8 +39,10 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 		first := hops[0]
 		in.Title, in.Source, in.Occurred = cmp.Or(in.Title, first.How), cmp.Or(in.Source, "alert"), cmp.Or(in.Occurred, earliest(first.At, time.Now()))
 		if !in.Kind.isBroadcast() {
-			in.Address, in.Severity = cmp.Or(in.Address, e.affectedAddress(site, first)), cmp.Or(in.Severity, first.Level)
-			if in.Site, err = e.handlingSite(cmp.Or(in.Site, site)); err != nil {
+			in.Address = cmp.Or(in.Address, e.affectedAddress(site, first))
+			in.Severity = cmp.Or(in.Severity, first.Level)
+			in.Site, err = e.handlingSite(cmp.Or(in.Site, site))
+			if err != nil {
 				return View{}, err
 			}
 		}
@@ -56,7 +58,8 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 			return nil, err
 		}
 		var claim acts.Draft
-		if number, claim, err = e.nextNumber(ctx, h.Opened); err != nil {
+		number, claim, err = e.nextNumber(ctx, h.Opened)
+		if err != nil {
 			return nil, err
 		}
 		ch := &change{caseState: e.newCaseState(number, h, edition, nil), extraActs: []acts.Draft{claim}}
@@ -147,7 +150,8 @@ func (e *Engine) headOf(p *activeplan.Edition, in Opening) (*head, error) {
 	switch h.Kind {
 	case KindIncident:
 	case KindTicket:
-		if h.Severity = cmp.Or(in.Severity, 3); h.Unit.ID == "" || !listed && len(units) > 0 {
+		h.Severity = cmp.Or(in.Severity, 3)
+		if h.Unit.ID == "" || !listed && len(units) > 0 {
 			return nil, invalidf("a ticket goes to a unit of the directory of %s, and %q is none", h.Site, h.Unit.ID)
 		}
 	case KindWarning:
@@ -211,7 +215,8 @@ func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 	if ch.Kind == KindIncident {
 		ch.add(&event{What: occurred, At: began, Who: who.Person, Unit: unit})
 	}
-	if ch.addHops(hops); !ch.Kind.isBroadcast() {
+	ch.addHops(hops)
+	if !ch.Kind.isBroadcast() {
 		if ch.Kind == KindIncident && len(hops) == 0 {
 			began = ch.Opened
 		}
@@ -248,7 +253,8 @@ func (e *Engine) numberFloor(opened time.Time) (int, error) {
 		return 0, nil
 	}
 	at, err := e.Restored()
-	if at = at.In(opened.Location()); err != nil || at.Year() != opened.Year() {
+	at = at.In(opened.Location())
+	if err != nil || at.Year() != opened.Year() {
 		return 0, err
 	}
 	const above, step = 1_000_000, time.Second / 50

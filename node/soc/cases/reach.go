@@ -119,7 +119,8 @@ func (c *caseState) reachJobs(done map[string]bool) []job {
 	}
 	ch := job{key: "reach/" + sent.id(), sent: sent}
 	if report := c.lastReach(sent); report != nil {
-		if ch.at = report.Reach.Next; ch.at.IsZero() {
+		ch.at = report.Reach.Next
+		if ch.at.IsZero() {
 			return nil
 		}
 	}
@@ -134,7 +135,8 @@ func (c *caseState) reachReceipt(sent *event) (*event, error) {
 		return nil, err
 	}
 	e := receiptFor(sent, nil)
-	if e.Reach = (&reachReport{State: reachUnknown}); o != nil {
+	e.Reach = (&reachReport{State: reachUnknown})
+	if o != nil {
 		e.Reach, e.People = &reachReport{o.state(), o.Next}, o.People
 	}
 	if before := c.lastReach(sent); before != nil && before.Reach.State == e.Reach.State && !e.Reach.Next.IsZero() {
@@ -153,7 +155,8 @@ func (c *caseState) previewReach() error {
 	if err != nil {
 		return err
 	}
-	if c.preview = (Reach{ReachPending, o.People}); o.state() == ReachNobody {
+	c.preview = (Reach{ReachPending, o.People})
+	if o.state() == ReachNobody {
 		c.preview.State = ReachNobody
 	}
 	return nil

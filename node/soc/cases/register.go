@@ -102,8 +102,11 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 		return RecordList{}, err
 	}
 	site = cmp.Or(site, c.here)
-	r, units, out := cmp.Or(registerOf(c.plan, id), &plan.RecordList{ID: id}), c.directory.Units(site), c.showRegister(who, site, id)
-	out.Records, out.Approval = c.showRecords(r, site, who, units), r.Approval
+	r := cmp.Or(registerOf(c.plan, id), &plan.RecordList{ID: id})
+	units := c.directory.Units(site)
+	out := c.showRegister(who, site, id)
+	out.Records = c.showRecords(r, site, who, units)
+	out.Approval = r.Approval
 	if who.Staff {
 		for _, s := range r.Sums {
 			out.Sums = append(out.Sums, sumUp(r, s, out.Records, units))
@@ -152,7 +155,9 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 	if unit, ok := findUnit(e.Directory.Units(e.Log.Site), in.By); ok {
 		attrs["unit"], in.By = unit.ID, ""
 	}
-	in.What, in.Attrs, attrs["register"] = Recorded, attrs, id
+	in.What = Recorded
+	in.Attrs = attrs
+	attrs["register"] = id
 	if err := e.write(ctx, Recorded, func() (*change, error) {
 		c, err := e.loadRegister(ctx, who, "", id)
 		if err != nil {
@@ -212,7 +217,8 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	if err := checkFields(fields, r.Fields); err != nil {
 		return err
 	}
-	if e.Fields = fields; r.FilesPlan && c.Kind == KindRegister {
+	e.Fields = fields
+	if r.FilesPlan && c.Kind == KindRegister {
 		e.Head = c.filingHead()
 		if old := c.byID[e.Attrs["replaces"]]; old != nil { // a correction changes the text, not the filed plan
 			e.Head = old.Head

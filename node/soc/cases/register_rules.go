@@ -132,7 +132,8 @@ func sameKey(r *plan.RecordList, a, b *event) bool {
 }
 
 func (c *caseState) storeColumn(column plan.Column, e *event) error {
-	name, v := column.Field, strings.TrimSpace(e.Fields[column.Field])
+	name := column.Field
+	v := strings.TrimSpace(e.Fields[column.Field])
 	if v == "" {
 		return nil
 	}
@@ -156,7 +157,8 @@ func (c *caseState) storeColumn(column plan.Column, e *event) error {
 		if !ok {
 			return invalidf("%s takes an address or a network, not %.60q", name, v)
 		}
-		if v = network.String(); network.IsSingleIP() {
+		v = network.String()
+		if network.IsSingleIP() {
 			v = network.Addr().String()
 		}
 	case plan.ColumnUnit:
@@ -186,7 +188,8 @@ func approveRecord(r *plan.RecordList, old, e *event) error {
 		return &Refusal{Message: Word{"这些项没有填写或没有通过", "these items are empty or have not passed"}, Missing: missing, Clause: r.Clause}
 	}
 	e.Fields, e.Text = old.Fields, old.Text
-	if delete(e.Attrs, "unit"); old.Attrs["unit"] != "" {
+	delete(e.Attrs, "unit")
+	if old.Attrs["unit"] != "" {
 		e.setAttr("unit", old.Attrs["unit"])
 	}
 	return nil
@@ -211,7 +214,9 @@ func (c *caseState) isApproved(r *plan.RecordList, e *event) bool {
 // admitUnitRecord validates a record from a unit's user, who may write only the fields that are open to units, and only
 // in the unit's own record.
 func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*event, error) {
-	unit, replaces, fields := c.unitOf(who), in.Attrs["replaces"], map[string]string{}
+	unit := c.unitOf(who)
+	replaces := in.Attrs["replaces"]
+	fields := map[string]string{}
 	if replaces != "" {
 		old := c.currentRecord(func(o *event) bool { return o.id() == replaces && o.Attrs["unit"] == unit })
 		if old == nil {

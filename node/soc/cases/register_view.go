@@ -102,7 +102,8 @@ func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Recor
 		if v.Attrs[attrApproves] != "" {
 			continue
 		}
-		if out.Version++; c.previous(v) == nil || out.Version > versionsShown {
+		out.Version++
+		if c.previous(v) == nil || out.Version > versionsShown {
 			continue
 		}
 		for _, name := range r.Fields {
@@ -133,7 +134,8 @@ func (e *Engine) columnsOf(ctx context.Context, who Caller, r *plan.RecordList, 
 		column := r.Column(name)
 		out := RecordColumn{Name: name, Kind: column.Kind, Values: valuesOf(column, units), Required: slices.Contains(r.Key, name) || slices.Contains(r.Required, name)}
 		if column.Kind == plan.ColumnReference {
-			if out.Values, err = e.referenceValues(ctx, column); err != nil {
+			out.Values, err = e.referenceValues(ctx, column)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -153,9 +155,11 @@ func sumUp(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) Recor
 			value = unit.Name
 		}
 		row := rows[value]
-		row.Count, row.Incomplete = row.Count+1, row.Incomplete+min(len(record.Missing), 1)
+		row.Count = row.Count + 1
+		row.Incomplete = row.Incomplete + min(len(record.Missing), 1)
 		if n, ok := parseNumber(record.Fields[s.Of]); ok {
-			if row.Numbers++; row.Numbers == 1 || n > row.Max {
+			row.Numbers++
+			if row.Numbers == 1 || n > row.Max {
 				row.Max = n
 			}
 			row.Mean += (n - row.Mean) / float64(row.Numbers)
@@ -165,7 +169,8 @@ func sumUp(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) Recor
 	out := RecordSums{By: s.By, Of: s.Of, Above: s.Above, Rows: []RecordSum{}}
 	for _, value := range slices.Sorted(maps.Keys(rows)) {
 		row := rows[value]
-		row.Value, row.Short = value, s.Above > 0 && row.Max <= float64(s.Above)
+		row.Value = value
+		row.Short = s.Above > 0 && row.Max <= float64(s.Above)
 		out.Rows = append(out.Rows, row)
 	}
 	return out
@@ -202,7 +207,8 @@ const (
 // Attachments returns the masked records that this site's registers attach to a kind of report. Records that were
 // settled before from are omitted.
 func (e *Engine) Attachments(ctx context.Context, report string, from time.Time) (list []Attachment, _ error) {
-	registers, staff := e.Plans.InForce().Registers, Caller{Staff: true}
+	registers := e.Plans.InForce().Registers
+	staff := Caller{Staff: true}
 	for i := range registers {
 		r := &registers[i]
 		rules := slices.DeleteFunc(slices.Clone(r.Attach), func(a plan.Attachment) bool { return !slices.Contains(a.To, report) })
@@ -220,7 +226,8 @@ func (e *Engine) Attachments(ctx context.Context, report string, from time.Time)
 			if record.Fields[r.Settled] != "" && record.At.Before(from) || !slices.ContainsFunc(rules, func(a plan.Attachment) bool { return a.If.Holds(record.Fields) }) {
 				continue
 			}
-			if a.Count++; a.Count > attachedMax {
+			a.Count++
+			if a.Count > attachedMax {
 				continue
 			}
 			var row []string

@@ -157,7 +157,8 @@ func (r *Refusal) Error() string { return r.sentence(r.Message.EN, ": ", r.Needs
 func (r *Refusal) Chinese() string { return r.sentence(r.Message.ZH, "：", r.Needs.ZH, "、") }
 
 func (r *Refusal) sentence(message, colon, needs, comma string) string {
-	if needs += strings.Join(r.Missing, comma); needs != "" {
+	needs += strings.Join(r.Missing, comma)
+	if needs != "" {
 		message += colon + needs
 	}
 	if r.Clause != "" {

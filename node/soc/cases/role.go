@@ -115,7 +115,8 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 	}
 	switch {
 	case len(allowed) == len(c.plan.Roles):
-		if allowed = c.signers(e.What); len(allowed) == 0 {
+		allowed = c.signers(e.What)
+		if len(allowed) == 0 {
 			return ""
 		}
 	case len(allowed) == 0: // the evaluator will give the reason

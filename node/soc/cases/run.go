@@ -22,7 +22,8 @@ const (
 // due.
 func (e *Engine) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	slow, closed := goroutines.Group{Stop: cancel}, make(chan []*caseState, 1)
+	slow := goroutines.Group{Stop: cancel}
+	closed := make(chan []*caseState, 1)
 	defer slow.Wait()
 	defer cancel()
 	slow.Go(func() { e.runBackground(ctx, closed) })
@@ -74,10 +75,14 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 			wait = min(wait, time.Until(x.queue[0].next))
 		}
 		for f := range x.pending {
-			if wait = min(wait, leaderPoll); !isLeader || len(pending) == maxCasesPerRound {
+			wait = min(wait, leaderPoll)
+			if !isLeader || len(pending) == maxCasesPerRound {
 				break
 			}
-			pending[f.number], f.retryAt, x.stale[f] = f.events, time.Now().Add(jobRetryDelay), true // the event of a completed job clears retryAt
+			// the event of a completed job clears retryAt
+			pending[f.number] = f.events
+			f.retryAt = time.Now().Add(jobRetryDelay)
+			x.stale[f] = true
 			if f.row != nil && e.limiter.wait(f.row.Site) > 0 {
 				f.retryAt = f.retryAt.Add(e.limiter.wait(f.row.Site))
 			}
@@ -92,7 +97,8 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 			continue
 		}
 		if jobCount := w.add(c); c.wasAbove(c.here, c.Site[:6]) {
-			if e.limiter.charge(c.Site, jobCount); e.limiter.wait(c.Site) > 0 {
+			e.limiter.charge(c.Site, jobCount)
+			if e.limiter.wait(c.Site) > 0 {
 				e.Log.Logger.Warn("a site below asks for too many receipts and notices: its next ones wait", "site", c.Site, "wait", e.limiter.wait(c.Site))
 			}
 		}
@@ -118,12 +124,15 @@ type jobBatch struct {
 func (b *jobBatch) add(c *caseState) int {
 	clocks := c.clocks()
 	due, _ := c.dueJobs(clocks)
-	receipts, marks, row := &change{caseState: c}, &change{caseState: c}, c.row(clocks)
+	receipts := &change{caseState: c}
+	marks := &change{caseState: c}
+	row := c.row(clocks)
 	for _, ch := range due {
 		switch n := ch.notice; {
 		case ch.sent != nil:
 			receipt, err := c.reachReceipt(ch.sent)
-			if b.err = errors.Join(b.err, err); receipt != nil {
+			b.err = errors.Join(b.err, err)
+			if receipt != nil {
 				receipts.add(receipt)
 			}
 		case ch.receipt != nil:
@@ -135,7 +144,8 @@ func (b *jobBatch) add(c *caseState) int {
 				mark.Text = n.Title.ZH
 			}
 			marks.add(mark)
-			if n.Key, n.Case = c.number+"/"+ch.key, row; n.Duty || len(n.Units)+len(n.People) > 0 {
+			n.Key, n.Case = c.number+"/"+ch.key, row
+			if n.Duty || len(n.Units)+len(n.People) > 0 {
 				b.notices = append(b.notices, *n)
 			}
 		case len(due) == 1:

@@ -40,15 +40,18 @@ func (c *caseState) row(clocks []clock) Row {
 	}
 	r.addEnds(Hop{Target: c.Address, Asset: c.Asset.Name})
 	for _, hop := range c.path() {
-		if r.addEnds(hop); hop.Group != "" {
+		r.addEnds(hop)
+		if hop.Group != "" {
 			r.Groups = append(r.Groups, hop.Group)
 		}
 	}
 	switch c.Kind {
 	case KindWarning:
-		r.Colour, r.Active = Word(c.colour().Word), !r.Sent.IsZero() && r.Closed.IsZero()
+		r.Colour = Word(c.colour().Word)
+		r.Active = !r.Sent.IsZero() && r.Closed.IsZero()
 	case KindPeriod:
-		r.Sent, r.Active = c.Opened, r.Closed.IsZero() && !c.now.Before(c.From) && c.now.Before(c.Until.AddDate(0, 0, 1))
+		r.Sent = c.Opened
+		r.Active = r.Closed.IsZero() && !c.now.Before(c.From) && c.now.Before(c.Until.AddDate(0, 0, 1))
 	}
 	for _, s := range c.stages() {
 		if s.Now {
@@ -159,7 +162,8 @@ func (c *caseState) path() (hops []Hop) {
 
 func (c *caseState) members() (list []Member) {
 	for _, e := range c.all(MemberJoined, MemberLeft) {
-		if list = slices.DeleteFunc(list, func(m Member) bool { return m.Name == e.Attrs["name"] }); e.What == MemberJoined {
+		list = slices.DeleteFunc(list, func(m Member) bool { return m.Name == e.Attrs["name"] })
+		if e.What == MemberJoined {
 			list = append(list, Member{e.Attrs["name"], e.Attrs["duty"], e.Attrs["office"], e.Attrs["phone"]})
 		}
 	}
@@ -192,7 +196,9 @@ func (c *caseState) objections() map[string]*Refusal {
 type reachKey struct{ sent, state string }
 
 func (c *caseState) timeline(who Caller, tasks []task) []Line {
-	lines, objections, reach := []Line{}, c.objections(), reachKey{}
+	lines := []Line{}
+	objections := c.objections()
+	reach := reachKey{}
 	for _, e := range c.events {
 		amongReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
 		if amongReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" || !c.canRead(who, e) {
@@ -205,7 +211,8 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		}
 		if e.Reach != nil {
 			now := reachKey{e.Attrs["event"], e.Reach.State}
-			if l.What, l.Text = reachTexts[now.state], ""; l.What == (Word{}) || now == reach {
+			l.What, l.Text = reachTexts[now.state], ""
+			if l.What == (Word{}) || now == reach {
 				continue
 			}
 			reach = now
@@ -247,7 +254,8 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 		t.Do = c.renameLeadingOffice(t.Do)
 		v.Tasks = append(v.Tasks, t.Task)
 	}
-	if v.Reports = c.reports(who); who.Staff || c.Kind == KindTicket {
+	v.Reports = c.reports(who)
+	if who.Staff || c.Kind == KindTicket {
 		v.Path = c.path()
 	}
 	if who.Staff {
@@ -295,10 +303,16 @@ func (c *caseState) tables() []plan.Table {
 // redactFor hides from a unit's user how the offices have performed and whom they have reached.
 func (r Row) redactFor(who Caller) Row {
 	if !who.Staff {
-		r.Reach, r.SourceIPs, r.TargetIPs, r.AssetNames = Reach{}, nil, nil, nil
+		r.Reach = Reach{}
+		r.SourceIPs = nil
+		r.TargetIPs = nil
+		r.AssetNames = nil
 	}
 	if !who.Staff && r.Kind != KindTicket {
-		r.Conduct, r.Urgent, r.Late, r.Groups = nil, nil, 0, nil
+		r.Conduct = nil
+		r.Urgent = nil
+		r.Late = 0
+		r.Groups = nil
 	}
 	return r
 }

@@ -167,7 +167,8 @@ func advise(p *plan.Plan, tables []plan.Table, facts map[string]string) Advice {
 		a.Unanswered = append(a.Unanswered, localize(p, "fact", key))
 	}
 	for _, c := range row.If {
-		fact, answer := localize(p, "fact", c.Key), localizeValue(p, c.Key, facts[c.Key])
+		fact := localize(p, "fact", c.Key)
+		answer := localizeValue(p, c.Key, facts[c.Key])
 		a.Because = append(a.Because, Word{fact.ZH + "：" + answer.ZH, fact.EN + ": " + answer.EN})
 	}
 	return a

@@ -168,7 +168,8 @@ func (c *caseState) warningEntries(who Caller) (list []Entry) {
 	if !who.Staff {
 		return list
 	}
-	if list = append(list, Entry{What: Reminded}); !c.tree.Contains(c.here, c.Site) {
+	list = append(list, Entry{What: Reminded})
+	if !c.tree.Contains(c.here, c.Site) {
 		return list
 	}
 	list = append(list, Entry{What: warningProposed}, Entry{What: warningCleared}, Entry{What: closed})
@@ -243,7 +244,8 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 		case e.What == Reminded:
 			about = slices.Collect(maps.Keys(all))
 		default:
-			if about = append(about, own); all[own] == nil { // a unit that the directory does not have
+			about = append(about, own)
+			if all[own] == nil { // a unit that the directory does not have
 				add(own.site, Unit{own.unit, own.unit}, e.At)
 			}
 		}
@@ -266,14 +268,17 @@ const remindersShown = 20
 func (r *Receiver) apply(e *event) {
 	switch {
 	case oneOf(e.What, TaskDone, TaskReopened):
-		if r.Done = slices.DeleteFunc(r.Done, func(id string) bool { return id == e.Attrs["task"] }); e.What == TaskDone {
+		r.Done = slices.DeleteFunc(r.Done, func(id string) bool { return id == e.Attrs["task"] })
+		if e.What == TaskDone {
 			r.Done = append(r.Done, e.Attrs["task"])
 		}
 	case !r.Confirmed.IsZero():
 	case e.What == Reminded:
 		r.Reminded = append(r.Reminded[max(0, len(r.Reminded)+1-remindersShown):], e.At)
 	case e.Stated != "":
-		r.Confirmed, r.Who, r.Via = e.At, e.Stated, cmp.Or(e.Attrs["via"], byPhone)
+		r.Confirmed = e.At
+		r.Who = e.Stated
+		r.Via = cmp.Or(e.Attrs["via"], byPhone)
 	default:
 		r.Confirmed, r.Who = e.At, cmp.Or(e.Who.Full, e.Who.Name)
 	}

@@ -116,7 +116,8 @@ func (e *Engine) write(ctx context.Context, action string, decide func() (*chang
 			return err
 		}
 		_, err = e.Log.Append(ctx, string(ch.Kind)+": "+action, drafts...)
-		if e.Settle(ctx); !errors.Is(err, acts.ErrChanged) || attempt == attemptsMax {
+		e.Settle(ctx)
+		if !errors.Is(err, acts.ErrChanged) || attempt == attemptsMax {
 			return err
 		}
 	}

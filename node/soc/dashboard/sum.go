@@ -39,8 +39,11 @@ func (p periods) add(at time.Time, n api.Levels) bool {
 }
 
 func (s *Service) sumHours(out *api.Situation, w window, include func(string) bool) {
-	hourly, daily := periodsFrom(w.day, time.Hour, 24), periodsFrom(w.month, 24*time.Hour, historyDays)
-	out.Hours, out.Days, out.Sites = hourly.list, daily.list, map[string]api.SiteAlerts{}
+	hourly := periodsFrom(w.day, time.Hour, 24)
+	daily := periodsFrom(w.month, 24*time.Hour, historyDays)
+	out.Hours = hourly.list
+	out.Days = daily.list
+	out.Sites = map[string]api.SiteAlerts{}
 	for origin, hours := range s.hours {
 		if !include(origin) {
 			continue

@@ -44,7 +44,8 @@ func normalizeText(text string) string {
 	}
 	var words []string
 	for word := range strings.FieldsSeq(text) {
-		if word = document.FoldName(word); word != "" {
+		word = document.FoldName(word)
+		if word != "" {
 			words = append(words, word)
 		}
 	}
@@ -63,7 +64,8 @@ var (
 )
 
 func normalizeNumbers(text string) string {
-	if text = normalizeCode(text); strings.ContainsAny(text, " (") {
+	text = normalizeCode(text)
+	if strings.ContainsAny(text, " (") {
 		return spacedSeparator.ReplaceAllString(trailingRemark.ReplaceAllString(text, ""), "$1")
 	}
 	return text
@@ -102,7 +104,8 @@ func normalizeNetwork(text string) string {
 	}
 	mask := net.IPMask(second.AsSlice())
 	if text[at] == '-' || text[at] == '~' {
-		from, to := binary.BigEndian.Uint32(first.AsSlice()), binary.BigEndian.Uint32(mask)
+		from := binary.BigEndian.Uint32(first.AsSlice())
+		to := binary.BigEndian.Uint32(mask)
 		if from&0xff <= 1 && to&0xff >= 254 {
 			from, to = from&^0xff, to|0xff
 		}

@@ -128,7 +128,9 @@ func (c column) set(k *references, texts []string) *Fault {
 
 // setFromCell normalizes a table cell, splits it if the field is a list, and calls set.
 func (c column) setFromCell(k *references, cell string) *Fault {
-	normalize, parse, stored := c.normalize, c.parse, c.values()
+	normalize := c.normalize
+	parse := c.parse
+	stored := c.values()
 	if normalize == nil {
 		normalize = normalizeText
 	}
@@ -136,7 +138,8 @@ func (c column) setFromCell(k *references, cell string) *Fault {
 		if parse == nil && slices.Contains(stored, text) { // re-importing an export changes nothing
 			return text
 		}
-		if text = normalize(text); parse == nil || text == "" {
+		text = normalize(text)
+		if parse == nil || text == "" {
 			return text
 		}
 		return parse(k, text)

@@ -18,7 +18,8 @@ func (l *List[E, P]) Export(site identity.Site, zh bool) ([][]string, error) {
 	}
 	rows := [][]string{nil}
 	for _, c := range tableColumns(P(new(E))) {
-		if rows[0] = append(rows[0], c.name); zh {
+		rows[0] = append(rows[0], c.name)
+		if zh {
 			rows[0][len(rows[0])-1] = c.zh
 		}
 	}

@@ -91,7 +91,8 @@ func (s *Service) File(ctx context.Context, parent string, mask func(string) str
 	records := make([][]byte, len(list))
 	for i, f := range list {
 		f.Round = mark.Round
-		if records[i], err = json.Marshal(f); err != nil {
+		records[i], err = json.Marshal(f)
+		if err != nil {
 			return fmt.Errorf("file the directory: %w", err)
 		}
 	}
@@ -121,7 +122,8 @@ func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(stri
 			}
 			list = append(list, filing{Asset: e})
 		case *Person:
-			if e.Account, e.Logins = "", nil; e.Filed != "" {
+			e.Account, e.Logins = "", nil
+			if e.Filed != "" {
 				list = append(list, filing{Person: e})
 			} else if e.Version > 1 {
 				list = append(list, filing{Removed: kind + "/" + e.ID})
@@ -147,9 +149,13 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 	case f.End || f.Removed != "":
 		return f, f.Removed, nil
 	case f.Unit != nil:
-		e, entryKey, f = f.Unit, "unit/", filing{Round: f.Round, Unit: f.Unit}
+		e = f.Unit
+		entryKey = "unit/"
+		f = filing{Round: f.Round, Unit: f.Unit}
 	case f.Person != nil:
-		e, entryKey, f = f.Person, "person/", filing{Round: f.Round, Person: f.Person}
+		e = f.Person
+		entryKey = "person/"
+		f = filing{Round: f.Round, Person: f.Person}
 	case f.Asset != nil:
 		e, entryKey = f.Asset, "asset/"
 		for _, detail := range f.Asset.optionalAttributes() {
@@ -185,7 +191,8 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 			return err
 		}
 		c := &copyBatch{next: map[string]*entryCopy{}}
-		if c.present, err = s.copies.All(); err != nil {
+		c.present, err = s.copies.All()
+		if err != nil {
 			return err
 		}
 		var lastErr error

@@ -23,7 +23,9 @@ type RecoveryResult struct {
 // keeps entries that were changed locally since then, and the fields that filings omit. mask must be the one given to
 // File. It is idempotent.
 func (s *Service) RecoverFilings(ctx context.Context, records [][]byte, restored time.Time, mask func(string) string) (out RecoveryResult, err error) {
-	units, persons, assets := map[string]*Unit{}, map[string]*Person{}, map[string]*Asset{}
+	units := map[string]*Unit{}
+	persons := map[string]*Person{}
+	assets := map[string]*Asset{}
 	for _, record := range records {
 		f, about, err := readFiling(record)
 		switch kind, id, _ := strings.Cut(about, "/"); {
@@ -81,7 +83,8 @@ func (l *List[E, P]) recoverEntries(ctx context.Context, filed map[string]P, res
 			continue
 		}
 		complete(e, old)
-		if *e.Heading() = *old.Heading(); !reflect.DeepEqual(e, old) {
+		*e.Heading() = *old.Heading()
+		if !reflect.DeepEqual(e, old) {
 			waiting = append(waiting, e)
 		}
 	}
@@ -108,7 +111,8 @@ func (l *List[E, P]) recoverEntries(ctx context.Context, filed map[string]P, res
 				return err
 			}
 		}
-		out.Changed, more = out.Changed+len(valid), len(valid) > 0 && len(waiting) > 0
+		out.Changed = out.Changed + len(valid)
+		more = len(valid) > 0 && len(waiting) > 0
 	}
 	out.Rejected += len(waiting)
 	return nil

@@ -79,7 +79,8 @@ func notesOf(counts map[string]int) (notes []Note) {
 		{Code: noteKept, Text: "empty cells that leave a stored value as it is (--clear-empty clears them)"},
 		{Code: noteReference, Text: "rows entered without their parent or deputy, whose own row is bad"},
 	} {
-		if n.Count = counts[n.Code]; n.Count > 0 {
+		n.Count = counts[n.Code]
+		if n.Count > 0 {
 			notes = append(notes, n)
 		}
 	}
@@ -136,7 +137,8 @@ func emptyImportResult(summary *table.Summary, reason string) Imported {
 func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 	for _, row := range im.rows {
 		if row.fault != nil {
-			if out.Bad++; out.Bad <= faultsMax {
+			out.Bad++
+			if out.Bad <= faultsMax {
 				row.fault.Sheet, row.fault.Row = row.Sheet, row.Number
 				out.Faults = append(out.Faults, row.fault)
 			}
@@ -156,7 +158,8 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 			out.Unchanged++
 			continue
 		default:
-			if out.Changed++; len(out.Changes) < faultsMax {
+			out.Changed++
+			if len(out.Changes) < faultsMax {
 				out.Changes = append(out.Changes, im.changes(row, old)...)
 			}
 		}
@@ -209,12 +212,15 @@ type row[P Entry] struct {
 }
 
 func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summary) (r *importer[E, P], err error) {
-	u.Overwrite, u.ClearEmpty = u.Overwrite || u.Typed, u.ClearEmpty || u.Typed
+	u.Overwrite = u.Overwrite || u.Typed
+	u.ClearEmpty = u.ClearEmpty || u.Typed
 	r = &importer[E, P]{Upload: u, summary: summary, notes: map[string]int{}}
-	if r.k, err = l.service.loadReferences(); err != nil {
+	r.k, err = l.service.loadReferences()
+	if err != nil {
 		return nil, err
 	}
-	if r.present, err = l.collection.All(); err != nil {
+	r.present, err = l.collection.All()
+	if err != nil {
 		return nil, err
 	}
 	r.addRows(rows, l.fields())
@@ -245,7 +251,8 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 // each other in any order, as two mutual deputies must.
 func (im *importer[E, P]) buildEntries() {
 	im.match()
-	taken, rowOf := newKeyIndex(mapValues(im.present)), map[string]*row[P]{}
+	taken := newKeyIndex(mapValues(im.present))
+	rowOf := map[string]*row[P]{}
 	for _, row := range im.rows {
 		if row.fault != nil {
 			continue
@@ -267,7 +274,8 @@ func (im *importer[E, P]) buildEntries() {
 				f = im.duplicateFault(key.column, im.displayValue(e, key.column), before)
 			}
 		}
-		if row.fault = f; f != nil {
+		row.fault = f
+		if f != nil {
 			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !im.Typed {
 				f.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" + f.Column
 			}
@@ -280,8 +288,10 @@ func (im *importer[E, P]) buildEntries() {
 	for _, row := range im.rows { // a reference to a bad row keeps its old value until a corrected table is imported
 		if other := peerRef(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil && im.present[*other] == nil {
 			im.notes[noteReference]++
-			if *other = ""; im.present[row.id] != nil {
-				if *other = *peerRef(im.present[row.id]); im.k.check(row.entry, taken) != nil {
+			*other = ""
+			if im.present[row.id] != nil {
+				*other = *peerRef(im.present[row.id])
+				if im.k.check(row.entry, taken) != nil {
 					*other = ""
 				}
 			}

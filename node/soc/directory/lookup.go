@@ -30,8 +30,11 @@ type View struct {
 func (v *View) index() *View {
 	slices.SortFunc(v.Units, func(a, b *Unit) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
 	slices.SortFunc(v.Persons, func(a, b *Person) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
-	v.units, v.assets = map[string]*Unit{}, make(map[netip.Addr]*Asset, len(v.Assets))
-	v.persons, v.accounts, v.staff = map[string]*Person{}, map[string]*Person{}, map[string][]*Person{}
+	v.units = map[string]*Unit{}
+	v.assets = make(map[netip.Addr]*Asset, len(v.Assets))
+	v.persons = map[string]*Person{}
+	v.accounts = map[string]*Person{}
+	v.staff = map[string][]*Person{}
 	for _, u := range v.Units {
 		v.indexEntry(u)
 	}

@@ -17,7 +17,9 @@ func matchName(name string) string { return strings.ToLower(document.Fold(docume
 
 // match finds the stored entry that each row describes, or generates a new ID for the row.
 func (im *importer[E, P]) match() {
-	exact, similar, namesakes := newKeyIndex(mapValues(im.present)), map[string]string{}, map[string][]*Person{}
+	exact := newKeyIndex(mapValues(im.present))
+	similar := map[string]string{}
+	namesakes := map[string][]*Person{}
 	for _, id := range slices.Sorted(maps.Keys(im.present)) {
 		similar[similarKey(im.present[id])] = id
 		if p, ok := Entry(im.present[id]).(*Person); ok {
@@ -45,7 +47,8 @@ func (im *importer[E, P]) match() {
 		if key := similarKey(e); similar[key] == "" && !row.byID { // a second row with this key is the same entry
 			similar[key] = row.id
 		}
-		if e.Heading().ID = row.id; im.present[row.id] != nil {
+		e.Heading().ID = row.id
+		if im.present[row.id] != nil {
 			*e = *im.present[row.id]
 		}
 		im.k.addEntry(P(new(*e)))
@@ -142,7 +145,9 @@ func personConflict(old, e *Person, identified bool) (column string) {
 
 func assetConflict(old, e *Asset, byID bool) (column string) {
 	name, ip, unit := isReplaced(old.Name, e.Name), old.IP != e.IP, isReplaced(old.Unit, e.Unit)
-	system, place, owner := isReplaced(old.System, e.System), isReplaced(old.Place, e.Place), isReplaced(old.Owner, e.Owner)
+	system := isReplaced(old.System, e.System)
+	place := isReplaced(old.Place, e.Place)
+	owner := isReplaced(old.Owner, e.Owner)
 	switch more := unit || system || place || owner || isReplaced(old.Type, e.Type); {
 	case name && ip:
 		return "name"

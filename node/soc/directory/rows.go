@@ -112,7 +112,8 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	for _, heading := range t.Summary.Ignored() {
 		for i, f := range fields {
 			if alias := document.Heading(heading); slices.Contains(f.Aliases, alias) && !slices.Contains(o.Fields[i].Aliases, alias) {
-				o.Fields[i].Aliases, again = append(o.Fields[i].Aliases, alias), true
+				o.Fields[i].Aliases = append(o.Fields[i].Aliases, alias)
+				again = true
 			}
 		}
 	}
@@ -131,15 +132,18 @@ func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table
 	if err != nil || len(lines) != 2 {
 		return nil, nil, errors.New("a typed entry is CSV in UTF-8, with one row of headings and one of values")
 	}
-	typed, summary := &row[P]{Number: 2, cells: map[string]string{}}, &table.Summary{}
+	typed := &row[P]{Number: 2, cells: map[string]string{}}
+	summary := &table.Summary{}
 	for i, heading := range lines[0] {
-		column, key := table.Column{Heading: fmt.Sprintf("%.64s", heading)}, document.Heading(heading)
+		column := table.Column{Heading: fmt.Sprintf("%.64s", heading)}
+		key := document.Heading(heading)
 		for _, f := range fields {
 			if slices.ContainsFunc(append([]string{f.Name, f.ZH}, f.Aliases...), func(name string) bool { return document.Heading(name) == key }) {
 				if _, twice := typed.cells[f.Name]; twice {
 					return nil, nil, fmt.Errorf("%s is given twice", f.Name)
 				}
-				column.Field, typed.cells[f.Name] = f.Name, document.UnescapeFormula(lines[1][i])
+				column.Field = f.Name
+				typed.cells[f.Name] = document.UnescapeFormula(lines[1][i])
 			}
 		}
 		summary.Columns = append(summary.Columns, column)
@@ -198,7 +202,9 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fields int) bool {
 	if slices.ContainsFunc(im.summary.Columns, func(c table.Column) bool { return c.Field == "id" && strings.TrimSpace(c.Heading) == "id" }) {
 		return false
 	}
-	key, values, numbers := P(new(E)).keys()[0].column, 0, map[string]bool{}
+	key := P(new(E)).keys()[0].column
+	values := 0
+	numbers := map[string]bool{}
 	for _, row := range im.rows {
 		id := document.Fold(row.cells["id"])
 		if id == "" {

@@ -60,7 +60,8 @@ func (s *Service) Search(f Filter, now time.Time) (Inventory, error) {
 	out := Inventory{Assets: []Found{}, Counts: map[string]int{}, Groups: map[string][]Group{}}
 	views, err := s.Views()
 	code, alone := strings.CutSuffix(f.Scope, "!")
-	scope, words := cmp.Or(identity.Site(code), s.cfg.Site), strings.Fields(strings.ToLower(f.Text))
+	scope := cmp.Or(identity.Site(code), s.cfg.Site)
+	words := strings.Fields(strings.ToLower(f.Text))
 	groups := map[string]map[string]int{"type": {}, "place": {}, "system": {}, "tag": {}}
 	for _, site := range slices.Sorted(maps.Keys(views)) {
 		if site != scope && (alone || !s.cfg.Tree.Contains(scope, site)) {

@@ -42,7 +42,10 @@ func loneCell(in table.Row, hasUnits bool) string {
 func (im *importer[E, P]) applySections() {
 	hasUnits := unitRef(P(new(E))) != nil
 	var rows []*row[P]
-	sheet, ofSheet, unit, sectioned := "", "", "", false
+	sheet := ""
+	ofSheet := ""
+	unit := ""
+	sectioned := false
 	for i, row := range im.rows {
 		if i == 0 || row.Sheet != sheet {
 			sheet, ofSheet, sectioned = row.Sheet, im.unitOfSheet(row.Sheet), false
@@ -74,7 +77,8 @@ func (im *importer[E, P]) applySections() {
 
 func (im *importer[E, P]) skipHeading(row *row[P]) {
 	s := im.summary
-	if s.Rows--; len(s.Skipped) < skipsMax {
+	s.Rows--
+	if len(s.Skipped) < skipsMax {
 		s.Skipped = append(s.Skipped, table.Skip{Sheet: row.Sheet, Row: row.Number, Code: table.SkipHeading, Text: fmt.Sprintf("%.60s", row.loneText)})
 	} else if s.Skipped[len(s.Skipped)-1].Code != table.SkipMore {
 		s.Skipped = append(s.Skipped, table.Skip{Code: table.SkipMore})

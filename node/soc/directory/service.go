@@ -83,7 +83,8 @@ func (s *Service) View() (*View, error) {
 		return nil, err
 	}
 	if at := [3]uint64{u, p, a}; s.view == nil || at != s.viewAt {
-		s.view, s.viewAt = (&View{Units: mapValues(units), Persons: mapValues(persons), Assets: mapValues(assets)}).index(), at
+		s.view = (&View{Units: mapValues(units), Persons: mapValues(persons), Assets: mapValues(assets)}).index()
+		s.viewAt = at
 	}
 	return s.view, nil
 }
@@ -99,7 +100,8 @@ func (s *Service) loadReferences() (*references, error) {
 		k.addUnitName(u)
 	}
 	k.units, k.persons = maps.Clone(v.units), maps.Clone(v.persons)
-	if k.plan, err = s.cfg.Plan(); err == nil {
+	k.plan, err = s.cfg.Plan()
+	if err == nil {
 		k.accounts, err = s.cfg.Accounts()
 	}
 	return k, err

@@ -76,7 +76,8 @@ func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches 
 			return nil, docstore.Invalidf("%v", err)
 		}
 		size := undoEntryBytes + len(u.Before)
-		if total += size; total > undoBytesMax {
+		total += size
+		if total > undoBytesMax {
 			return nil, docstore.Invalidf("the table replaces more than %d MiB, too much to be undone: split it", undoBytesMax>>20)
 		}
 		if n := len(batches); n == 0 || len(batches[n-1].entries) == batchMax || batches[n-1].bytes+size > partBytesMax {
@@ -108,7 +109,10 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 		return err
 	}
 	var forget []docstore.Change
-	order, bytes, total, done := uint64(1), 0, 0, 0
+	order := uint64(1)
+	bytes := 0
+	total := 0
+	done := 0
 	for _, b := range batches {
 		bytes, total = bytes+b.bytes, total+len(b.entries)
 	}
@@ -122,7 +126,9 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 		}
 	}
 	for i, b := range batches {
-		b.part.ID, b.part.Import, b.part.Order = fmt.Sprintf("%s/%04d", id, i), id, order
+		b.part.ID = fmt.Sprintf("%s/%04d", id, i)
+		b.part.Import = id
+		b.part.Order = order
 		object, action, changes := l.putChanges(b.entries)
 		if err := l.service.cfg.Docs.Commit(ctx, object, action+"; import "+id, slices.Concat(changes, forget, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
 			if done == 0 {
@@ -174,7 +180,8 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 		return u.out, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d", docstore.ErrUnknown, l.kind, undoImportsMax)
 	}
 	u.out.ID = history[at][0].Import
-	if u.present, err = l.collection.All(); err != nil {
+	u.present, err = l.collection.All()
+	if err != nil {
 		return u.out, err
 	}
 	if err := u.plan(history[at]); err != nil {
@@ -196,7 +203,8 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	for _, id := range slices.Sorted(maps.Keys(u.remove)) {
 		changes = append(changes, l.collection.Remove(u.present[id]))
 	}
-	if u.out.Restored, u.out.Removed = len(u.restore), len(u.remove); u.out.Refused == 0 {
+	u.out.Restored, u.out.Removed = len(u.restore), len(u.remove)
+	if u.out.Refused == 0 {
 		changes = append(changes, l.removeUndoParts(history[at])...)
 	}
 	action := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.out.ID, u.out.Restored, u.out.Removed)
@@ -219,7 +227,8 @@ func (u *undoState[E, P]) refuse(e P, code, text string) {
 	id := e.Heading().ID
 	delete(u.restore, id)
 	delete(u.remove, id)
-	if u.out.Refused++; u.out.Refused <= faultsMax {
+	u.out.Refused++
+	if u.out.Refused <= faultsMax {
 		u.out.Refusals = append(u.out.Refusals, Refusal{ID: id, Name: nameOf(e), Code: code, Text: text})
 	}
 }
@@ -233,7 +242,8 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 					return fmt.Errorf("read what import %s replaced: %w", part.Import, err)
 				}
 			}
-			if before.Heading().ID = entry.ID; now == nil {
+			before.Heading().ID = entry.ID
+			if now == nil {
 				if entry.Before != nil {
 					u.refuse(before, "removed", "it has been removed since")
 				}

@@ -70,7 +70,8 @@ func (w *alertWatcher) poll(ctx context.Context) error {
 	if alarms == w.alarms && now.Sub(w.lastPoll) < pollInterval {
 		return nil
 	}
-	if w.alarms, w.lastPoll = alarms, now; !w.Notifier.IsDutyRoomReachable() {
+	w.alarms, w.lastPoll = alarms, now
+	if !w.Notifier.IsDutyRoomReachable() {
 		return nil
 	}
 	rules, errRules := w.Notifier.Rules()
@@ -96,7 +97,8 @@ func (w *alertWatcher) notifyClass(ctx context.Context, class alertClass, rules 
 	if err != nil {
 		return err
 	}
-	messages, planned := class.messages(w.cfg.Site, open.Groups, rules, sent, now), w.notifyPlan()
+	messages := class.messages(w.cfg.Site, open.Groups, rules, sent, now)
+	planned := w.notifyPlan()
 	for i := range messages {
 		w.applyPlanRules(&messages[i], planned.MatchingRules(plan.ForAlert, class.severity(), ""))
 	}
@@ -105,17 +107,22 @@ func (w *alertWatcher) notifyClass(ctx context.Context, class alertClass, rules 
 
 // messages returns the messages to send for the open groups. Both open and sent are ordered newest first.
 func (c alertClass) messages(site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time) (messages []notify.Message) {
-	remaining, tries, notified, lastSummary := rules.Cap, maxAttemptsPerWindow, map[triage.ID]bool{}, time.Time{}
+	remaining := rules.Cap
+	tries := maxAttemptsPerWindow
+	notified := map[triage.ID]bool{}
+	lastSummary := time.Time{}
 	for _, n := range sent {
 		switch id := groupOf(n); {
 		case !strings.HasPrefix(n.Key, c.name+"/"), n.Copy:
 		case id == "":
 			lastSummary = cmp.Or(lastSummary, n.At)
 		default:
-			if notified[id] = true; now.Sub(n.At) >= rateWindow {
+			notified[id] = true
+			if now.Sub(n.At) >= rateWindow {
 				continue
 			}
-			if tries--; !n.Undelivered() {
+			tries--
+			if !n.Undelivered() {
 				remaining--
 			}
 		}
@@ -183,7 +190,8 @@ func (c alertClass) summaryMessage(groups []*triage.Group, now time.Time) notify
 	count := map[notify.Text]int{}
 	for _, g := range groups {
 		title := notify.Text{ZH: fmt.Sprintf("%.60s", cmp.Or(g.TitleZH, g.Msg)), EN: fmt.Sprintf("%.60s", g.Msg)}
-		if count[title]++; count[title] == 1 {
+		count[title]++
+		if count[title] == 1 {
 			titles = append(titles, title)
 		}
 	}

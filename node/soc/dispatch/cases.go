@@ -113,7 +113,8 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	if n.Case.Kind == cases.KindPeriod {
 		m.Kind = string(cases.KindWarning)
 	}
-	if m.Link = "/" + m.Kind + "s/" + n.Case.Number; n.Case.Kind == cases.KindRegister {
+	m.Link = "/" + m.Kind + "s/" + n.Case.Number
+	if n.Case.Kind == cases.KindRegister {
 		m.Link = "/reports/registers"
 	}
 	if n.Clock {
@@ -131,7 +132,8 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		}
 	}
 	for _, unit := range n.Units {
-		if m.To = append(m.To, notify.Address{Unit: unit}); n.Everyone {
+		m.To = append(m.To, notify.Address{Unit: unit})
+		if n.Everyone {
 			m.To = append(m.To, svc.unitAddresses(unit)...)
 		}
 	}

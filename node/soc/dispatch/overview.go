@@ -90,7 +90,8 @@ func (svc *Service) DutyOverview(within time.Time) (b Overview, err error) {
 	t := cmp.Or(within, time.Now()).In(duty.Zone)
 	b.Monday = time.Date(t.Year(), t.Month(), t.Day()-(int(t.Weekday())+6)%7, 0, 0, 0, 0, duty.Zone)
 	var errs [5]error
-	if b.Now, errs[0] = svc.Duty.At(time.Now()); b.Now != nil {
+	b.Now, errs[0] = svc.Duty.At(time.Now())
+	if b.Now != nil {
 		b.Next, errs[1] = svc.Duty.At(b.Now.End)
 	}
 	b.Watches, errs[2] = svc.Duty.Watches(b.Monday, b.Monday.AddDate(0, 0, 7))

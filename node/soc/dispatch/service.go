@@ -143,7 +143,8 @@ func (svc *Service) repeat(ctx context.Context, action string, pause time.Durati
 		if err != nil && !failing && ctx.Err() == nil {
 			svc.cfg.Logger.Warn("cannot "+action+" now, and will go on trying", "error", err)
 		}
-		if failing = err != nil; !task.Sleep(ctx, pause) {
+		failing = err != nil
+		if !task.Sleep(ctx, pause) {
 			return
 		}
 	}

@@ -177,7 +177,8 @@ var (
 
 // parseClock converts the six groups of clockPattern to minutes of the day.
 func parseClock(m []string) (int, error) {
-	hour, minute := atoiOrZero(m[1]), atoiOrZero(m[2]+strings.ReplaceAll(m[3], "半", "30"))
+	hour := atoiOrZero(m[1])
+	minute := atoiOrZero(m[2] + strings.ReplaceAll(m[3], "半", "30"))
 	evening := strings.HasPrefix(m[0], "晚")
 	switch {
 	case hour == 12 && (evening || m[0] == "凌晨" || m[5] == "am"):
@@ -199,7 +200,8 @@ func parseHours(cell string) (h shiftHours, err error) {
 		var errEnd error
 		h.start, err = parseClock(m[1:7])
 		h.end, errEnd = parseClock(m[7:])
-		text, err = strings.Replace(text, m[0], "", 1), errors.Join(err, errEnd)
+		text = strings.Replace(text, m[0], "", 1)
+		err = errors.Join(err, errEnd)
 	} else if m := clockAlone.FindStringSubmatch(text); m != nil && strings.ContainsAny(m[0], ":点时") {
 		h.start, err = parseClock(m[1:])
 		text = strings.TrimSuffix(text, m[0])
@@ -251,7 +253,8 @@ func (p personFinder) find(cell string) (ids []string, err error) {
 		words := strings.FieldsFunc(part, func(r rune) bool { return strings.ContainsRune(" ():", r) })
 		for len(words) > 0 {
 			var id string
-			if id, words, err = p.takeName(words); err != nil {
+			id, words, err = p.takeName(words)
+			if err != nil {
 				return nil, err
 			}
 			ids = append(ids, id)

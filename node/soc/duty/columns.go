@@ -100,7 +100,8 @@ func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	if rest == "" {
 		return c, post != ""
 	}
-	if c.weekdays = parseNamedWeekdays(rest); c.weekdays != 0 {
+	c.weekdays = parseNamedWeekdays(rest)
+	if c.weekdays != 0 {
 		return c, true
 	}
 	if _, err := parseDays(rest, time.Now()); err == nil {
@@ -157,7 +158,8 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 		o.Fields = slices.DeleteFunc(o.Fields, func(f table.Field) bool { return f.Name == dayShift || f.Name == nightShift })
 		found = scanColumns(source, o)
 	}
-	columns, shown := map[string]personColumn{}, map[string]string{}
+	columns := map[string]personColumn{}
+	shown := map[string]string{}
 	for _, in := range found {
 		key := document.Heading(in.Heading)
 		field, isChosen := chosen[key]
@@ -170,7 +172,9 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 			o.Mapping[in.Heading] = "" // the reader maps only one column to a field; rows are read by position
 			continue
 		}
-		columns[key], shown[key], o.Mapping[in.Heading] = c, cmp.Or(field, headingFieldPrefix+in.Heading), headingFieldPrefix+in.Heading
+		columns[key] = c
+		shown[key] = cmp.Or(field, headingFieldPrefix+in.Heading)
+		o.Mapping[in.Heading] = headingFieldPrefix + in.Heading
 		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !isChosen {
 			shown[key] = c.post
 		}
@@ -189,7 +193,8 @@ func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]
 	t.Summary.Fields = Fields()
 	for i, c := range t.Summary.Columns {
 		field := cmp.Or(shown[document.Heading(c.Heading)], c.Field)
-		if t.Summary.Columns[i].Field = field; strings.HasPrefix(field, headingFieldPrefix) {
+		t.Summary.Columns[i].Field = field
+		if strings.HasPrefix(field, headingFieldPrefix) {
 			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: field, ZH: c.Heading})
 		}
 	}

@@ -44,7 +44,8 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 	if t == nil {
 		return out, docstore.Invalidf("%v", err)
 	}
-	if out.Table = &t.Summary; err != nil { // no headings were found, so the columns are shown for the user to map
+	out.Table = &t.Summary
+	if err != nil { // no headings were found, so the columns are shown for the user to map
 		out.Faults = append(out.Faults, Fault{Text: err.Error()})
 		return out, nil
 	}
@@ -52,13 +53,15 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 		out.Notes = append(out.Notes, "columns that are not used: "+strings.Join(ignored, ", "))
 	}
 	s, rosters, faults := planRosters(t, columns, v, all)
-	if out.Faults = append(out.Faults, faults...); len(faults) > 0 {
+	out.Faults = append(out.Faults, faults...)
+	if len(faults) > 0 {
 		return out, nil
 	}
 	next := s.merge(all, rosters)
 	out.Roster, out.Weekly = rosters[0], s.weekly
 	out.Watches = s.watches(v, next, swaps)
-	if out.Notes = append(out.Notes, s.notes...); dryRun {
+	out.Notes = append(out.Notes, s.notes...)
+	if dryRun {
 		return out, nil
 	}
 	err = svc.replace(ctx, all, next, fmt.Sprintf("roster %s to %s", formatDate(s.days[0]), formatDate(s.days[len(s.days)-1])))
@@ -96,7 +99,8 @@ func (s Shift) exceedsLimits() bool {
 func planRosters(t *table.Table, columns map[string]personColumn, v *directory.View, all map[string]*Roster) (*schedule, []*Roster, []Fault) {
 	r := rowReader{people: newPersonFinder(v), columns: columns, skipped: t.Summary.Skipped, near: time.Now()}
 	for _, row := range t.Rows {
-		if r.read(row); len(r.faults) == faultsMax {
+		r.read(row)
+		if len(r.faults) == faultsMax {
 			return nil, nil, r.faults
 		}
 		if r.cellDays > cellDaysMax {
@@ -112,7 +116,8 @@ func planRosters(t *table.Table, columns map[string]personColumn, v *directory.V
 	today := formatDate(time.Now())
 	s, present := &schedule{fail: r.fail}, cmp.Or(inForce(all, today), &Roster{})
 	s.fillHours(r.entries, present)
-	if s.fill(r.entries, present); len(r.faults) > 0 {
+	s.fill(r.entries, present)
+	if len(r.faults) > 0 {
 		return nil, nil, r.faults
 	}
 	if past := slices.IndexFunc(s.days, func(d time.Time) bool { return formatDate(d) >= today }); past < 0 {

@@ -74,7 +74,9 @@ func (svc *Service) Finish(ctx context.Context, by, id, outcome string) error {
 		return docstore.Invalidf("the note %s is done already, or was not handed over", id)
 	}
 	n := *old
-	n.Done, n.DoneBy, n.Outcome = time.Now().UTC(), by, strings.TrimSpace(outcome)
+	n.Done = time.Now().UTC()
+	n.DoneBy = by
+	n.Outcome = strings.TrimSpace(outcome)
 	return svc.store.Commit(ctx, "duty note "+id, "done", svc.notes.Put(&n))
 }
 

@@ -74,14 +74,18 @@ func (r *rowReader) faultAt(field string) Fault {
 // load reads a row's cells. 同上 repeats the cell above, and so does an empty date, which is often written only once for
 // all rows of a day.
 func (r *rowReader) load(row table.Row) {
-	if r.above = r.cells; row.Sheet != r.sheet || r.row.Number == 0 {
+	r.above = r.cells
+	if row.Sheet != r.sheet || r.row.Number == 0 {
 		r.above, r.nonNameColumns, r.month = nil, nil, monthOf(row.Sheet, r.skipped)
 		r.near = r.month.near(r.near)
 	}
-	r.row, r.sheet, r.cells = row, row.Sheet, map[string]string{}
+	r.row = row
+	r.sheet = row.Sheet
+	r.cells = map[string]string{}
 	r.headings, r.names = map[string]string{}, r.names[:0]
 	take := func(field, heading, cell string) {
-		if r.headings[field], r.cells[field] = heading, cell; document.FoldName(cell) == "同上" && r.above[field] != "" {
+		r.headings[field], r.cells[field] = heading, cell
+		if document.FoldName(cell) == "同上" && r.above[field] != "" {
 			r.cells[field] = r.above[field]
 		}
 	}
@@ -143,7 +147,8 @@ func (r *rowReader) read(row table.Row) {
 		if err := r.readCell(&e, c); err != nil {
 			r.fail(e.place, err)
 		} else {
-			r.entries, r.cellDays = append(r.entries, e), r.cellDays+max(len(e.days), 1)
+			r.entries = append(r.entries, e)
+			r.cellDays = r.cellDays + max(len(e.days), 1)
 		}
 	}
 }
@@ -151,7 +156,8 @@ func (r *rowReader) read(row table.Row) {
 // readDays reads the days of a row. On error it also returns the field concerned.
 func (r *rowReader) readDays(e *entry) (field string, err error) {
 	dates, named := r.cells["date"], r.cells["weekday"]
-	if e.weekdays = parseWeekdays(named); e.weekdays == 0 && named != "" {
+	e.weekdays = parseWeekdays(named)
+	if e.weekdays == 0 && named != "" {
 		d, err := document.ParseDate(named, Zone) // a spreadsheet repeats the date there, and formats it as a weekday
 		if err != nil || dates == "" || r.cells["until"] != "" || strings.ContainsAny(foldRange(dates), "~、,") {
 			return "weekday", errors.New("write weekdays like 周一, 周一至周五 or 周六、周日")
@@ -164,18 +170,22 @@ func (r *rowReader) readDays(e *entry) (field string, err error) {
 	if dates == "" {
 		return "", nil
 	}
-	if dates, err = r.month.complete(dates); err != nil {
+	dates, err = r.month.complete(dates)
+	if err != nil {
 		return "date", err
 	}
 	if until := r.cells["until"]; until != "" {
 		dates += "~" + until
 	}
-	if e.days, err = parseDays(dates, r.near); err != nil || e.days == nil {
+	e.days, err = parseDays(dates, r.near)
+	if err != nil || e.days == nil {
 		return "date", cmp.Or(err, errors.New("it holds no date"))
 	}
 	first := e.days[0]
-	if r.near = e.days[len(e.days)-1]; e.weekdays != 0 {
-		if e.days = slices.DeleteFunc(e.days, func(d time.Time) bool { return !e.weekdays.has(d) }); len(e.days) == 0 {
+	r.near = e.days[len(e.days)-1]
+	if e.weekdays != 0 {
+		e.days = slices.DeleteFunc(e.days, func(d time.Time) bool { return !e.weekdays.has(d) })
+		if len(e.days) == 0 {
 			return "weekday", weekdayMismatch(first)
 		}
 	}
@@ -205,7 +215,8 @@ func (r *rowReader) readShift(e *entry) (field string, err error) {
 
 // or fills the unstated values of h from other.
 func (h shiftHours) or(other shiftHours) shiftHours {
-	if h.name = cmp.Or(h.name, other.name); h.start == unstated {
+	h.name = cmp.Or(h.name, other.name)
+	if h.start == unstated {
 		h.start = other.start
 	}
 	if h.end == unstated {
@@ -223,19 +234,22 @@ func (r *rowReader) readCell(e *entry, c rowNamesColumn) (err error) {
 	if c.post != "" && c.post != Officer { // 姓名 and 值班人员 take the row's post
 		e.post = c.post
 	}
-	e.post, e.weekdays = cmp.Or(e.post, Officer), cmp.Or(c.weekdays, e.weekdays)
+	e.post = cmp.Or(e.post, Officer)
+	e.weekdays = cmp.Or(c.weekdays, e.weekdays)
 	switch {
 	case c.dates != "":
 		e.days, err = parseDays(c.dates, time.Now())
 	case c.weekdays != 0 && e.days != nil:
-		if e.days = slices.DeleteFunc(slices.Clone(e.days), func(d time.Time) bool { return !c.weekdays.has(d) }); len(e.days) == 0 {
+		e.days = slices.DeleteFunc(slices.Clone(e.days), func(d time.Time) bool { return !c.weekdays.has(d) })
+		if len(e.days) == 0 {
 			e.weekdays = 0
 		}
 	}
 	if err != nil {
 		return err
 	}
-	if e.persons, err = r.people.find(r.cells[c.field]); err == nil && e.persons != nil && e.days == nil && e.weekdays == 0 {
+	e.persons, err = r.people.find(r.cells[c.field])
+	if err == nil && e.persons != nil && e.days == nil && e.weekdays == 0 {
 		return errors.New("it has no date and no weekday")
 	}
 	return err

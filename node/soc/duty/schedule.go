@@ -80,7 +80,8 @@ func (s *schedule) fillHours(entries []entry, present *Roster) {
 		if j := slices.IndexFunc(present.Shifts, func(old Shift) bool { return old.Name == h.name }); j >= 0 {
 			start, ok = minuteOf(present.Shifts[j].Start), true
 		}
-		if h.start = start; ok {
+		h.start = start
+		if ok {
 			s.note("the table gives no hours for %s: it begins at %s", h.name, formatClock(start))
 		} else {
 			s.fail(entries[i].place, fmt.Errorf("give the hours of the shift %.32q, like 08:00-20:00", h.name))
@@ -106,7 +107,8 @@ func (s *schedule) fill(entries []entry, present *Roster) {
 			s.fail(e.place, errors.New("it has no date, although other rows have"))
 		}
 		if e.hours.start != unstated && (s.names[e.hours.start] == "" || s.names[e.hours.start] == allDay) {
-			if s.names[e.hours.start] = e.hours.name; len(s.names) > shiftsMax {
+			s.names[e.hours.start] = e.hours.name
+			if len(s.names) > shiftsMax {
 				s.fail(e.place, fmt.Errorf("the shifts begin at more than %d different times", shiftsMax))
 				return
 			}
@@ -123,7 +125,8 @@ func (s *schedule) fill(entries []entry, present *Roster) {
 		s.names[start] = allDay
 		s.note("the table gives no hours: a day of duty begins at %s", formatClock(start))
 	}
-	if s.starts = slices.Sorted(maps.Keys(s.names)); s.weekly {
+	s.starts = slices.Sorted(maps.Keys(s.names))
+	if s.weekly {
 		s.days = week
 	}
 	slices.SortFunc(s.days, time.Time.Compare)
@@ -141,7 +144,8 @@ func (s *schedule) put(d time.Time, e entry) {
 	if at.name != e.hours.name && at.name != "" && e.hours.name != "" && at.name != allDay && e.hours.name != allDay {
 		s.fail(e.place, fmt.Errorf("%.32s and %.32s both begin at %s: give their hours", at.name, e.hours.name, formatClock(at.start)))
 	}
-	if at.add(e.post, e.persons); len(at.posts[e.post]) > 1 && e.persons != nil {
+	at.add(e.post, e.persons)
+	if len(at.posts[e.post]) > 1 && e.persons != nil {
 		at.place = e.place
 	}
 }
@@ -161,7 +165,8 @@ func (s *slot) covers(minute int) bool {
 func (s *schedule) shifts(d time.Time, posts []string) (list []Shift) {
 	slots := maps.Clone(s.slots[d.Unix()])
 	allDaySlot := slots[unstated]
-	if delete(slots, unstated); allDaySlot != nil && len(slots) == 0 {
+	delete(slots, unstated)
+	if allDaySlot != nil && len(slots) == 0 {
 		slots[s.starts[0]] = &slot{shiftHours{allDay, s.starts[0], unstated}, nil, allDaySlot.place}
 	}
 	yesterday := d.Add(-day)
@@ -211,11 +216,13 @@ func (s *schedule) assignPosts(at, allDaySlot *slot, posts []string) (turns []As
 		if len(at.posts[post]) == 0 && allDaySlot != nil {
 			from = allDaySlot
 		}
-		if holder[post] = ""; len(from.posts[post]) > 0 {
+		holder[post] = ""
+		if len(from.posts[post]) > 0 {
 			holder[post] = from.posts[post][0]
 		}
 		if len(from.posts[post]) > 1 {
-			further, place = append(further, from.posts[post][1:]...), from.place
+			further = append(further, from.posts[post][1:]...)
+			place = from.place
 		}
 	}
 	for _, post := range []string{Backup, Analyst} {

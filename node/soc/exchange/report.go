@@ -74,7 +74,8 @@ func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r W
 func (s *Service) openOnce(ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string) (ReportedCase, error) {
 	ctx, cancel := context.WithTimeout(ctx, openTimeout/2)
 	defer cancel()
-	sum, who := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference)), platformCaller(platform)
+	sum := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference))
+	who := platformCaller(platform)
 	id := hex.EncodeToString(sum[:16])
 	o.Source, o.Informant = caseSource, who.Name+" "+reference
 
@@ -88,7 +89,8 @@ func (s *Service) openOnce(ctx context.Context, platform identity.Site, referenc
 	case r.Number != "":
 		return ReportedCase{r.Number, true}, nil
 	default:
-		if v, err = s.findOpenedCase(ctx, who, o, r.First); err != nil {
+		v, err = s.findOpenedCase(ctx, who, o, r.First)
+		if err != nil {
 			return ReportedCase{}, err
 		}
 		if v.Number == "" && time.Since(r.Changed) < openTimeout {
@@ -97,10 +99,12 @@ func (s *Service) openOnce(ctx context.Context, platform identity.Site, referenc
 	}
 	repeated := v.Number != ""
 	if !repeated {
-		if r, err = s.reserve(ctx, r); err != nil {
+		r, err = s.reserve(ctx, r)
+		if err != nil {
 			return ReportedCase{}, err
 		}
-		if v, err = s.cases.Open(ctx, who, o); errors.Is(err, cases.ErrInvalid) { // nothing was written, so the corrected report need not wait
+		v, err = s.cases.Open(ctx, who, o)
+		if errors.Is(err, cases.ErrInvalid) { // nothing was written, so the corrected report need not wait
 			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r)) // on error the next call waits for openTimeout
 		}
 		if err != nil {

@@ -77,7 +77,9 @@ func (n *Notifier) Run(ctx context.Context) error {
 	senders := task.Group{Stop: cancel}
 	defer senders.Wait()
 	defer cancel()
-	busy, finished, robots := map[string]bool{}, make(chan string), pacers{}
+	busy := map[string]bool{}
+	finished := make(chan string)
+	robots := pacers{}
 	for {
 		changed := n.notices.Watch()
 		notices, err := n.notices.All()
@@ -137,7 +139,8 @@ func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) erro
 		if notice.State != Calling || notice.Next.After(s.now) {
 			return false
 		}
-		if s.startNextRound(notice); notice.State == Unanswered {
+		s.startNextRound(notice)
+		if notice.State == Unanswered {
 			n.recordUnreached(notice, "all were called, and nobody has confirmed")
 		}
 		return true
@@ -241,7 +244,10 @@ func (dd dueDelivery) outcome(state string) Delivery {
 	if !dd.throttled {
 		d.Tries++
 	}
-	d.State, d.At, d.Error, d.Summary = Accepted, dd.ended.UTC(), "", dd.summarized
+	d.State = Accepted
+	d.At = dd.ended.UTC()
+	d.Error = ""
+	d.Summary = dd.summarized
 	switch {
 	case dd.err == nil:
 		return d
@@ -269,22 +275,27 @@ func (dd dueDelivery) outcome(state string) Delivery {
 // gatewayMessage builds the outgoing message. It looks up phone numbers and addresses on every attempt, so that
 // correcting the directory fixes a failing delivery.
 func (s *snapshot) gatewayMessage(site string, e dueDelivery) gateway.Message {
-	n, person, language := e.notice, e.deliveryIn(e.notice).Person, ""
+	n := e.notice
+	person := e.deliveryIn(e.notice).Person
+	language := ""
 	l := gateway.Message{ID: fmt.Sprintf("%s-%d-%d", n.ID, e.round, e.delivery), Site: site, Kind: n.Kind, At: n.At.In(duty.Zone), Urgent: n.Urgent, Drill: n.Drill}
 	for _, r := range n.Rounds[e.round].People {
 		if p := s.people.Person(r.Person); p != nil && (person == "" || person == p.ID) {
-			if l.To = append(l.To, gateway.Contact{Name: p.Name, Phone: p.Phone, Mail: p.Mail}); person != "" {
+			l.To = append(l.To, gateway.Contact{Name: p.Name, Phone: p.Phone, Mail: p.Mail})
+			if person != "" {
 				language = p.Language
 			}
 		}
 	}
 	if s.rules.Console != "" {
-		if l.Link = s.rules.Console + n.Link; n.Confirm {
+		l.Link = s.rules.Console + n.Link
+		if n.Confirm {
 			l.Link = s.rules.Console + "/inbox"
 		}
 	}
 	mark := ""
-	if l.Title = n.Title.In(language); n.Drill {
+	l.Title = n.Title.In(language)
+	if n.Drill {
 		mark = drillMark.In(language)
 	}
 	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(l.Title, mark), "{body}", n.Body.In(language), "{time}", l.At.Format("01-02 15:04"), "{link}", l.Link)

@@ -33,7 +33,8 @@ func (n *Notifier) Inbox(account string) (Inbox, error) {
 	box := Inbox{Items: []Item{}}
 	for _, notice := range list[:min(len(list), inboxMax)] {
 		item := Item{notice.Message, notice.ID, notice.At, !notice.recipient(account).Read.IsZero(), notice.AwaitsConfirmation(), notice.Answer}
-		if box.Items = append(box.Items, item); !item.Read {
+		box.Items = append(box.Items, item)
+		if !item.Read {
 			box.Unread++
 		}
 		if item.Awaited {
@@ -50,7 +51,8 @@ func (n *Notifier) MarkRead(ctx context.Context, account string, ids []string) e
 
 func (n *Notice) markReadBy(account string) (changed bool) {
 	r := n.recipient(account)
-	if changed = r != nil && r.Read.IsZero(); changed {
+	changed = r != nil && r.Read.IsZero()
+	if changed {
 		r.Read = time.Now().UTC()
 	}
 	return changed

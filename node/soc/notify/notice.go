@@ -130,7 +130,8 @@ func (n *Notice) clone() *Notice {
 	c := *n
 	c.Rounds = slices.Clone(n.Rounds)
 	for i, r := range c.Rounds {
-		c.Rounds[i].People, c.Rounds[i].Deliveries = slices.Clone(r.People), slices.Clone(r.Deliveries)
+		c.Rounds[i].People = slices.Clone(r.People)
+		c.Rounds[i].Deliveries = slices.Clone(r.Deliveries)
 	}
 	return &c
 }

@@ -121,7 +121,8 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 			}
 			seen[m.Key] = true
 			for i, notice := range slices.Backward(s.buildNotices(m)) { // notice 0 is stored last, so its presence means that all are stored
-				if notice.ID = n.noticeID(m.Key, i); present[notice.ID] == nil {
+				notice.ID = n.noticeID(m.Key, i)
+				if present[notice.ID] == nil {
 					fresh = append(fresh, notice)
 				}
 			}
@@ -143,13 +144,15 @@ func (n *Notifier) storeNotices(ctx context.Context, fresh []*Notice) error {
 	var changes []docstore.Change
 	if len(present)+len(fresh) > noticesMax {
 		for _, old := range slices.SortedFunc(maps.Values(present), newestFirst)[noticesMax-batchMax:] {
-			if changes = append(changes, n.notices.Remove(old)); old.State == Calling {
+			changes = append(changes, n.notices.Remove(old))
+			if old.State == Calling {
 				n.recordUnreached(old, "a call gave way to newer ones")
 			}
 		}
 	}
 	for _, notice := range fresh {
-		if changes = append(changes, n.notices.Put(notice)); notice.State == NoRecipient {
+		changes = append(changes, n.notices.Put(notice))
+		if notice.State == NoRecipient {
 			n.Unreached.Add(1)
 		}
 	}
@@ -171,7 +174,8 @@ func (t Text) truncated(maxRunes int) Text {
 // buildNotices creates a notice for each party of a message and starts its first round. A person who is addressed twice
 // is notified once.
 func (s *snapshot) buildNotices(m Message) (list []*Notice) {
-	m.Title, m.Body = m.Title.truncated(titleMax), m.Body.truncated(bodyMax)
+	m.Title = m.Title.truncated(titleMax)
+	m.Body = m.Body.truncated(bodyMax)
 	if m.Drill {
 		m.Title = Text{ZH: drillMark.ZH + strings.TrimPrefix(m.Title.ZH, drillMark.ZH), EN: drillMark.EN + strings.TrimPrefix(m.Title.EN, drillMark.EN)}
 	}

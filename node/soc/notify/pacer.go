@@ -52,7 +52,9 @@ func (pa pacers) forChannel(c *Channel, s *snapshot, notices map[string]*Notice)
 	maps.DeleteFunc(pa, func(address string, _ *pacer) bool {
 		return !slices.ContainsFunc(s.channels, func(c *Channel) bool { return c.Address == address })
 	})
-	p, now, summaries := &pacer{}, time.Now(), map[int64]bool{}
+	p := &pacer{}
+	now := time.Now()
+	summaries := map[int64]bool{}
 	for _, n := range notices {
 		for _, d := range n.deliveries {
 			if d.At.Before(now.Add(-paceWindow)) || queueKey(d.Channel, s.channel(d.Channel)) != c.Address {
@@ -94,17 +96,20 @@ func (p *pacer) next(deliveries []dueDelivery) batch {
 
 // post sends the deliveries in one message, unless the robot is cooling down, and stores the result in each.
 func (p *pacer) post(c *Channel, deliveries []dueDelivery, send func() error) {
-	err, held := fmt.Errorf("%w: the robot takes nothing for a while", gateway.ErrRateLimited), time.Now().Before(p.resume)
+	err := fmt.Errorf("%w: the robot takes nothing for a while", gateway.ErrRateLimited)
+	held := time.Now().Before(p.resume)
 	if !held {
 		err = send()
-		if p.posts = append(p.posts, time.Now()); errors.Is(err, gateway.ErrRateLimited) {
+		p.posts = append(p.posts, time.Now())
+		if errors.Is(err, gateway.ErrRateLimited) {
 			p.resume = time.Now().Add(c.Cooldown() + paceMargin)
 		}
 	}
 	ended := time.Now()
 	for i := range deliveries {
 		e := &deliveries[i]
-		if e.ended, e.err, e.throttled, e.summarized = ended, err, held, err == nil && len(deliveries) > 1; errors.Is(err, gateway.ErrRateLimited) {
+		e.ended, e.err, e.throttled, e.summarized = ended, err, held, err == nil && len(deliveries) > 1
+		if errors.Is(err, gateway.ErrRateLimited) {
 			e.resume = p.resume
 		}
 	}
@@ -118,14 +123,18 @@ func (s *snapshot) robotMessage(site string, deliveries []dueDelivery) gateway.M
 	}
 	first := deliveries[0].notice
 	summary := &Notice{Head: first.Head, At: s.now, Rounds: []Round{{Deliveries: []Delivery{{}}}}}
-	summary.Kind, summary.Urgent, summary.Link = first.Kind, first.Urgent, "/duty/notices"
+	summary.Kind = first.Kind
+	summary.Urgent = first.Urgent
+	summary.Link = "/duty/notices"
 	summary.Title.ZH = fmt.Sprintf("%d 条通知汇总", len(deliveries))
 	var people party
 	var everybody []Recipient
 	for _, e := range deliveries {
-		everybody, summary.Confirm = append(everybody, e.notice.Rounds[e.round].People...), summary.Confirm || e.notice.Confirm
+		everybody = append(everybody, e.notice.Rounds[e.round].People...)
+		summary.Confirm = summary.Confirm || e.notice.Confirm
 	}
-	if people.addRound("", everybody...); people.rounds != nil {
+	people.addRound("", everybody...)
+	if people.rounds != nil {
 		summary.Rounds[0].People = people.rounds[0].People
 	}
 	const rest = "另有 %d 条，请在平台查看"

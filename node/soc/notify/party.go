@@ -118,7 +118,8 @@ func (s *snapshot) actingRecipients(people ...*directory.Person) (list []Recipie
 		if p == nil {
 			continue
 		}
-		if p = s.people.Acting(p.ID, s.now); p != nil {
+		p = s.people.Acting(p.ID, s.now)
+		if p != nil {
 			list = append(list, recipient(p))
 		}
 	}
@@ -140,7 +141,8 @@ func (s *snapshot) startNextRound(n *Notice) {
 		case !s.rules.uses(&n.Message, c), !s.planAllows(&n.Message, c):
 		case c.IsPerRecipient():
 			for _, who := range r.People {
-				if d.Person = who.Person; canReach(c, s.people.Person(who.Person)) || n.Only != "" {
+				d.Person = who.Person
+				if canReach(c, s.people.Person(who.Person)) || n.Only != "" {
 					r.Deliveries = append(r.Deliveries, d)
 				}
 			}

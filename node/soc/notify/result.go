@@ -70,7 +70,8 @@ func (s *snapshot) result(notices []*Notice) *Result {
 					if !s.canDeliverTo(d, who) {
 						continue
 					}
-					if a.add(d); d.State == Waiting && (out.Next.IsZero() || d.At.Before(out.Next)) {
+					a.add(d)
+					if d.State == Waiting && (out.Next.IsZero() || d.At.Before(out.Next)) {
 						out.Next = d.At
 					}
 				}

@@ -73,7 +73,9 @@ func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
 	case !strings.Contains(r.Template.ZH, "{title}") || !strings.Contains(r.Template.EN, "{title}"):
 		return docstore.Invalidf("the template names {title} in both languages")
 	}
-	r.ID, r.Ways, r.Console = rulesID, ways, strings.TrimRight(r.Console, "/")
+	r.ID = rulesID
+	r.Ways = ways
+	r.Console = strings.TrimRight(r.Console, "/")
 	return n.cfg.Docs.Commit(ctx, "rules of notification", "saved", n.rules.Put(&r))
 }
 
@@ -196,7 +198,8 @@ func (n *Notifier) Channels() ([]ChannelStatus, error) {
 				if d.Channel != c.ID {
 					continue
 				}
-				if counts[d.State]++; d.Tries > 0 {
+				counts[d.State]++
+				if d.Tries > 0 {
 					last = d.Error
 				}
 			}

@@ -114,7 +114,8 @@ func (c *Calendar) After(start time.Time, s Span) Due {
 		return Due{At: day.AddDate(0, 0, s.N), Dated: true}
 	case Workdays:
 		for left := s.N; left > 0; {
-			if day = day.AddDate(0, 0, 1); c.IsWorkday(day) {
+			day = day.AddDate(0, 0, 1)
+			if c.IsWorkday(day) {
 				left--
 			}
 		}

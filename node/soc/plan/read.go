@@ -318,7 +318,8 @@ func (r *reader) inherit(resolve Resolver) error {
 	for chapter, words := range base.words {
 		r.plan.words[chapter] = maps.Clone(words)
 	}
-	take, drop := r.texts(root.get("take").orEmpty()), r.texts(root.get("drop").orEmpty())
+	take := r.texts(root.get("take").orEmpty())
+	drop := r.texts(root.get("drop").orEmpty())
 	merged := &node{file: root.file, line: root.line, column: root.column, isMap: true, keys: slices.Clone(root.keys)}
 	var errs []error
 	for _, m := range base.root.keys {

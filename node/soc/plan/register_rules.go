@@ -124,7 +124,8 @@ func (r *reader) readRules(n *node) *rulesReader {
 		{"escalate", x.escalate},
 		{"attach", x.attach},
 		{"units", func(n *node) {
-			if g.Units = x.fields(n); g.UnitField() == "" || len(g.Key) > 0 {
+			g.Units = x.fields(n)
+			if g.UnitField() == "" || len(g.Key) > 0 {
 				r.addProblem(n, "a register that units write into wants a column of the kind 单位, and no key")
 			}
 		}},
@@ -172,7 +173,9 @@ func (r *rulesReader) column(field string, n *node) {
 	if n.isList {
 		c.Kind, c.Values = ColumnChoice, r.texts(n)
 	} else if register, other, ok := strings.Cut(n.text, "/"); ok {
-		c.Kind, c.Register, c.Other = ColumnReference, register, other
+		c.Kind = ColumnReference
+		c.Register = register
+		c.Other = other
 	} else {
 		c.Kind = r.choice(n, Word{"数", ColumnNumber}, Word{"日期", ColumnDate}, Word{"地址", ColumnAddress}, Word{"单位", ColumnUnit})
 	}

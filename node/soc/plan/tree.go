@@ -123,7 +123,8 @@ func (b *builder) node(from ast.Node, depth int) (*node, error) {
 	if t := from.GetToken(); t != nil && t.Position != nil {
 		n.line, n.column = t.Position.Line, t.Position.Column
 	}
-	if b.budget--; b.budget < 0 || depth > maxDepth {
+	b.budget--
+	if b.budget < 0 || depth > maxDepth {
 		return nil, Problems{n.problem("too much YAML: %d levels and %d values are allowed", maxDepth, maxNodes)}
 	}
 	switch v := from.(type) {

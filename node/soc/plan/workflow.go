@@ -169,7 +169,8 @@ func (r *reader) procedures(n *node) {
 			{"name", func(n *node) { p.Name = r.word("procedure", n) }},
 			{"if", func(n *node) { p.If = r.conds(n) }},
 			{"order", func(n *node) {
-				if p.Numbered = n.text == "numbered"; !p.Numbered {
+				p.Numbered = n.text == "numbered"
+				if !p.Numbered {
 					r.addProblem(n, "the order is numbered, or not given")
 				}
 			}},

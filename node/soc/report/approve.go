@@ -108,7 +108,8 @@ func (svc *Service) applyStep(ctx context.Context, r *report, step Step, q Reque
 		c.State = Draft
 		return nil
 	case Submit:
-		c.Steps, c.Issuer = []Step{step}, cmp.Or(strings.TrimSpace(q.Issuer), c.Issuer)
+		c.Steps = []Step{step}
+		c.Issuer = cmp.Or(strings.TrimSpace(q.Issuer), c.Issuer)
 		return errors.Join(svc.setReceivers(c, q.Units), svc.freeze(ctx, r))
 	}
 	statement := r.statement(len(c.Signatures))

@@ -82,7 +82,8 @@ func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 	const batchSize = 1000
 	var old []acts.Act
 	_, err := svc.Post.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < batchSize }, func(a acts.Act) {
-		if a.Body = nil; svc.Clock.Age(a.At) > editionTTL {
+		a.Body = nil
+		if svc.Clock.Age(a.At) > editionTTL {
 			old = append(old, a)
 		}
 	})

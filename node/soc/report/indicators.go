@@ -50,7 +50,8 @@ func ratioOf[T any](zh, en string, all []T, applies, good func(T) bool) Indicato
 		if applies != nil && !applies(v) {
 			continue
 		}
-		if total++; good(v) {
+		total++
+		if good(v) {
 			part++
 		}
 	}

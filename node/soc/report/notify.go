@@ -40,7 +40,8 @@ func (svc *Service) Run(ctx context.Context, isLeader func() bool, send func(con
 func (svc *Service) pendingNotifications() (list []notify.Message, _ error) {
 	own, err := svc.listOwn()
 	others, errPost := svc.listReceived()
-	officer, leader := notify.Address{Post: duty.Officer}, notify.Address{Post: duty.Leader}
+	officer := notify.Address{Post: duty.Officer}
+	leader := notify.Address{Post: duty.Leader}
 	for _, c := range append(own, others...) {
 		last := c.lastStep()
 		if time.Since(last.At).Abs() > notifyWindow {
@@ -58,9 +59,11 @@ func (svc *Service) pendingNotifications() (list []notify.Message, _ error) {
 				}
 			}
 		case c.State != Draft:
-			m.Title, m.To = notify.Text{ZH: "报告等待审签", EN: "A report waits for a signature"}, []notify.Address{leader}
+			m.Title = notify.Text{ZH: "报告等待审签", EN: "A report waits for a signature"}
+			m.To = []notify.Address{leader}
 		case last.Action == Return:
-			m.Title, m.To = notify.Text{ZH: "报告被退回", EN: "A report was returned"}, []notify.Address{officer}
+			m.Title = notify.Text{ZH: "报告被退回", EN: "A report was returned"}
+			m.To = []notify.Address{officer}
 		}
 		if m.To != nil {
 			list = append(list, m)

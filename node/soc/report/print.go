@@ -94,8 +94,10 @@ func riskTables(f *stats.Figures) []printdoc.Table {
 		return tables
 	}
 	table := func(caption, of string, rows []stats.RiskRow, scored bool) {
-		t, total := printdoc.Table{Caption: caption, Columns: []string{of, "待修复漏洞", "危急", "高危", "中危", "低危"}}, f.Risk.Total
-		if total.Name = "合计"; scored {
+		t := printdoc.Table{Caption: caption, Columns: []string{of, "待修复漏洞", "危急", "高危", "中危", "低危"}}
+		total := f.Risk.Total
+		total.Name = "合计"
+		if scored {
 			t.Columns = append(t.Columns, "态势得分")
 		}
 		for _, r := range append(slices.Clip(rows), total) {
@@ -107,7 +109,8 @@ func riskTables(f *stats.Figures) []printdoc.Table {
 		}
 		tables = append(tables, t)
 	}
-	if table("各地区漏洞和态势（统计时）", "地区", f.Risk.Regions, true); len(f.Risk.Units) > 0 {
+	table("各地区漏洞和态势（统计时）", "地区", f.Risk.Regions, true)
+	if len(f.Risk.Units) > 0 {
 		table("各单位漏洞（统计时）", "单位", f.Risk.Units, false)
 	}
 	return tables

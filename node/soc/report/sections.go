@@ -41,24 +41,35 @@ func sections() []section {
 // titleOf returns the title and the masthead of a period's report.
 func titleOf(p stats.Period) (title cases.Word, masthead string) {
 	zh, en := fmt.Sprintf("%d 年", p.Year), fmt.Sprint(p.Year)
-	days, daysEN := p.From.Format("2006 年 1 月 2 日至 ")+p.To.Add(-1).Format("2006 年 1 月 2 日"), p.From.Format(time.DateOnly)+" to "+p.To.Add(-1).Format(time.DateOnly)
+	days := p.From.Format("2006 年 1 月 2 日至 ") + p.To.Add(-1).Format("2006 年 1 月 2 日")
+	daysEN := p.From.Format(time.DateOnly) + " to " + p.To.Add(-1).Format(time.DateOnly)
 	switch cmp.Or(p.Purpose, p.Kind) {
 	case stats.First:
 		return cases.Word{ZH: "首次威胁分析报告（" + days + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
 	case stats.Acceptance:
 		return cases.Word{ZH: "项目验收报告（" + days + "）", EN: "Acceptance report, " + daysEN}, "网络安全态势专报"
 	case stats.Daily:
-		zh, en, masthead = p.From.Format("2006 年 1 月 2 日"), p.Name, "日报"
+		zh = p.From.Format("2006 年 1 月 2 日")
+		en = p.Name
+		masthead = "日报"
 	case stats.Week:
-		zh, en, masthead = fmt.Sprintf("%s第 %d 周", zh, p.Number), fmt.Sprintf("week %d of %s", p.Number, en), "周报"
+		zh = fmt.Sprintf("%s第 %d 周", zh, p.Number)
+		en = fmt.Sprintf("week %d of %s", p.Number, en)
+		masthead = "周报"
 	case stats.Month:
-		zh, en, masthead = fmt.Sprintf("%s %d 月", zh, p.Number), p.From.Format("January 2006"), "月报"
+		zh = fmt.Sprintf("%s %d 月", zh, p.Number)
+		en = p.From.Format("January 2006")
+		masthead = "月报"
 	case stats.Half:
-		zh, en, masthead = zh+[]string{"上", "下"}[p.Number-1]+"半年", []string{"first", "second"}[p.Number-1]+" half of "+en, "半年报"
+		zh = zh + []string{"上", "下"}[p.Number-1] + "半年"
+		en = []string{"first", "second"}[p.Number-1] + " half of " + en
+		masthead = "半年报"
 	case stats.Year:
 		zh, masthead = zh+"度", "年报"
 	default:
-		zh, en, masthead = p.From.Format("1 月 2 日至 ")+p.To.Add(-1).Format("1 月 2 日重保期"), "key period "+strings.Replace(p.Name, "_", " to ", 1), "专报"
+		zh = p.From.Format("1 月 2 日至 ") + p.To.Add(-1).Format("1 月 2 日重保期")
+		en = "key period " + strings.Replace(p.Name, "_", " to ", 1)
+		masthead = "专报"
 	}
 	return cases.Word{ZH: zh + "总体安全态势报告", EN: "Security report, " + en}, "网络安全态势" + masthead
 }
@@ -199,7 +210,8 @@ func suggestIncidents(f *stats.Figures) string {
 func suggestRisks(f *stats.Figures) string {
 	now := ""
 	if f.Risk != nil {
-		if now = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"; f.Risk.Total.Score != nil {
+		now = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"
+		if f.Risk.Total.Score != nil {
 			now += "安全态势得分 {态势得分} 分。"
 		}
 	}

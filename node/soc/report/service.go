@@ -215,12 +215,14 @@ func (svc *Service) Write(ctx context.Context, who Caller, id, name string, e Ed
 		if e.Seen != old.Version && e.Body != old.Body {
 			theirs := strings.Split(old.Body, "\n")
 			mine := slices.DeleteFunc(strings.Split(e.Body, "\n"), func(p string) bool { return slices.Contains(theirs, p) })
-			text.Body, text.Merged = strings.Join(append(theirs, mine...), "\n"), true
+			text.Body = strings.Join(append(theirs, mine...), "\n")
+			text.Merged = true
 		}
 		if len(text.Body) > textBytesMax {
 			return refusal("和别人写的合起来太长，先删减", "together with what others have written it is too long: shorten it")
 		}
-		if r.Workflow.Texts[name] = text; !slices.Contains(r.Workflow.Authors, who.Name) {
+		r.Workflow.Texts[name] = text
+		if !slices.Contains(r.Workflow.Authors, who.Name) {
 			r.Workflow.Authors = append(r.Workflow.Authors, who.Name)
 		}
 		return nil

@@ -60,7 +60,9 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if err := json.Unmarshal(c.Body, &body); err != nil {
 		return nil, fmt.Errorf("report: %w", err)
 	}
-	b, workflowKey, contentKey := tx.Bucket(), []byte(prefixWorkflow+body.ID), []byte(prefixContent+body.ID)
+	b := tx.Bucket()
+	workflowKey := []byte(prefixWorkflow + body.ID)
+	contentKey := []byte(prefixContent + body.ID)
 	switch old, err := recordOf(b, body.ID); {
 	case err != nil:
 		return nil, err

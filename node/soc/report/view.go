@@ -58,7 +58,8 @@ func (svc *Service) loadOwn(id string) (*report, error) {
 		if err != nil {
 			return err
 		}
-		if r.revision = stored.Revision; r.revision == 0 {
+		r.revision = stored.Revision
+		if r.revision == 0 {
 			return ErrUnknown
 		}
 		return errors.Join(svc.unseal(prefixWorkflow+id, stored.Workflow, &r.Workflow), svc.unseal(prefixContent+id, b.Get([]byte(prefixContent+id)), &r.Content))

@@ -89,7 +89,8 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 	t.Figures = Figures{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}} // browsers query with at most this precision
 	for _, s := range sites {
 		code := s.Code.String()
-		if t.names[code] = cmp.Or(s.Name, code); s.Code == t.top {
+		t.names[code] = cmp.Or(s.Name, code)
+		if s.Code == t.top {
 			name := t.names[code]
 			if s.Code == c.Site || slices.ContainsFunc(sites, func(child Site) bool { return child.Parent == s.Code }) {
 				name += "本级"
@@ -264,7 +265,8 @@ func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 		}
 	}
 	if from, to := t.Period.previousRange(t.Until); from.After(t.retentionStart()) { // otherwise expired alerts would look like an increase
-		if a, err = t.runQuery(ctx, "*", from, to, nil); err != nil {
+		a, err = t.runQuery(ctx, "*", from, to, nil)
+		if err != nil {
 			return err
 		}
 		t.Before = int64(a.Matched)
@@ -307,7 +309,8 @@ func (t *tally) sortRows() {
 	slices.Sort(t.Missing)
 	slices.SortFunc(t.Regions, by(Alerts))
 	slices.SortFunc(t.Units, by(Unfixed, Incidents, Late, Tickets, Alerts))
-	if t.Units = t.Units[:min(len(t.Units), unitsMax)]; !t.addsUp(t.Units) {
+	t.Units = t.Units[:min(len(t.Units), unitsMax)]
+	if !t.addsUp(t.Units) {
 		t.Units = append(t.Units, Row{Counts: t.remainder(t.Units)})
 	}
 }

@@ -39,7 +39,8 @@ func (t *tally) countFindings() error {
 		return err
 	}
 	rest := t.remainder(t.Regions) // from sites that have left the tree
-	if maps.DeleteFunc(rest, func(m string, n int64) bool { return m != Findings && m != Fixed || n < 0 }); len(rest) > 0 {
+	maps.DeleteFunc(rest, func(m string, n int64) bool { return m != Findings && m != Fixed || n < 0 })
+	if len(rest) > 0 {
 		t.Regions = append(t.Regions, Row{Counts: rest})
 	}
 	return nil

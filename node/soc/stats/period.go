@@ -94,14 +94,23 @@ func periodAt(kind string, at time.Time) Period {
 	case Week:
 		monday := at.Day() - int(at.Weekday()+6)%7
 		p.Year, p.Number = at.ISOWeek()
-		p.Name, p.From, p.To = fmt.Sprintf("%d-W%02d", p.Year, p.Number), date(month, monday), date(month, monday+7)
+		p.Name = fmt.Sprintf("%d-W%02d", p.Year, p.Number)
+		p.From = date(month, monday)
+		p.To = date(month, monday+7)
 	case Month:
-		p.Number, p.Name, p.From, p.To = month, at.Format("2006-01"), date(month, 1), date(month+1, 1)
+		p.Number = month
+		p.Name = at.Format("2006-01")
+		p.From = date(month, 1)
+		p.To = date(month+1, 1)
 	case Half:
 		p.Number = (month + 5) / 6
-		p.Name, p.From, p.To = fmt.Sprintf("%d-H%d", p.Year, p.Number), date(6*p.Number-5, 1), date(6*p.Number+1, 1)
+		p.Name = fmt.Sprintf("%d-H%d", p.Year, p.Number)
+		p.From = date(6*p.Number-5, 1)
+		p.To = date(6*p.Number+1, 1)
 	default:
-		p.Name, p.From, p.To = at.Format("2006"), date(1, 1), date(13, 1)
+		p.Name = at.Format("2006")
+		p.From = date(1, 1)
+		p.To = date(13, 1)
 	}
 	return p
 }
@@ -109,10 +118,12 @@ func periodAt(kind string, at time.Time) Period {
 // previousRange returns the range that a period is compared with: the previous period or, if p is still running at
 // until, an equally long part of it.
 func (p Period) previousRange(until time.Time) (from, to time.Time) {
-	if from = p.From.Add(-p.To.Sub(p.From)); p.Kind != Key {
+	from = p.From.Add(-p.To.Sub(p.From))
+	if p.Kind != Key {
 		from = periodAt(p.Kind, p.From.Add(-day)).From
 	}
-	if to = from.Add(until.Sub(p.From)); until.Equal(p.To) || to.After(p.From) {
+	to = from.Add(until.Sub(p.From))
+	if until.Equal(p.To) || to.After(p.From) {
 		to = p.From
 	}
 	return from, to

@@ -44,7 +44,8 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 	for p := range found {
 		t.region(p.site) // adds a row for a site that has left the tree
 	}
-	out, units := &Risk{Regions: make([]RiskRow, len(t.Regions))}, map[string]*RiskRow{}
+	out := &Risk{Regions: make([]RiskRow, len(t.Regions))}
+	units := map[string]*RiskRow{}
 	for p, n := range found {
 		if units[p.unit] == nil {
 			units[p.unit] = &RiskRow{Name: p.unit}

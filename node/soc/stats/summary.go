@@ -60,7 +60,9 @@ func measuresOf(r *cases.Row) (list []string) {
 	if r.Drill || r.Outcome != "" {
 		return nil
 	}
-	ticket, incident, open := r.Kind == cases.KindTicket, r.Kind == cases.KindIncident, r.Closed.IsZero()
+	ticket := r.Kind == cases.KindTicket
+	incident := r.Kind == cases.KindIncident
+	open := r.Closed.IsZero()
 	count := func(measure string, fits bool) {
 		if fits {
 			list = append(list, measure)
@@ -179,7 +181,8 @@ func (f *Figures) Compare(now *Figures) Check {
 	c := Check{Ties: f.addsUp(f.Regions) && f.addsUp(f.Units), Missing: now.Missing}
 	compare := func(row string, was, is Counts) {
 		for _, m := range Measures() {
-			if c.Numbers++; was[m] != is[m] {
+			c.Numbers++
+			if was[m] != is[m] {
 				c.Differ = append(c.Differ, Difference{row, m, was[m], is[m]})
 			}
 		}

@@ -26,7 +26,8 @@ func (c *Counter) Trend(ctx context.Context, scope string, p Period, now time.Ti
 		return nil, err
 	}
 	last := periodAt(Month, t.Until.Add(-time.Nanosecond))
-	first, months := last.From.AddDate(0, 1-trendMonths, 0), make([]TrendMonth, trendMonths)
+	first := last.From.AddDate(0, 1-trendMonths, 0)
+	months := make([]TrendMonth, trendMonths)
 	for i := range months {
 		months[i].Month = periodAt(Month, first.AddDate(0, i, 0)).Name
 	}
@@ -36,7 +37,8 @@ func (c *Counter) Trend(ctx context.Context, scope string, p Period, now time.Ti
 		if i < 0 || i >= trendMonths || r.Kind == cases.KindWarning {
 			return
 		}
-		if months[i].Respond.add(r.Opened, r.Answered); r.Kind == cases.KindIncident {
+		months[i].Respond.add(r.Opened, r.Answered)
+		if r.Kind == cases.KindIncident {
 			months[i].Incidents++
 			months[i].Detect.add(r.Occurred, r.Opened)
 		}

@@ -69,7 +69,9 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	if f.Attack != "" {
 		groups = j.groupsInSameAttack(f.Attack)
 	}
-	out, attackOf, passes := Attacks{Attacks: []Attack{}, Partial: period.Partial}, map[*Group]*correlate.Attack{}, map[*correlate.Attack]bool{}
+	out := Attacks{Attacks: []Attack{}, Partial: period.Partial}
+	attackOf := map[*Group]*correlate.Attack{}
+	passes := map[*correlate.Attack]bool{}
 	for _, a := range j.attacks {
 		for _, i := range a.Findings {
 			attackOf[j.rows[i].group] = a
@@ -121,7 +123,8 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (j correlation, er
 	if err != nil {
 		return j, err
 	}
-	findings, ahead := make([]correlate.Finding, 0, len(groups)), svc.clockOffsets()
+	findings := make([]correlate.Finding, 0, len(groups))
+	ahead := svc.clockOffsets()
 	j.rows = make([]row, 0, len(groups))
 	for i, g := range groups {
 		if state := standings[i].current(now, g).State; state != StateFalse {
@@ -157,17 +160,20 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 	shown := map[correlate.Stage]int{}
 	for _, i := range a.Findings {
 		g := *c.rows[i].group
-		if g.Status = c.rows[i].status.current(now, &g); g.State == StateOpen {
+		g.Status = c.rows[i].status.current(now, &g)
+		if g.State == StateOpen {
 			out.Open++
 		}
-		out.Alerts, out.Raised = out.Alerts+g.Count, out.Raised && g.Level > out.Level
+		out.Alerts = out.Alerts + g.Count
+		out.Raised = out.Raised && g.Level > out.Level
 		out.Outcome = out.Outcome.Graver(g.Outcome)
 		for technique := range strings.FieldsSeq(g.Techniques) {
 			if len(out.Techniques) < correlate.NamesMax && correlate.IsTechnique(technique) && !slices.Contains(out.Techniques, technique) {
 				out.Techniques = append(out.Techniques, technique)
 			}
 		}
-		if shown[g.Stage]++; out.Groups <= stepsMax || shown[g.Stage] <= stepsMax/(len(a.Stages)+1) { // a wide scan must not crowd out the break-in
+		shown[g.Stage]++
+		if out.Groups <= stepsMax || shown[g.Stage] <= stepsMax/(len(a.Stages)+1) { // a wide scan must not crowd out the break-in
 			out.Steps = append(out.Steps, g)
 		}
 	}

@@ -91,7 +91,8 @@ func (b *bucket) add(r *row, at int64) {
 
 // fillBuckets fills the listing with one page of buckets.
 func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
-	keyOf, byKey := groupings[q.By], make(map[bucketKey]*bucket, len(rows)/2)
+	keyOf := groupings[q.By]
+	byKey := make(map[bucketKey]*bucket, len(rows)/2)
 	var buckets []*bucket // in allocation order, for memory locality
 	for i := range rows {
 		g := rows[i].group
@@ -108,7 +109,9 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 		page.offer(o.bucketPosition(b), b)
 	}
 	shown, next := page.finish(func(*bucket) int { return 1 })
-	l.Groups, l.Next, l.Rows = []Group{}, next, len(buckets)
+	l.Groups = []Group{}
+	l.Next = next
+	l.Rows = len(buckets)
 	for _, b := range shown {
 		out := Bucket{
 			ID: q.By + ":" + b.key.scope + ":" + b.key.value, Value: b.key.value,

@@ -76,7 +76,8 @@ func (svc *Service) Decide(ctx context.Context, by Person, want Decision) (Outco
 	groups := make([]*Group, len(ids))
 	for i, id := range ids {
 		var err error
-		if groups[i], err = svc.find(ctx, id); err != nil && !errors.Is(err, ErrUnknown) {
+		groups[i], err = svc.find(ctx, id)
+		if err != nil && !errors.Is(err, ErrUnknown) {
 			return Outcome{}, err
 		}
 	}
@@ -129,7 +130,8 @@ func (svc *Service) normalizeDecision(want *Decision) error {
 func (svc *Service) evaluateDecision(by Person, want *Decision, g *Group, s Status) (*Action, *Refusal) {
 	action := &Action{Verb: want.Verb, By: by, Text: want.Text, To: want.To}
 	if s.Holder != nil && !s.Holder.covers(by) && want.Verb != Note && !want.Verb.blocksAddress() {
-		if action.Over = want.Over; !want.Over {
+		action.Over = want.Over
+		if !want.Over {
 			return nil, &Refusal{Code: "held", Text: fmt.Sprintf("%s was first: it is %s", s.Holder, s.State), Holder: s.Holder}
 		}
 	}
@@ -217,7 +219,8 @@ func (svc *Service) commitActions(ctx context.Context, verb Verb, ids []ID, eval
 		if err != nil && !errors.Is(err, acts.ErrChanged) {
 			return Outcome{}, err
 		}
-		if svc.cfg.WaitApplied(ctx); err != nil {
+		svc.cfg.WaitApplied(ctx)
+		if err != nil {
 			continue
 		}
 		for i, act := range made {

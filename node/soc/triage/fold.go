@@ -54,7 +54,8 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 				for i, t := range sorted[:n] {
 					requestRows[i], folded[t.index] = rows[t.index], true
 				}
-				if slices.SortFunc(requestRows, mostInformativeFirst); !yield(requestRows) {
+				slices.SortFunc(requestRows, mostInformativeFirst)
+				if !yield(requestRows) {
 					return
 				}
 			}
@@ -97,7 +98,9 @@ func byConnection(rows []row) []connectionRow {
 func countSameRequest(sorted []connectionRow, rows []row) (n int) {
 	began := sorted[0].at
 	for n = 1; n < min(len(sorted), rowMax) && sorted[n].connection == sorted[0].connection; n++ {
-		before, g, since := rows[sorted[n-1].index].group, rows[sorted[n].index].group, time.Duration(sorted[n].at-began)
+		before := rows[sorted[n-1].index].group
+		g := rows[sorted[n].index].group
+		since := time.Duration(sorted[n].at - began)
 		switch {
 		case since == 0, g.SourcePort != 0 && since <= requestSpan: // without ports there is no connection, and a request is one packet
 		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == sorted[0].at && since <= signatureLag:

@@ -128,7 +128,8 @@ func (r *recentGroups) evict() {
 	counts := map[identity.Site]int{}
 	for _, g := range all {
 		n := counts[County(g.Origin)]
-		if counts[County(g.Origin)]++; n == len(ranks) {
+		counts[County(g.Origin)]++
+		if n == len(ranks) {
 			ranks = append(ranks, nil)
 		}
 		ranks[n] = append(ranks[n], g)

@@ -101,7 +101,8 @@ func mergeGroups(a, b *Group) *Group {
 	if !b.Known() {
 		sum.Roles = a.Roles
 	}
-	if sum.Outcome = b.Outcome.Graver(a.Outcome); sum.Outcome != b.Outcome {
+	sum.Outcome = b.Outcome.Graver(a.Outcome)
+	if sum.Outcome != b.Outcome {
 		sum.HTTPStatus = a.HTTPStatus
 	}
 	if a.First.Before(b.First) {

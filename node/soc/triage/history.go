@@ -178,7 +178,8 @@ func (s *Status) apply(a *Act) {
 	by := a.By
 	switch a.Verb {
 	case Take:
-		if a.Late = s.State == StateTaken && !s.Holder.covers(by) && !a.Over; !a.Late {
+		a.Late = s.State == StateTaken && !s.Holder.covers(by) && !a.Over
+		if !a.Late {
 			s.State, s.Holder = StateTaken, &by
 		}
 	case Hand:

@@ -243,7 +243,9 @@ func (svc *Service) groupsInPeriod(ctx context.Context, f *Filter, now time.Time
 
 // addToHistogram counts a group once in each bar in which it had alerts.
 func (l *Listing) addToHistogram(g *Group, step time.Duration) {
-	last, from, to := -1, l.From.UnixNano(), l.To.UnixNano()
+	last := -1
+	from := l.From.UnixNano()
+	to := l.To.UnixNano()
 	for at := range g.alertTimes {
 		if i := min(int((at-from)/int64(step)), len(l.Bars)-1); i > last && at >= from && at <= to {
 			l.Bars[i].Levels[g.Level-1]++

@@ -25,10 +25,12 @@ type matcher struct {
 
 func newMatcher(me Person, f *Filter) (m *matcher, err error) {
 	m = &matcher{me: me, filter: f, words: parseTerms(f.Text), facets: newFacets(f)}
-	if m.source, err = parseNetwork("source", f.Source); err != nil {
+	m.source, err = parseNetwork("source", f.Source)
+	if err != nil {
 		return m, err
 	}
-	if m.target, err = parseNetwork("target", f.Target); err != nil {
+	m.target, err = parseNetwork("target", f.Target)
+	if err != nil {
 		return m, err
 	}
 	if f.Bucket != "" {

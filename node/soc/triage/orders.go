@@ -58,7 +58,10 @@ const documentHead = "# Written from what people have decided about alerts. Chan
 
 // Run keeps the documents current until ctx ends.
 func (o *Orders) Run(ctx context.Context) error {
-	o.logPosition, o.stale, o.active, o.issued = 0, map[ID]bool{}, map[ID][]Act{}, map[Document]string{}
+	o.logPosition = 0
+	o.stale = map[ID]bool{}
+	o.active = map[ID][]Act{}
+	o.issued = map[Document]string{}
 	o.issuedReadAt = time.Time{}
 	for {
 		changed := o.Log.Ledger.Watch()
@@ -98,7 +101,8 @@ func (o *Orders) publish(ctx context.Context) error {
 	for id, list := range o.active {
 		for _, a := range list {
 			d, line := lineOf(id.asCase().Home, &a)
-			if line += " # " + string(id); d.Kind == policy.KindBlocklist {
+			line += " # " + string(id)
+			if d.Kind == policy.KindBlocklist {
 				line += policy.Until(a.Order.Until)
 			}
 			lines[d] = append(lines[d], line+"\n")
@@ -126,11 +130,12 @@ func (o *Orders) refreshActive() (err error) {
 		o.tree, o.logPosition = tree, 0
 	}
 	o.lastExpiryCheck = now.Unix()
-	if o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {
+	o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {
 		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) { // sites below neither give nor undo this site's orders
 			o.stale[idOf(c)] = true
 		}
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 	isInactive := func(a Act) bool { // a city keeps the orders of the city from which it took over a county

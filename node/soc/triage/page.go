@@ -68,7 +68,8 @@ func (p *page[T]) finish(size func(T) int) (items []T, next string) {
 	p.top.trim()
 	groups := 0
 	for _, it := range p.top.items {
-		if groups += size(it.item); groups > max(pageGroupsMax, p.top.limit) {
+		groups += size(it.item)
+		if groups > max(pageGroupsMax, p.top.limit) {
 			break
 		}
 		items = append(items, it.item)

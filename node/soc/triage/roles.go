@@ -77,7 +77,8 @@ func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 		return g
 	}
 	raised := *g
-	raised.Outcome, raised.OutcomeFrom = alert.OutcomeSucceeded, found.ID
+	raised.Outcome = alert.OutcomeSucceeded
+	raised.OutcomeFrom = found.ID
 	return &raised
 }
 

@@ -124,7 +124,9 @@ func (r resemblance) compare(b resemblance) int {
 
 // bestMatches returns the most similar group of each other actor, best first.
 func bestMatches(g *Group, rows []row) []resemblance {
-	me, byTitle, best := g.actor(), map[string]string{}, map[actor]resemblance{}
+	me := g.actor()
+	byTitle := map[string]string{}
+	best := map[actor]resemblance{}
 	tool, byRules := g.tool(byTitle), ruleOverlaps(me, rows)
 	var payload, theirs correlate.Sketch
 	payload.Set(g.Payload)
@@ -141,7 +143,9 @@ func bestMatches(g *Group, rows []row) []resemblance {
 		case found.similarity >= correlate.SimilarFrom:
 			found.reason = ByPayload
 		case tool != "" && r.group.tool(byTitle) == tool:
-			found.reason, found.similarity, found.tool = ByTool, 100, tool
+			found.reason = ByTool
+			found.similarity = 100
+			found.tool = tool
 		case byRules[who] > 0 && r.group.Detector == g.Detector && r.group.Rule == g.Rule:
 			found.reason, found.similarity = ByRules, byRules[who]
 		default:
@@ -162,7 +166,9 @@ func ruleOverlaps(me actor, rows []row) map[actor]int {
 		rule string
 	}
 	type tally struct{ all, common int }
-	hits, tallies, out := map[hit]bool{}, map[actor]tally{}, map[actor]int{}
+	hits := map[hit]bool{}
+	tallies := map[actor]tally{}
+	out := map[actor]int{}
 	for _, r := range rows {
 		if g := r.group; g.Detector == alert.Signature || g.Detector == alert.Sigma {
 			hits[hit{g.actor(), g.Rule}] = true
@@ -170,7 +176,8 @@ func ruleOverlaps(me actor, rows []row) map[actor]int {
 	}
 	for h := range hits {
 		t := tallies[h.actor]
-		if t.all++; hits[hit{me, h.rule}] {
+		t.all++
+		if hits[hit{me, h.rule}] {
 			t.common++
 		}
 		tallies[h.actor] = t

@@ -105,7 +105,8 @@ func newOrder(q *Query, ahead ClockOffsets) (o *order, err error) {
 		return nil, fmt.Errorf("%w: this list sorts by one of %s", ErrInvalid, strings.Join(sorts, ", "))
 	}
 	o.descending = q.Order == "desc" || q.Order == "" && slices.Contains(descendingByDefault, o.sort)
-	if o.name = q.By + "-" + o.sort + "-asc"; o.descending {
+	o.name = q.By + "-" + o.sort + "-asc"
+	if o.descending {
 		o.name = q.By + "-" + o.sort + "-desc"
 	}
 	if q.After != "" {
@@ -147,7 +148,8 @@ func keysOf(g *Group) derivedKeys {
 		return unique.Make(strings.ToLower(name)).Value()
 	}
 	k := derivedKeys{title: name(g.Msg), specificity: g.specificity(), connection: g.connectionHash()}
-	if k.titleZH = k.title; g.TitleZH != "" {
+	k.titleZH = k.title
+	if g.TitleZH != "" {
 		k.titleZH = name(g.TitleZH)
 	}
 	return k

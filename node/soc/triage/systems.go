@@ -60,11 +60,15 @@ func (svc *Service) BySystem(ctx context.Context, me Person, f Filter) (Distribu
 		return Distribution{}, errNoPages
 	}
 	rows, l, err := svc.selectRows(ctx, me, &f, time.Now().UTC())
-	out, sums, systemOf := Distribution{Partial: l.Partial}, map[string]SystemAlerts{}, svc.systemFinder()
+	out := Distribution{Partial: l.Partial}
+	sums := map[string]SystemAlerts{}
+	systemOf := svc.systemFinder()
 	for _, r := range rows {
 		name := systemOf(r.group)
 		s := cmp.Or(sums[name], SystemAlerts{System: name, Level: r.group.Level})
-		s.Alerts, s.Groups, s.Level = s.Alerts+r.group.Count, s.Groups+1, min(s.Level, r.group.Level)
+		s.Alerts = s.Alerts + r.group.Count
+		s.Groups = s.Groups + 1
+		s.Level = min(s.Level, r.group.Level)
 		if r.state == StateOpen {
 			s.Open++
 		}

@@ -21,11 +21,12 @@ func (svc *Service) Changed() <-chan struct{} { return svc.cfg.Log.Ledger.Watch(
 // Verdicts lists the groups that have a new act after a position in the log, and returns the position to resume from.
 func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err error) {
 	changed := map[acts.Case]bool{}
-	if next, err = svc.cfg.Log.Changes(after, func(c acts.Case, _ identity.Site) {
+	next, err = svc.cfg.Log.Changes(after, func(c acts.Case, _ identity.Site) {
 		if c.Topic == topic {
 			changed[c] = true
 		}
-	}); err != nil {
+	})
+	if err != nil {
 		return nil, after, err
 	}
 	for c := range changed {
@@ -36,7 +37,8 @@ func (svc *Service) Verdicts(after uint64) (list []Verdict, next uint64, err err
 		hist := deriveHistory(read[0])
 		v := Verdict{Group: idOf(c), False: hist.status != nil && hist.status.State == StateFalse}
 		for _, a := range hist.acts {
-			if v.At = later(v.At, a.At); a.Verb == Block && !a.Isolate && !a.Undone && a.Order != nil && a.By.Site == svc.cfg.Log.Site {
+			v.At = later(v.At, a.At)
+			if a.Verb == Block && !a.Isolate && !a.Undone && a.Order != nil && a.By.Site == svc.cfg.Log.Site {
 				v.Blocked = a.Order.Source
 			}
 		}

@@ -81,7 +81,8 @@ func (w *Waiting) countUntaken(g *Group) {
 		w.Sites = slices.Insert(w.Sites, i, Untaken{Site: g.Origin, Level: g.Level, Oldest: g.First})
 	}
 	u := &w.Sites[i]
-	if u.Count++; g.First.Before(u.Oldest) {
+	u.Count++
+	if g.First.Before(u.Oldest) {
 		u.Oldest = g.First
 	}
 }

@@ -39,7 +39,8 @@ func addressMatcher(a netip.Addr) termMatcher {
 }
 
 func endpointMatcher(end netip.AddrPort) termMatcher {
-	host, written := end.Addr().Unmap().String(), []byte(end.String())
+	host := end.Addr().Unmap().String()
+	written := []byte(end.String())
 	return func(g *Group, text []byte) bool {
 		return g.Target == host && g.Port == end.Port() || g.Source == host && g.SourcePort == end.Port() || containsWhole(text, written, "0123456789")
 	}
@@ -64,7 +65,8 @@ func containsWhole(text, part []byte, continuing string) bool {
 		if i < 0 {
 			return false
 		}
-		if from += i; !continues(from-1) && !continues(from+len(part)) {
+		from += i
+		if !continues(from-1) && !continues(from+len(part)) {
 			return true
 		}
 	}

@@ -38,11 +38,14 @@ func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.T
 	var cases []acts.Case
 	for i, g := range groups {
 		w := out.Sites[g.Origin]
-		if w.Groups++; statuses[i].current(now, g).State == StateOpen {
+		w.Groups++
+		if statuses[i].current(now, g).State == StateOpen {
 			w.Unassigned++
 		}
-		if out.Sites[g.Origin] = w; statuses[i] != nil {
-			actedOn, cases = append(actedOn, g), append(cases, g.ID.asCase())
+		out.Sites[g.Origin] = w
+		if statuses[i] != nil {
+			actedOn = append(actedOn, g)
+			cases = append(cases, g.ID.asCase())
 		}
 	}
 	read, err := svc.cfg.Log.Read(cases...)
@@ -52,7 +55,8 @@ func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.T
 	for i, g := range actedOn {
 		if at, ok := deriveHistory(read[i]).firstResponseTime(); ok {
 			w := out.Sites[g.Origin]
-			w.Taken, w.WaitSeconds = w.Taken+1, w.WaitSeconds+int64(max(at.Sub(g.First), 0)/time.Second)
+			w.Taken = w.Taken + 1
+			w.WaitSeconds = w.WaitSeconds + int64(max(at.Sub(g.First), 0)/time.Second)
 			out.Sites[g.Origin] = w
 		}
 	}

@@ -154,7 +154,8 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 		if ctx.Err() != nil || time.Since(start) > idleInterval {
 			return true, err
 		}
-		if do(j); j.action == actionDrop || m.Stats().Waiting <= backlogRuns {
+		do(j)
+		if j.action == actionDrop || m.Stats().Waiting <= backlogRuns {
 			continue
 		}
 		ready, _ := m.planJobs() // an error is reported by the next step
@@ -194,7 +195,8 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 		done := true // all older runs are settled
 		for _, run := range runs {
 			j, settled := m.jobFor(run, isLeader)
-			if done = done && settled; done {
+			done = done && settled
+			if done {
 				m.firstUnsettled[state.Class] = run.Number + 1
 			}
 			switch {

@@ -42,7 +42,8 @@ func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[ident
 // computeUsage adds each child's usage to s. A segment that cannot be read counts for no child and is not evicted.
 func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 	var errs []error
-	s.parts, s.used = map[*journal.Run]map[identity.Site]uint64{}, map[identity.Site]uint64{}
+	s.parts = map[*journal.Run]map[identity.Site]uint64{}
+	s.used = map[identity.Site]uint64{}
 	known := m.usageCache
 	m.usageCache = make(map[archive.Digest]map[identity.Site]uint64, len(known))
 	for _, runs := range s.runs {
@@ -78,7 +79,8 @@ func (s *survey) fairShare() (share uint64) {
 	}
 	slices.Sort(sizes)
 	for i, n := range sizes {
-		if share = rest / uint64(len(sizes)-i); n > share {
+		share = rest / uint64(len(sizes)-i)
+		if n > share {
 			return share
 		}
 		rest -= n
@@ -139,13 +141,16 @@ func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected boo
 // evicted only if space is still short at the next survey. Every node computes which children to throttle, but only the
 // leader evicts.
 func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err error) {
-	throttled, start, used := map[identity.Site]bool{}, time.Now(), s.usage.Bytes
+	throttled := map[identity.Site]bool{}
+	start := time.Now()
+	used := s.usage.Bytes
 	for used*100 > s.usage.Quota*shedPercent {
 		v := s.nextEviction(now)
 		if v == nil || v.protected && used*100 <= s.usage.Quota*shedProtectedPercent {
 			break
 		}
-		bytes, soleOwner := s.parts[v.run][v.owner], len(s.parts[v.run]) == 1
+		bytes := s.parts[v.run][v.owner]
+		soleOwner := len(s.parts[v.run]) == 1
 		throttled[v.owner] = v.owner != m.cfg.Site
 		if err == nil && m.cfg.IsLeader() && (!throttled[v.owner] || m.maintenance.throttled[v.owner]) && time.Since(start) < idleInterval {
 			if err = m.evict(ctx, v, soleOwner); err == nil {

@@ -76,9 +76,11 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 		class := state.Class
 		s.delivered[class] = state.Above
 		for _, r := range runs {
-			newest, opened := time.Unix(0, r.Newest), time.Unix(0, r.Opened)
+			newest := time.Unix(0, r.Newest)
+			opened := time.Unix(0, r.Opened)
 			if m.cfg.Clock.Age(newest) < m.cfg.Keep.forClass(class) {
-				if s.usage.Shed += r.Given; r.Expired {
+				s.usage.Shed += r.Given
+				if r.Expired {
 					s.usage.Shed += r.Records - r.Given
 				}
 			}

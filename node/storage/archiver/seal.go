@@ -61,7 +61,8 @@ func (m *Manager) seal(ctx context.Context, run *journal.Run) error {
 func outline(e *journal.Entry) archive.Outline {
 	o := archive.Outline{Before: e.Before, After: e.After(), Event: archive.Span{First: e.From, Last: e.To}, Level: e.Level}
 	if e.Gap != nil {
-		o.Event, o.Gap = archive.Span{First: e.Ingest, Last: e.Ingest}, true
+		o.Event = archive.Span{First: e.Ingest, Last: e.Ingest}
+		o.Gap = true
 	}
 	if e.Process != (journal.Process{}) {
 		o.IDs = archive.IDs{First: archive.ID(e.Process.ID(e.Low)), Last: archive.ID(e.Process.ID(e.High))}
@@ -87,7 +88,8 @@ func (m *Manager) verifySegment(ctx context.Context, run *journal.Run) error {
 			if block == len(segment.Blocks) {
 				return fmt.Errorf("%w: position %d is missing", errSegmentMismatch, e.Position)
 			}
-			if list, err = m.readBlock(ctx, segment, block); err != nil {
+			list, err = m.readBlock(ctx, segment, block)
+			if err != nil {
 				return err
 			}
 			block++

@@ -31,14 +31,16 @@ func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal
 	var err error
 	if e.Size >= archive.FrameBytesMin {
 		var packed []byte
-		if batch.Body, packed, err = e.PackedBody(m.cfg.Sealer); err != nil {
+		batch.Body, packed, err = e.PackedBody(m.cfg.Sealer)
+		if err != nil {
 			return err
 		}
 		if build.Takes(packed, e.Size) {
 			return build.AddFrame(ctx, batch, outline(e), packed, e.Size)
 		}
 	}
-	if batch.Body, err = m.cfg.Codec.Body(e, m.cfg.Sealer); err != nil {
+	batch.Body, err = m.cfg.Codec.Body(e, m.cfg.Sealer)
+	if err != nil {
 		return err
 	}
 	return build.Add(ctx, batch, outline(e))

@@ -77,7 +77,9 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 func (in *Inventory) markDirty(k *Kind) { in.pending, in.urgent = true, in.urgent || !k.Bulk }
 
 func (c *comparison) checkMissing() finding {
-	k, p, v := c.kind, c.period, c.v
+	k := c.kind
+	p := c.period
+	v := c.v
 	if !c.known || c.was.Bad == Deleted && p == running {
 		return c.finding
 	}
@@ -89,12 +91,14 @@ func (c *comparison) checkMissing() finding {
 		lost = p != foreign && c.was.Size > 0
 	case k.Queue && !lost: // in a queue, older files would have been removed first
 		for name := range v.rec.Files {
-			if lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) && v.exists(name); lost {
+			lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) && v.exists(name)
+			if lost {
 				break
 			}
 		}
 	}
-	if delete(v.rec.Files, c.name); lost {
+	delete(v.rec.Files, c.name)
+	if lost {
 		c.problem = Deleted
 		if p == running && k.Open && k.Permanent {
 			v.rec.Files[c.name] = entry{Bad: Deleted}
@@ -111,7 +115,8 @@ func (in *Inventory) exists(name string) bool {
 
 // markDamaged records the file as truncated or changed.
 func (c *comparison) markDamaged() {
-	if c.problem = Changed; c.now.Size < c.was.Size {
+	c.problem = Changed
+	if c.now.Size < c.was.Size {
 		c.problem = Cut
 	}
 }
@@ -160,7 +165,8 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 		c.markDamaged()
 		return
 	}
-	modified, hasSum := !c.now.sameSizeAndTime(c.was), c.was.Summed && c.now.Size == c.was.Size
+	modified := !c.now.sameSizeAndTime(c.was)
+	hasSum := c.was.Summed && c.now.Size == c.was.Size
 	due := c.period == running && time.Since(time.Unix(c.now.Checked, 0)) > recheckInterval
 	if !due && (!modified || !hasSum) {
 		return
@@ -169,7 +175,9 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 	if background := c.period == running && *c.budget > 0 && ctx.Done() != nil; !c.spendBudget() {
 		if !background {
 			if hasSum && c.period == stopped { // it is read later
-				c.now.Summed, c.now.Sum, c.now.Zeros = true, c.was.Sum, c.was.Zeros
+				c.now.Summed = true
+				c.now.Sum = c.was.Sum
+				c.now.Zeros = c.was.Zeros
 			}
 			return
 		}
@@ -182,7 +190,8 @@ func (c *comparison) checkImmutable(ctx context.Context) {
 		return
 	}
 	// A file that was fetched again is re-encrypted, so it has a different checksum but no additional runs of zeros.
-	if c.now = got; hasSum && got.Sum != c.was.Sum && (!modified || c.period == stopped || got.Zeros > c.was.Zeros) {
+	c.now = got
+	if hasSum && got.Sum != c.was.Sum && (!modified || c.period == stopped || got.Zeros > c.was.Zeros) {
 		c.markDamaged()
 	}
 	c.now.Checked = time.Now().Unix()
@@ -223,20 +232,23 @@ func (c *comparison) checkDatabase(ctx context.Context) {
 
 // checksumAll computes the checksums of a stopped node's files, the Bulk ones last.
 func (in *Inventory) checksumAll() {
-	budget, names := int64(stopReadBytes), slices.Sorted(maps.Keys(in.rec.Files))
+	budget := int64(stopReadBytes)
+	names := slices.Sorted(maps.Keys(in.rec.Files))
 	for _, bulk := range []bool{false, true} {
 		for _, name := range names {
 			e, k := in.rec.Files[name], in.kindOf(name)
 			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Bad != "" || e.Summed && bulk {
 				continue
 			}
-			if e.Summed = false; e.Size <= min(budget, startReadBytes/2) {
+			e.Summed = false
+			if e.Size <= min(budget, startReadBytes/2) {
 				budget -= e.Size
 				e, _ = checksumFile(context.Background(), in.path(name), e, false) // on error the entry has no checksum
 			}
 			if e.Summed && k.Form == Database {
 				found, err := boltfile.Check(in.path(name), boltfile.Options{})
-				if e.Tx, e.Pages, e.Summed = found.Tx, found.Sum, err == nil; errors.Is(err, boltfile.ErrDamaged) && e.Size > 0 {
+				e.Tx, e.Pages, e.Summed = found.Tx, found.Sum, err == nil
+				if errors.Is(err, boltfile.ErrDamaged) && e.Size > 0 {
 					e.Bad = Changed
 				}
 			}
@@ -253,14 +265,19 @@ func checksumFile(ctx context.Context, path string, e entry, zeros bool) (entry,
 		return e, err
 	}
 	defer func() { _ = f.Close() }() // only read
-	out, buf, zeroRun := e, make([]byte, min(e.Size, 256<<10)), make([]byte, 32)
-	out.Summed, out.Sum, out.Zeros = true, 0, 0
+	out := e
+	buf := make([]byte, min(e.Size, 256<<10))
+	zeroRun := make([]byte, 32)
+	out.Summed = true
+	out.Sum = 0
+	out.Zeros = 0
 	for budget := e.Size; budget > 0; budget -= int64(len(buf)) {
 		buf = buf[:min(budget, int64(len(buf)))]
 		if _, err := io.ReadFull(f, buf); err != nil || ctx.Err() != nil {
 			return e, errors.Join(err, ctx.Err())
 		}
-		if out.Sum = crc32.Update(out.Sum, crc32.IEEETable, buf); zeros {
+		out.Sum = crc32.Update(out.Sum, crc32.IEEETable, buf)
+		if zeros {
 			out.Zeros += bytes.Count(buf, zeroRun)
 		}
 	}

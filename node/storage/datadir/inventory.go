@@ -100,7 +100,8 @@ func (in *Inventory) Inspect() error {
 	for _, f := range found { // only after all checks, because handling one may move a whole folder
 		errs = append(errs, in.handleDamage(f))
 	}
-	if in.publishLosses(); in.urgent && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
+	in.publishLosses()
+	if in.urgent && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
 		in.save()
 	}
 	for _, err := range errs {
@@ -170,7 +171,8 @@ func (in *Inventory) limitWatched(names []string) []string {
 	counts := map[*Kind]int{}
 	for i, name := range slices.Backward(names) {
 		if k := in.kindOf(name); k.MaxFiles > 0 {
-			if counts[k]++; counts[k] > k.MaxFiles {
+			counts[k]++
+			if counts[k] > k.MaxFiles {
 				delete(in.rec.Files, name)
 				names[i] = ""
 			}

@@ -64,7 +64,8 @@ func (in *Inventory) recordLoss(l Loss) {
 	in.cfg.Logger.Error("a file of the data directory is damaged: see fengsui node status", "file", l.File, "problem", l.Problem, "aside", l.Aside, "refilled", !l.Refilled.IsZero())
 	same := func(o Loss) bool { return o.File == l.File }
 	if i := slices.IndexFunc(in.rec.Losses, same); i >= 0 {
-		if l.More = in.rec.Losses[i].More; l.Kind == KindIntact && in.rec.Losses[i].Refilled.IsZero() {
+		l.More = in.rec.Losses[i].More
+		if l.Kind == KindIntact && in.rec.Losses[i].Refilled.IsZero() {
 			return // the earlier loss is worse
 		}
 	}
@@ -92,18 +93,21 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 	case f.period == running && k.Open:
 		l.Restart = true
 		e := in.rec.Files[f.name]
-		if e.Bad = f.problem; f.problem != Deleted {
+		e.Bad = f.problem
+		if f.problem != Deleted {
 			in.rec.Files[f.name] = e
 		}
 	case k.MoveAside != nil:
-		if l.Aside, err = k.MoveAside(f.name); l.Aside != "" {
+		l.Aside, err = k.MoveAside(f.name)
+		if l.Aside != "" {
 			l.Aside, _ = filepath.Rel(in.cfg.Dir, l.Aside) // cannot fail: the path is inside Dir
 		}
 		dir := filepath.Dir(f.name) + "/"
 		maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { return strings.HasPrefix(name, dir) && !in.exists(name) })
 	case f.keepInPlace && k.Form == Database: // a hard link would change along with the database
 	default:
-		if l.Aside, err = putAside(in.cfg.Dir, f.name, f.keepInPlace); !f.keepInPlace {
+		l.Aside, err = putAside(in.cfg.Dir, f.name, f.keepInPlace)
+		if !f.keepInPlace {
 			delete(in.rec.Files, f.name)
 		}
 	}
@@ -117,7 +121,8 @@ func (in *Inventory) handleDamage(f finding) (err error) {
 // putAside moves a file to damaged/, or hard-links it there if link is set. It returns the new name, or "" if there is
 // none.
 func putAside(dir, name string, link bool) (string, error) {
-	from, folder := filepath.Join(dir, name), filepath.Join(dir, asideDir)
+	from := filepath.Join(dir, name)
+	folder := filepath.Join(dir, asideDir)
 	if _, err := os.Lstat(from); errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}

@@ -95,7 +95,9 @@ func (in *Inventory) save() bool {
 	if err != nil && !in.unsaved {
 		in.cfg.Logger.Warn("the inventory of the data directory could not be written", "error", err)
 	}
-	in.unsaved, in.urgent, in.pending = err != nil, err != nil, err != nil
+	in.unsaved = err != nil
+	in.urgent = err != nil
+	in.pending = err != nil
 	if err == nil && !in.rec.Twice {
 		in.rec.Twice, in.urgent = true, true
 	}

@@ -114,7 +114,8 @@ func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spar
 		return &FatalError{in.path(name), problem}
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problem}
-	if loss.Aside, err = putAside(in.cfg.Dir, name, spare != nil); err == nil && spare != nil {
+	loss.Aside, err = putAside(in.cfg.Dir, name, spare != nil)
+	if err == nil && spare != nil {
 		if err = in.write(name, spare); err == nil {
 			loss.Refilled = time.Now()
 		}
@@ -144,7 +145,8 @@ func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) err
 			return err
 		}
 		e := entryOf(info)
-		if e.Sum = crc32.ChecksumIEEE(b); e.Size != int64(len(b)) || name != spareName && stale {
+		e.Sum = crc32.ChecksumIEEE(b)
+		if e.Size != int64(len(b)) || name != spareName && stale {
 			e.Time = 0 // it may have been replaced since it was read, so the next scan reads it again
 		}
 		in.rec.Files[name] = e
@@ -196,7 +198,8 @@ func Restore(dir string, k Kind, name string) error {
 		return nil
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problemOf(own, spare, err), Refilled: time.Now()}
-	if loss.Aside, err = putAside(dir, name, true); err != nil {
+	loss.Aside, err = putAside(dir, name, true)
+	if err != nil {
 		return err
 	}
 	return errors.Join(durable.WriteFile(path, spare, 0o600), appendNote(dir, loss))

@@ -124,7 +124,8 @@ func validateWrites(b *bbolt.Bucket, writes []write) error {
 			added[w.Collection]--
 		case w.From == 0:
 			t, _ := decode[counters](b.Get([]byte(w.Collection + keyCounters)))
-			if added[w.Collection]++; int(t.Cards)+added[w.Collection] > int(w.MaxDocs) {
+			added[w.Collection]++
+			if int(t.Cards)+added[w.Collection] > int(w.MaxDocs) {
 				return &ledger.Refusal{Code: codeFull, Text: fmt.Sprintf("a site keeps at most %d %s", w.MaxDocs, w.Collection)}
 			}
 		}
@@ -149,7 +150,8 @@ func (w write) apply(b *bbolt.Bucket, at int64) (err error) {
 	}
 	if t.Removed > removedMax {
 		oldest, _ := b.Cursor().Seek(numberedKey(w.Collection+keyRemoved, t.Floor+1))
-		t.Removed, t.Floor = removedMax, binary.BigEndian.Uint64(oldest[len(oldest)-8:])
+		t.Removed = removedMax
+		t.Floor = binary.BigEndian.Uint64(oldest[len(oldest)-8:])
 		err = errors.Join(err, b.Delete(bytes.Clone(oldest)))
 	}
 	return errors.Join(err, b.Put([]byte(w.Collection+keyCounters), encode(t)))

@@ -78,7 +78,8 @@ func (f *feeder) mustSkip() bool {
 	if f.peer == nil {
 		return false
 	}
-	other, delivered := f.peer.reader.SettledAt(), f.delivered.Load()
+	other := f.peer.reader.SettledAt()
+	delivered := f.delivered.Load()
 	if other.Before[f.class] >= delivered && f.reader.SettledAt().Missed > other.Missed {
 		return true // the other copy has events that the journal could not deliver to this one
 	}

@@ -89,7 +89,9 @@ func New(cfg Config) (*Pump, error) {
 		if err != nil {
 			return nil, errors.Join(err, p.Close())
 		}
-		first.peer, second.peer, second.copyIndex = second, first, 1
+		first.peer = second
+		second.peer = first
+		second.copyIndex = 1
 	}
 	// A new copy adopts the other's counts before they can be read.
 	for _, l := range p.all {
@@ -237,7 +239,9 @@ func (f *feeder) restart(generation uint64) {
 
 // markUncertain records that the engine may already have events before next.
 func (f *feeder) markUncertain(next uint64) {
-	f.uncertainBefore, f.present, f.lookedUp = max(f.uncertainBefore, next), nil, [2]uint64{1, 0}
+	f.uncertainBefore = max(f.uncertainBefore, next)
+	f.present = nil
+	f.lookedUp = [2]uint64{1, 0}
 }
 
 // readBatch reads the next batch. While batches are unsettled it times out periodically, because they may have become
@@ -258,7 +262,10 @@ func (f *feeder) trackUnsettled(at wal.Position, stored, refused uint64) {
 		f.unsettled = append(f.unsettled, batchGroup{began: now})
 	}
 	s := &f.unsettled[len(f.unsettled)-1]
-	s.last, s.end, s.stored, s.refused = now, at, s.stored+stored, s.refused+refused
+	s.last = now
+	s.end = at
+	s.stored = s.stored + stored
+	s.refused = s.refused + refused
 }
 
 // settle releases the batches that the engine has held for long enough. It checks the generation after reading the
@@ -307,7 +314,8 @@ func (f *feeder) deliver(ctx context.Context, b *event.Batch) (stored, refused u
 
 // insertMissing inserts the events of b that the engine does not have.
 func (f *feeder) insertMissing(ctx context.Context, b *event.Batch) (refused uint64, err error) {
-	if b, err = f.missingEvents(ctx, b); err != nil || b.Len() == 0 {
+	b, err = f.missingEvents(ctx, b)
+	if err != nil || b.Len() == 0 {
 		return 0, err
 	}
 	return f.offer(ctx, b)

@@ -115,7 +115,8 @@ func (table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 func prune(b *bbolt.Bucket, now time.Time) error {
 	for range prunePerCommand {
 		k, v := b.Cursor().Seek([]byte{prefixQueue}) // always found, because the newest entry is never pruned
-		seq, at := binary.BigEndian.Uint64(k[1:]), time.Unix(int64(binary.BigEndian.Uint64(v[idSize:])), 0)
+		seq := binary.BigEndian.Uint64(k[1:])
+		at := time.Unix(int64(binary.BigEndian.Uint64(v[idSize:])), 0)
 		if b.Sequence()-seq < entriesMax && now.Sub(at) < retention {
 			return nil
 		}

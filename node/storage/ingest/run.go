@@ -185,7 +185,8 @@ func (r *runner) formBatch(s *stream) {
 	}
 	n, size := 0, 8
 	for n < len(s.waiting) && n < batchRecordsMax {
-		if size += s.waiting[n].Size(); n > 0 && size > journal.BatchBytesMax {
+		size += s.waiting[n].Size()
+		if n > 0 && size > journal.BatchBytesMax {
 			break
 		}
 		n++
@@ -233,13 +234,15 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 		body := b.body
 		if body == nil {
 			var err error
-			if body, err = r.cfg.Spool.read(*b.ref); err != nil {
+			body, err = r.cfg.Spool.read(*b.ref)
+			if err != nil {
 				r.cfg.Logger.Error("a batch on disk cannot be read any more", "records", b.records, "error", err)
 				r.replaceWithPlaceholder(s, b)
 				body = b.body
 			}
 		}
-		if size += len(body); len(bodies) > 0 && size > proposalBytesMax {
+		size += len(body)
+		if len(bodies) > 0 && size > proposalBytesMax {
 			break
 		}
 		bodies = append(bodies, body)
@@ -254,7 +257,8 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 		l := proposalResult{s: s}
 		retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 		for {
-			if l.answers, l.err = r.cfg.Append(ctx, bodies); l.err == nil || ctx.Err() != nil || r.cfg.Permanent(l.err) {
+			l.answers, l.err = r.cfg.Append(ctx, bodies)
+			if l.err == nil || ctx.Err() != nil || r.cfg.Permanent(l.err) {
 				break
 			}
 			r.recordStall(l.err)
@@ -296,7 +300,8 @@ func (r *runner) handleResult(l proposalResult) {
 		}
 		r.completeBatch(s.batches[done], true)
 	}
-	if s.batches = s.batches[done:]; done == 0 {
+	s.batches = s.batches[done:]
+	if done == 0 {
 		r.fillMissingNumbers(s, l.answers[0].First)
 	}
 	if r.hasUnspooledList && r.proposalsInFlight == 0 {
@@ -325,7 +330,8 @@ func (r *runner) replaceWithPlaceholder(s *stream, b *batch) {
 	}
 	r.settleJobs(b, false)
 	b.lost = uint32(b.records)
-	b.body, b.records = journal.Void(r.cfg.Site, s.class, b.process, b.number, b.lost), 0
+	b.body = journal.Void(r.cfg.Site, s.class, b.process, b.number, b.lost)
+	b.records = 0
 }
 
 // fillMissingNumbers inserts placeholders for the numbers from from up to the first batch. The spool that held those
@@ -386,7 +392,8 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 	}
 	switch {
 	case needsSpool && r.cfg.Spool != nil:
-		if at = at.Add(spoolAfter); at.Before(r.spoolFailedAt.Add(time.Second)) {
+		at = at.Add(spoolAfter)
+		if at.Before(r.spoolFailedAt.Add(time.Second)) {
 			at = r.spoolFailedAt.Add(time.Second)
 		}
 	case !r.waiting.Load():

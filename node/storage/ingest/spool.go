@@ -103,7 +103,8 @@ func OpenSpool(dir string, bytesMax int64, clock *clockguard.Guard, log *slog.Lo
 		}
 		s.number = n
 	}
-	if s.unspooled, err = openUnspooledFile(filepath.Join(dir, unspooledFileName)); err != nil {
+	s.unspooled, err = openUnspooledFile(filepath.Join(dir, unspooledFileName))
+	if err != nil {
 		return nil, fmt.Errorf("open spool: %w", err)
 	}
 	return s, nil

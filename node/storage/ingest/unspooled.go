@@ -69,7 +69,8 @@ func parseUnspooled(b []byte) (list []unspooledBatch, writes uint64, ok bool) {
 	}
 	writes, b = binary.BigEndian.Uint64(b[4:]), b[12:]
 	n := int(binary.BigEndian.Uint16(b))
-	if b = b[2:]; n*unspooledEntryBytes > len(b) {
+	b = b[2:]
+	if n*unspooledEntryBytes > len(b) {
 		return nil, 0, false
 	}
 	for ; n > 0; n-- {

@@ -52,7 +52,8 @@ func readFrame(r io.Reader, bodyMax uint32) (h header, body []byte, err error) {
 	if _, err := io.ReadFull(r, size[:]); err != nil {
 		return h, nil, err
 	}
-	n, m := binary.LittleEndian.Uint32(size[:]), binary.LittleEndian.Uint32(size[4:])
+	n := binary.LittleEndian.Uint32(size[:])
+	m := binary.LittleEndian.Uint32(size[4:])
 	if n > headerBytesMax || m > bodyMax {
 		return h, nil, fmt.Errorf("a frame of %d and %d bytes is too large", n, m)
 	}
@@ -75,9 +76,11 @@ func (s *Service) Serve(ctx context.Context, from string, conn net.Conn) {
 			return
 		}
 		var answer header
-		if answer.Size, body, err = s.handleRequest(from, request, body); err != nil {
+		answer.Size, body, err = s.handleRequest(from, request, body)
+		if err != nil {
 			text := err.Error()
-			answer.Error, body = text[:min(len(text), headerBytesMax/8)], nil
+			answer.Error = text[:min(len(text), headerBytesMax/8)]
+			body = nil
 		}
 		if writeFrame(conn, answer, body) != nil {
 			return
@@ -101,7 +104,8 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 	switch h.Op {
 	case opList:
 		var files fileSizes
-		if files, err = f.list(); err == nil {
+		files, err = f.list()
+		if err == nil {
 			body, err = json.Marshal(files)
 		}
 	case opAppend:

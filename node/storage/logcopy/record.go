@@ -73,10 +73,12 @@ func (c codec) decode(body []byte, b *event.Batch) error {
 func splitRecords(file []byte) (bodies [][]byte, end, damaged int) {
 	for at := 0; ; {
 		n := bytes.Index(file[at:], []byte(magic))
-		if at += n; n < 0 || len(file)-at < recordHeaderBytes {
+		at += n
+		if n < 0 || len(file)-at < recordHeaderBytes {
 			return bodies, end, damaged
 		}
-		size, body := uint64(binary.LittleEndian.Uint32(file[at+4:])), file[at+recordHeaderBytes:]
+		size := uint64(binary.LittleEndian.Uint32(file[at+4:]))
+		body := file[at+recordHeaderBytes:]
 		if size == 0 || size > uint64(len(body)) || crc32.ChecksumIEEE(body[:size]) != binary.LittleEndian.Uint32(file[at+8:]) {
 			at++
 			continue

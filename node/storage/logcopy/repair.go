@@ -108,7 +108,8 @@ func (s *Service) expireOrphans() {
 				err = errors.Join(err, f.remove(name))
 				continue
 			}
-			if bytes += size; owner != s.cfg.Node {
+			bytes += size
+			if owner != s.cfg.Node {
 				owners[owner] = true
 			}
 		}

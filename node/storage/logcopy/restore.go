@@ -35,7 +35,8 @@ func (s *Service) restore(ctx context.Context) {
 		}
 		s.restoreErr = err
 		s.mu.Unlock()
-		if wait = listInterval; err != nil {
+		wait = listInterval
+		if err != nil {
 			wait = retryInterval
 		}
 	}
@@ -119,7 +120,8 @@ func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size i
 	for err == nil && have < size {
 		var data []byte
 		err = s.call(ctx, p, header{Op: opRead, Owner: owner, Name: name, Offset: have}, nil, func(_ header, body []byte) error {
-			if data = body; len(data) == 0 {
+			data = body
+			if len(data) == 0 {
 				return fmt.Errorf("it sent nothing of %s", name)
 			}
 			return nil
@@ -270,7 +272,8 @@ func (s *Service) setRestoring(restoring bool, names ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, name := range names {
-		if s.restoring[name] = true; !restoring {
+		s.restoring[name] = true
+		if !restoring {
 			delete(s.restoring, name)
 		}
 	}
@@ -306,12 +309,14 @@ func (s *Service) storeClass(ctx context.Context, store Store, class event.Class
 			return err
 		}
 		for i := range all.Len() {
-			if all.Event(i, &e); e.Class != class {
+			all.Event(i, &e)
+			if e.Class != class {
 				continue
 			}
 			if e.Sequence >= checkedUpTo {
 				checkedUpTo = e.Sequence + lookupRangeSize
-				if stored, err = store.Has(ctx, class, e.Sequence, checkedUpTo-1); err != nil {
+				stored, err = store.Has(ctx, class, e.Sequence, checkedUpTo-1)
+				if err != nil {
 					return err
 				}
 			}

@@ -97,7 +97,8 @@ type pendingFile struct {
 
 // Open checks the files of an earlier run. It creates none, so a node without peers writes nothing.
 func Open(cfg Config) (*Service, error) {
-	cfg.FileBytes, cfg.FreeMin = cmp.Or(cfg.FileBytes, fileBytesDefault), cmp.Or(cfg.FreeMin, freeMinDefault)
+	cfg.FileBytes = cmp.Or(cfg.FileBytes, fileBytesDefault)
+	cfg.FreeMin = cmp.Or(cfg.FreeMin, freeMinDefault)
 	s := &Service{
 		cfg: cfg, codec: newCodec(cfg.Sealer), folders: map[string]*folder{}, owners: map[string]bool{}, restoring: map[string]bool{}, changed: make(chan struct{}),
 		wakeShip: make(chan struct{}, 1), wakeRepair: make(chan struct{}, 1), wakeRestore: make(chan struct{}, 1),
@@ -182,7 +183,8 @@ func (s *Service) Commit(ctx context.Context) error {
 	defer s.mu.Unlock()
 	for s.copied < want && len(s.peers) > 0 {
 		s.startDeadlineLocked(want)
-		left, changed := min(time.Until(limit), time.Until(s.due)), s.changed
+		left := min(time.Until(limit), time.Until(s.due))
+		changed := s.changed
 		if left <= 0 {
 			s.uncopiedCommits++
 			return nil
@@ -211,12 +213,14 @@ func countLogs(t wal.Totals) uint64 { return t.Of(event.ClassLog) + t.Of(event.C
 // logs.
 func (s *Service) startDeadlineLocked(logs uint64) {
 	if s.due.IsZero() && s.copied < logs {
-		s.due, s.dueLogs = time.Now().Add(max(s.cfg.Wait, minCopyDeadline)), logs
+		s.due = time.Now().Add(max(s.cfg.Wait, minCopyDeadline))
+		s.dueLogs = logs
 	}
 }
 
 func (s *Service) setCopiedLocked(logs uint64) {
-	if s.copied = max(s.copied, logs); s.copied >= s.dueLogs {
+	s.copied = max(s.copied, logs)
+	if s.copied >= s.dueLogs {
 		s.due = time.Time{}
 	}
 	s.broadcastLocked()

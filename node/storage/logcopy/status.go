@@ -28,7 +28,8 @@ func (s *Service) Status() Status {
 	st := Status{Active: len(s.peers) > 0 || s.bytes > 0, Backlog: s.backlog, Restoring: len(s.restoring), Bytes: s.bytes, UncopiedCommits: s.uncopiedCommits}
 	if s.reader != nil && len(s.peers) > 0 {
 		_, account := s.reader.Reconcile()
-		st.Waiting, st.Uncopied = taken-min(taken, s.copied), account.Missed
+		st.Waiting = taken - min(taken, s.copied)
+		st.Uncopied = account.Missed
 	}
 	switch {
 	case (len(s.restoring) > 0 || s.needsMarking) && s.restoreErr != nil:

@@ -41,7 +41,8 @@ func (s *Service) write(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		if s.setWriteError(err); err != nil {
+		s.setWriteError(err)
+		if err != nil {
 			w.close() // reading resumes after the last record written
 			task.Sleep(ctx, retryInterval)
 		}
@@ -76,7 +77,8 @@ func (s *Service) awaitPeers(ctx context.Context) bool {
 // open creates the journal reader. It does not pin the journal, because a disk too full for copies must not stop the
 // inputs.
 func (w *writer) open() (err error) {
-	if w.source, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true}); err != nil {
+	w.source, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true})
+	if err != nil {
 		return err
 	}
 	taken, account := w.source.Reconcile()
@@ -149,7 +151,8 @@ func (w *writer) writeRecord(ctx context.Context) error {
 	if err := w.append(record, countLogs(at.Before)); err != nil {
 		return err
 	}
-	if w.at = at; time.Since(w.settled) < settleInterval {
+	w.at = at
+	if time.Since(w.settled) < settleInterval {
 		return nil
 	}
 	return w.settle()
@@ -166,7 +169,8 @@ func (w *writer) append(record []byte, logs uint64) error {
 		err = fmt.Errorf("%s was changed by somebody else", w.own.path(file.name))
 	}
 	if err != nil {
-		if w.file = nil; file.size == 0 && size == 0 {
+		w.file = nil
+		if file.size == 0 && size == 0 {
 			err = errors.Join(err, w.own.remove(file.name))
 		}
 		return err
@@ -208,7 +212,8 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.setCopiedLocked(t.logs); finished {
+	s.setCopiedLocked(t.logs)
+	if finished {
 		s.pending = s.pending[1:]
 	}
 	return finished

@@ -33,7 +33,8 @@ func (s *Store) Import(r io.Reader) (own map[string]int, err error) {
 		var page [][2][]byte
 		for size := 0; size < 16*pageBytes && err == nil; {
 			var item [2][]byte
-			if item, err = readExported(in); err == nil {
+			item, err = readExported(in)
+			if err == nil {
 				page, size = append(page, item), size+len(item[0])+len(item[1])
 			}
 		}

@@ -116,7 +116,8 @@ func (s *Store) priorityOf(v *evictor, c *candidate) Priority {
 				e = s.decodeRow(c.key, r)
 			}
 		})
-		if c.priority = Referenced; err == nil {
+		c.priority = Referenced
+		if err == nil {
 			c.priority = v.priority(e)
 		}
 	}
@@ -144,7 +145,8 @@ func (s *Store) evict(v *evictor, now time.Time) error {
 		return nil
 	}
 	defer v.mu.Unlock()
-	have, limit := s.usage(v.opts.Name), Usage{Items: v.limit, Bytes: cmp.Or(s.cfg.Bytes, ownQuotaBytes) / evictingShareDivisor}
+	have := s.usage(v.opts.Name)
+	limit := Usage{Items: v.limit, Bytes: cmp.Or(s.cfg.Bytes, ownQuotaBytes) / evictingShareDivisor}
 	if have.Items < limit.Items && have.Bytes < limit.Bytes {
 		v.stuckAt = Usage{}
 		return nil
@@ -206,7 +208,8 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 			}
 			return done, nil
 		})
-		if at += int64(len(page)); err != nil {
+		at += int64(len(page))
+		if err != nil {
 			return err
 		}
 	}

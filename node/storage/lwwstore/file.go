@@ -94,7 +94,8 @@ func (s *Store) group(prefix string) []byte {
 func (s *Store) decryptKey(k []byte) itemKey {
 	p := parseItemKey(k)
 	key, err := s.cfg.Sealer.OpenDeterministic(nil, []byte(p.key[min(groupBytes, len(p.key)):]))
-	if p.key = string(key); err != nil {
+	p.key = string(key)
+	if err != nil {
 		s.unreadable.Add(1)
 	}
 	return p
@@ -227,7 +228,8 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 				continue
 			}
 			arrived := now
-			if e.unchanged = old != nil && s.gainsProof(t, e, k, old); e.unchanged {
+			e.unchanged = old != nil && s.gainsProof(t, e, k, old)
+			if e.unchanged {
 				arrived = old.arrived()
 			} else if from == nil && e.isTombstone() && !old.live() || old != nil && !s.isNewer(e, k, old) {
 				continue
@@ -289,7 +291,8 @@ func (s *Store) decodeRow(k []byte, r row) entry {
 	e := entry{itemKey: s.decryptKey(k), at: r.at(), replicateUp: r.replicateUp()}
 	if r.live() {
 		var err error
-		if e.packed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], k); err != nil {
+		e.packed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], k)
+		if err != nil {
 			s.unreadable.Add(1) // treated as a tombstone, it loses to any intact copy with the same timestamp
 		}
 	}
@@ -302,7 +305,8 @@ func (t tables) sum(name []byte) int64 {
 }
 
 func (t tables) add(name []byte, n int64) error {
-	if n += t.sum(name); n == 0 {
+	n += t.sum(name)
+	if n == 0 {
 		return t.sums.Delete(name)
 	}
 	return t.sums.Put(name, binary.AppendVarint(nil, n))
@@ -344,7 +348,8 @@ func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r ro
 		err := s.view(func(t tables) {
 			c, rows := t.items.Cursor(), 0
 			for k, r := c.Seek(from); k != nil && bytes.HasPrefix(k, prefix); k, r = c.Next() {
-				if rows++; rows > pageRows {
+				rows++
+				if rows > pageRows {
 					from, more = bytes.Clone(k), true
 					return
 				}
@@ -386,7 +391,9 @@ func (s *Store) each(p itemKey, yield func(entry) bool) error {
 func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, err error) {
 	last = n
 	err = s.view(func(t tables) {
-		c, size, weight := t.log.Cursor(), 0, 0
+		c := t.log.Cursor()
+		size := 0
+		weight := 0
 		at, k := c.Seek(encodeUint64(n + 1))
 		for rows := 0; at != nil && rows < pageRows && size < pageBytes && weight < ValueMax; rows++ {
 			if r := row(t.items.Get(k)); !upward || r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin) {

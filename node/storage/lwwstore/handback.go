@@ -121,7 +121,8 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 		if len(page) == 0 {
 			break
 		}
-		if page, err = s.verify(ctx, parent, chains, slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) })); err != nil {
+		page, err = s.verify(ctx, parent, chains, slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) }))
+		if err != nil {
 			return received, err
 		}
 		if err := s.write(page, &peerCursor{peer: handBackCursor}); err != nil {
@@ -139,7 +140,8 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 // collection that replicates upward, and be unexpired. Its timestamp must not be so far in the future that later writes
 // would lose to it.
 func (s *Store) acceptsHandBack(e entry) bool {
-	kind, age := s.optionsOf(e.collection), time.Since(time.Unix(0, e.at))
+	kind := s.optionsOf(e.collection)
+	age := time.Since(time.Unix(0, e.at))
 	if e.origin != s.cfg.Site || !kind.ReplicateUp || !e.replicateUp || age < -maxClockSkew {
 		s.refuse(e.itemKey, "is not for the parent to hand back")
 		return false

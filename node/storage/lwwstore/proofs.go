@@ -31,7 +31,8 @@ func (e entry) digest() [32]byte {
 func (s *Store) sign(ctx context.Context, list []entry) ([][]byte, error) {
 	items := make([]attest.Item, len(list))
 	for i, e := range list {
-		if items[i] = (attest.Item{Origin: e.origin, Proof: e.proof, Own: e.origin == s.cfg.Site}); items[i].Own {
+		items[i] = (attest.Item{Origin: e.origin, Proof: e.proof, Own: e.origin == s.cfg.Site})
+		if items[i].Own {
 			items[i].Digest = e.digest()
 		}
 	}
@@ -59,7 +60,8 @@ func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte,
 	}
 	items := make([]attest.Item, len(list))
 	for i, e := range list {
-		if items[i] = (attest.Item{Origin: e.origin, Proof: e.proof}); e.proof != nil {
+		items[i] = (attest.Item{Origin: e.origin, Proof: e.proof})
+		if e.proof != nil {
 			items[i].Digest = e.digest()
 		}
 	}
@@ -85,7 +87,8 @@ func appendProofs(b []byte, chains [][]byte, list []entry) []byte {
 		b = append(binary.BigEndian.AppendUint16(b, uint16(len(chain))), chain...)
 	}
 	for _, e := range list {
-		if b = append(b, byte(len(e.proof))); len(e.proof) > 0 {
+		b = append(b, byte(len(e.proof)))
+		if len(e.proof) > 0 {
 			b = append(append(b, encodeUint64(uint64(max(e.at, e.signedAt)))...), e.proof...)
 		}
 	}

@@ -32,7 +32,9 @@ func chargedBytes(p itemKey, r row) int64 {
 // charges returns the counter changes for replacing the row old with r. Either may be nil.
 func (s *Store) charges(p itemKey, old, r row) []charge {
 	origin, here, collection := string(p.origin), string(s.cfg.Site), string(itemKey{p.collection, p.origin, ""}.bytes())
-	size, quota, digits := chargedBytes(p, r)-chargedBytes(p, old), int64(lowerSiteQuotaBytes), countyDigits
+	size := chargedBytes(p, r) - chargedBytes(p, old)
+	quota := int64(lowerSiteQuotaBytes)
+	digits := countyDigits
 	if origin == here {
 		quota = ownQuotaBytes
 	}

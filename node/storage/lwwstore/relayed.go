@@ -48,7 +48,8 @@ func subtreeCounter(child identity.Site) []byte { return []byte("branch " + chil
 // where the topology document has moved a site.
 func (s *Store) childOf(origin identity.Site) identity.Site {
 	const zeros = "000000"
-	doc, digits := s.cfg.Tree.Document(), len(s.cfg.Site.Prefix())+2
+	doc := s.cfg.Tree.Document()
+	digits := len(s.cfg.Site.Prefix()) + 2
 	for p := origin.Prefix(); len(p) > digits; origin = identity.Site(p + zeros[min(len(p), len(zeros)):]) {
 		switch parent := doc.Place(origin).Parent; parent {
 		case s.cfg.Site:
@@ -114,7 +115,8 @@ func (s *Store) decodeRowWithProof(t tables, k []byte, r row) entry {
 	if n := t.getNote(k); bytes.HasPrefix(n, r.encodeUint64()) {
 		if _, sealed := n.parts(); len(sealed) > 0 {
 			if plain, err := s.cfg.Sealer.Open(nil, sealed, k); err == nil && len(plain) > 8 {
-				e.signedAt, e.proof = int64(binary.BigEndian.Uint64(plain)), plain[8:]
+				e.signedAt = int64(binary.BigEndian.Uint64(plain))
+				e.proof = plain[8:]
 			}
 		}
 	}

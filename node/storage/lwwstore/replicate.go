@@ -51,7 +51,8 @@ func (s *Store) Run(ctx context.Context, siteNodes func() []string, dial func(ct
 	pushers := task.Group{Stop: cancel}
 	defer pushers.Wait()
 	defer cancel()
-	stops, sweep := map[string]context.CancelFunc{}, time.Tick(sweepInterval)
+	stops := map[string]context.CancelFunc{}
+	sweep := time.Tick(sweepInterval)
 	for {
 		nodes := siteNodes()
 		for node, stop := range stops {
@@ -142,7 +143,8 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 		case len(list) > 0:
 			var chains [][]byte
 			if signed && upward { // nodes of this site have its keys and need no signatures from it
-				if chains, err = s.sign(ctx, list); err != nil {
+				chains, err = s.sign(ctx, list)
+				if err != nil {
 					return err
 				}
 			}
@@ -168,7 +170,8 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 // Serve receives the changes that a node of this site or of a child pushes.
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
-	in, from := bufio.NewReader(conn), peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
+	in := bufio.NewReader(conn)
+	from := peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
 	if from.child {
 		from.peer += s.Signatures.Exceptions()
 	}
@@ -182,10 +185,14 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 		}
 		var list []entry
 		var chains [][]byte
-		if list, from.number, err = readPage(in); err == nil && signed {
+		list, from.number, err = readPage(in)
+		if err == nil && signed {
 			chains, err = readProofs(in, list)
 		} else if err == nil && len(list) == 0 && from.number == signatureProbe {
-			signed, from.peer, from.number = true, from.peer+" signed", 0 // use a separate cursor, so that items received unsigned are sent again
+			// use a separate cursor, so that items received unsigned are sent again
+			signed = true
+			from.peer = from.peer + " signed"
+			from.number = 0
 			err = s.loadCursor(&from)
 			continue
 		}
@@ -248,7 +255,9 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 		if !e.isTombstone() && (err != nil || n > ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page, unpacked: %w", len(list)+1, errOversize)
 		}
-		list, size, unpacked = append(list, e), size+len(b), unpacked+n
+		list = append(list, e)
+		size = size + len(b)
+		unpacked = unpacked + n
 	}
 	return list, page.Last, nil
 }

@@ -77,7 +77,8 @@ func (s *Store) total(side int) (bytes int64, refused uint64) {
 // withinLimit reports whether replacing old with r stays within the configured limit. Entries that another node of the
 // site has accepted are exempt, because nodes with different limits would otherwise diverge.
 func (s *Store) withinLimit(t tables, p itemKey, old, r row, from *peerCursor) bool {
-	side, more := s.totalsIndex(p.origin), usageOf(p, r).minus(usageOf(p, old)).Bytes
+	side := s.totalsIndex(p.origin)
+	more := usageOf(p, r).minus(usageOf(p, old)).Bytes
 	limit := [...]int64{ownSite: s.cfg.Bytes, sitesBelow: s.cfg.BytesBelow}[side]
 	exempt := from != nil && !from.child || p.collection == cutoffCollection && side == ownSite
 	if exempt || limit == 0 || more <= 0 || s.file.Load().totals[side].Load()+t.bytesAdded[side]+more <= limit {

@@ -82,7 +82,8 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 	}
 	contentType := "application/octet-stream"
 	if body == nil {
-		contentType, body = "application/x-www-form-urlencoded", []byte(form.Encode())
+		contentType = "application/x-www-form-urlencoded"
+		body = []byte(form.Encode())
 	} else {
 		path += "?" + form.Encode()
 	}

@@ -23,7 +23,8 @@ func (s *Store) Copy(ctx context.Context, c event.Class, list []Row) error {
 		}
 		b = binary.BigEndian.AppendUint32(b, cl.account)
 		b = binary.BigEndian.AppendUint32(b, 0)
-		fields, count := text(text(nil, columnPart), partKnown), uint64(1)
+		fields := text(text(nil, columnPart), partKnown)
+		count := uint64(1)
 		for _, v := range r {
 			if v.Name == "_time" || strings.HasPrefix(v.Name, "_stream") {
 				continue

@@ -121,10 +121,12 @@ func (d *Days) DeleteSnapshot(ctx context.Context, snapshot string) error {
 // socketPath returns a path by which the engine's socket can be dialled. A socket path is limited to 107 bytes, so a
 // longer one is replaced by a path through the returned directory handle, which must then stay open.
 func socketPath(dir string) (socket string, handle *os.File, err error) {
-	if socket = filepath.Join(dir, socketName); len(socket) <= 107 {
+	socket = filepath.Join(dir, socketName)
+	if len(socket) <= 107 {
 		return socket, nil, nil
 	}
-	if handle, err = os.Open(dir); err != nil {
+	handle, err = os.Open(dir)
+	if err != nil {
 		return "", nil, fmt.Errorf("open the store's directory: %w", err)
 	}
 	return fmt.Sprintf("/proc/self/fd/%d/%s", handle.Fd(), socketName), handle, nil

@@ -95,7 +95,8 @@ func (p *process) watchDisk(ctx context.Context) {
 			p.mu.Lock()
 			free := int64(volume.Bavail) * volume.Bsize // as in df, blocks reserved for root count toward neither the free space nor the size
 			p.volumeFree = max(free, 1)
-			changed, now := p.disk.update(p.quota.effectiveSpace(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free)), p.disk
+			changed := p.disk.update(p.quota.effectiveSpace(int64(volume.Blocks-volume.Bfree)*volume.Bsize+free, free))
+			now := p.disk
 			p.mu.Unlock()
 			if changed && now.alarm {
 				p.log.Warn("the event store's volume is filling up: give it room; nothing is deleted before its time", "used", now.usedFraction(), "free", now.free)

@@ -34,7 +34,8 @@ func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	cfg := s.cfg
 	cfg.Repair = nil
 	p := newProcess(cfg, cls, ClusterDir(cfg.Dir, cls.name))
-	p.quota, p.flags = &quota{}, []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
+	p.quota = &quota{}
+	p.flags = []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
 	for _, use := range []string{"CA", "Cert", "Key"} {
 		p.flags = append(p.flags, "-storageNode.tls"+use+"File="+strconv.Quote(file))
 	}
@@ -145,7 +146,8 @@ func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([
 	// Exclude the ledger's alerts, which have their own sequence numbers.
 	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset, "alert", columnSequence, last, int64(math.MaxInt64))
 	if n, err := o.Count(ctx, c, Query{Query: later}); err == nil && n == 0 {
-		if next = max(first, 1); len(stored) > 0 {
+		next = max(first, 1)
+		if len(stored) > 0 {
 			next = stored[len(stored)-1] + 1
 		}
 		o.next[c].Store(next)

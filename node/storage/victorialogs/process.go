@@ -76,9 +76,13 @@ func (p *process) generation() uint64 {
 func (p *process) fillState(s *State) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	s.Up, s.Starts, s.Last = p.up, p.starts, p.lastExitReason
+	s.Up = p.up
+	s.Starts = p.starts
+	s.Last = p.lastExitReason
 	s.Dropped = p.dropped.Load()
-	s.Used, s.Free, s.Alarm = p.disk.usedFraction(), p.disk.free, p.disk.alarm
+	s.Used = p.disk.usedFraction()
+	s.Free = p.disk.free
+	s.Alarm = p.disk.alarm
 }
 
 func (p *process) waitReady(ctx context.Context) error {

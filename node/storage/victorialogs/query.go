@@ -202,7 +202,8 @@ type ValueCount struct {
 // and so an upper bound for the others.
 func (s *Store) Top(ctx context.Context, c event.Class, q Query, field string, k int) (list []ValueCount, rest uint64, err error) {
 	name := strconv.Quote(field)
-	q.Query, q.Limit = q.Query+"\n| filter "+name+":* | top "+strconv.Itoa(k)+" by ("+name+") hits as n", 0
+	q.Query = q.Query + "\n| filter " + name + ":* | top " + strconv.Itoa(k) + " by (" + name + ") hits as n"
+	q.Limit = 0
 	err = s.Query(ctx, c, q, func(r Row) error {
 		n, err := strconv.ParseUint(r.Get("n"), 10, 64)
 		if err != nil {

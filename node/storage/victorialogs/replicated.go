@@ -37,7 +37,9 @@ func NewReplicated(cfg Config, mirror func() []string) (*Replicated, error) {
 	configs := []Config{cfg}
 	if mirror != nil {
 		second := cfg
-		second.Dir, second.Nodes, second.Purpose = filepath.Join(cfg.Dir, mirrorDir), mirror, mirrorPurpose
+		second.Dir = filepath.Join(cfg.Dir, mirrorDir)
+		second.Nodes = mirror
+		second.Purpose = mirrorPurpose
 		configs = append(configs, second)
 	}
 	r := &Replicated{Store: &Store{cfg: cfg}}

@@ -70,7 +70,8 @@ func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.setClock(now, retention)
 	if r.seen == nil {
 		r.seen = make([]uint32, event.Names())
-		r.present, r.spanOf = make([]uint64, knownColumns.ranks/64+1), make([]uint16, knownColumns.ranks)
+		r.present = make([]uint64, knownColumns.ranks/64+1)
+		r.spanOf = make([]uint16, knownColumns.ranks)
 	}
 }
 
@@ -83,7 +84,8 @@ func (r *rowEncoder) acceptTimesNear(expected time.Time, retention time.Duration
 
 func (r *rowEncoder) setClock(now time.Time, retention time.Duration) {
 	r.now = now.UnixNano()
-	r.oldest, r.newest = now.Add(24*time.Hour-retention).UnixNano(), now.Add(time.Hour).UnixNano()
+	r.oldest = now.Add(24*time.Hour - retention).UnixNano()
+	r.newest = now.Add(time.Hour).UnixNano()
 }
 
 // timeOf returns the time of an event's row, and whether that differs from the time which the event claims.
@@ -103,7 +105,9 @@ func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
 // add appends an event as a row.
 func (r *rowEncoder) add(e *event.Event) {
 	r.row++
-	r.customNames, r.spans, r.truncated = r.customNames[:0], r.spans[:0], false
+	r.customNames = r.customNames[:0]
+	r.spans = r.spans[:0]
+	r.truncated = false
 	begin := len(r.bytes)
 	b := binary.BigEndian.AppendUint32(r.bytes, r.account)
 	b = binary.BigEndian.AppendUint32(b, 0)
@@ -136,7 +140,8 @@ func (r *rowEncoder) add(e *event.Event) {
 	}
 	r.addFields(e, begin)
 	r.addWords()
-	r.bytes[count], r.bytes[count+1] = byte(len(r.spans))|0x80, byte(len(r.spans)>>7)
+	r.bytes[count] = byte(len(r.spans)) | 0x80
+	r.bytes[count+1] = byte(len(r.spans) >> 7)
 	if len(r.customNames) == 0 {
 		r.sortFields()
 		return
@@ -197,7 +202,9 @@ func (r *rowEncoder) addFields(e *event.Event, begin int) {
 			}
 		}
 		if len(r.bytes)-begin > rowBytesMax {
-			r.bytes, r.spans, r.truncated = r.bytes[:size], r.spans[:count], true
+			r.bytes = r.bytes[:size]
+			r.spans = r.spans[:count]
+			r.truncated = true
 		}
 		i = end
 	}
@@ -221,7 +228,8 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 		name = reservedNamePrefix + name
 	}
 	if long := name; len(long) > nameBytesMax {
-		if name = clip(long, nameBytesMax); slices.Contains(r.customNames, name) { // keep long names with a common prefix distinct
+		name = clip(long, nameBytesMax)
+		if slices.Contains(r.customNames, name) { // keep long names with a common prefix distinct
 			name = fmt.Sprintf("%s~%08x", clip(long, nameBytesMax-9), crc32.ChecksumIEEE([]byte(long)))
 		}
 	}

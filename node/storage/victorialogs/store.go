@@ -114,7 +114,8 @@ func New(cfg Config) (*Store, error) {
 		}
 		if cfg.Nodes != nil {
 			var err error
-			if s.clients[i], err = s.newStorageNodeClient(cls); err != nil {
+			s.clients[i], err = s.newStorageNodeClient(cls)
+			if err != nil {
 				return nil, err
 			}
 			continue

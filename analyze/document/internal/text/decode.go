@@ -78,7 +78,9 @@ func Convert(raw []byte) (text []byte, name string, bad int) {
 	case !valid && isDamagedUTF8(bytes.TrimPrefix(raw, []byte(byteOrderMark))):
 		name, from = "UTF-8", unicode.UTF8
 	default:
-		name, from, raw = "GB 18030", simplifiedchinese.GB18030, bytes.TrimPrefix(raw, []byte(byteOrderMark))
+		name = "GB 18030"
+		from = simplifiedchinese.GB18030
+		raw = bytes.TrimPrefix(raw, []byte(byteOrderMark))
 	}
 	text, _ = from.NewDecoder().Bytes(raw) // these decoders replace invalid input and never fail
 	text = bytes.TrimLeft(text, byteOrderMark)
@@ -123,7 +125,8 @@ func isGBKValidAsUTF8(raw []byte) bool {
 			continue
 		}
 		r, size := utf8.DecodeRune(raw[i:])
-		if i++; size != 2 || raw[i] < 0xa1 {
+		i++
+		if size != 2 || raw[i] < 0xa1 {
 			return false
 		}
 		rare = rare || r >= 0x220 && r < 0x2c0 || r >= 0x460 && r < 0x600

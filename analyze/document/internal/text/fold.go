@@ -70,7 +70,8 @@ var requiredMark = regexp.MustCompile(`(?i)[*★☆]|[(\[【](?:必填|选填|�
 
 // Label returns a heading without its markers for required or optional columns.
 func Label(s string) string {
-	if s = Fold(s); strings.ContainsAny(s, "*★☆([【:") {
+	s = Fold(s)
+	if strings.ContainsAny(s, "*★☆([【:") {
 		s = requiredMark.ReplaceAllString(s, "")
 	}
 	return FoldName(s)

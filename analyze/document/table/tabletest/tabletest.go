@@ -129,7 +129,8 @@ func (w *writer) respell(rows [][]string, o Options) {
 			if unseen && cell != "" && slices.Contains(o.Folded, i) {
 				cell = "\u202d" + cell + "\u200b\u00a0"
 			}
-			if row[i] = cell; padded {
+			row[i] = cell
+			if padded {
 				row[i] = " " + cell + " "
 			}
 		}
@@ -175,7 +176,8 @@ func (w *writer) csv(rows [][]string) string {
 	for _, row := range rows {
 		cells := make([]string, max(len(row), width))
 		for i, cell := range row {
-			if cells[i] = cell; quoteAll || strings.ContainsAny(cell, separator+"\"\n") {
+			cells[i] = cell
+			if quoteAll || strings.ContainsAny(cell, separator+"\"\n") {
 				cells[i] = `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
 			}
 		}
@@ -192,7 +194,8 @@ func (w *writer) workbook(rows [][]string) []byte {
 	if len(rows) > 2 && w.chance(3, "two sheets") {
 		parts = [][][]string{rows[:2], slices.Concat(rows[:1], rows[2:])}
 	}
-	merge, typed := w.chance(2, "merged cells"), w.chance(2, "numbers and dates")
+	merge := w.chance(2, "merged cells")
+	typed := w.chance(2, "numbers and dates")
 	dateStyle := must(f.NewStyle(&excelize.Style{NumFmt: 14}))
 	for n, part := range parts {
 		sheet := "Sheet" + strconv.Itoa(n+1)

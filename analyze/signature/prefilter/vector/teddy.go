@@ -13,7 +13,8 @@ func TeddyPlain(data []byte, blocks int, masks *Masks, buckets *[32]byte) (skipp
 				c := data[skipped*32+at+i]
 				admit &= masks[i].Low[c&15] & masks[i].High[c>>4]
 			}
-			if buckets[at] = admit; admit != 0 {
+			buckets[at] = admit
+			if admit != 0 {
 				hits |= 1 << at
 			}
 		}

@@ -89,7 +89,8 @@ func prepare(t testing.TB, server, user, database string) *Server {
 	s := &Server{User: user, Database: database, Log: filepath.Join(dir, "log"), files: files, dir: dir}
 	if os.Getuid() == 0 { // neither server will run as root
 		const nobody = 65534
-		s.files, s.owner = files.WorldAccessible(t), &syscall.Credential{Uid: nobody, Gid: nobody}
+		s.files = files.WorldAccessible(t)
+		s.owner = &syscall.Credential{Uid: nobody, Gid: nobody}
 		check(t, os.Chown(dir, nobody, nobody))
 	}
 	return s
@@ -105,7 +106,8 @@ func (s *Server) choosePort(t testing.TB) {
 
 func (s *Server) command(program string, args ...string) *exec.Cmd {
 	cmd := s.files.Command(program, args...)
-	cmd.Dir, cmd.SysProcAttr = s.dir, &syscall.SysProcAttr{Credential: s.owner}
+	cmd.Dir = s.dir
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner}
 	return cmd
 }
 

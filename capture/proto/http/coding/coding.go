@@ -167,7 +167,9 @@ func (d *Decoder) Release(pool *Pool) {
 	if d.inflate != nil && pool != nil && len(pool.free) < poolMax {
 		pool.free = append(pool.free, d.inflate)
 	}
-	d.inflate, d.brotli, d.head = nil, nil, nil
+	d.inflate = nil
+	d.brotli = nil
+	d.head = nil
 }
 
 // Approximate memory use of decoders, excluding the brotli window.
@@ -261,7 +263,11 @@ func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
 		d.outcome = Failed
 	default:
 		held := d.rawPrefix
-		d.passthrough, d.ended, d.rawPrefix, d.head, d.tentative = true, false, nil, nil, nil
+		d.passthrough = true
+		d.ended = false
+		d.rawPrefix = nil
+		d.head = nil
+		d.tentative = nil
 		if d.emit(held) && len(overflow) > 0 {
 			d.emit(overflow)
 		}

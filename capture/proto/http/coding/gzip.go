@@ -25,9 +25,13 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 		case b[0] == 0x1f && b[1] == 0x8b:
 			d.form = formGzip
 		case b[0]&0xf == 8 && b[0]>>4 <= 7 && (int(b[0])<<8|int(b[1]))%31 == 0 && b[1]&0x20 == 0:
-			d.form, d.inBody, b = formZlib, true, b[2:]
+			d.form = formZlib
+			d.inBody = true
+			b = b[2:]
 		default:
-			d.form, d.inBody, d.tentative = formRaw, true, []byte{}
+			d.form = formRaw
+			d.inBody = true
+			d.tentative = []byte{}
 		}
 	}
 	if d.form == formGzip {

@@ -65,13 +65,22 @@ type huffmanTable struct {
 
 // Reset restores the decoder's initial state.
 func (in *Inflater) Reset() {
-	in.bits, in.numBits, in.state, in.final, in.fixed, in.stored = 0, 0, atBlock, false, false, 0
+	in.bits = 0
+	in.numBits = 0
+	in.state = atBlock
+	in.final = false
+	in.fixed = false
+	in.stored = 0
 	in.used, in.flushed = 0, 0
 }
 
 // Again starts a new message whose matches may refer to earlier output (RFC 7692 7.2.2).
 func (in *Inflater) Again() {
-	in.bits, in.numBits, in.state, in.final, in.stored = 0, 0, atBlock, false, 0
+	in.bits = 0
+	in.numBits = 0
+	in.state = atBlock
+	in.final = false
+	in.stored = 0
 }
 
 // Done reports whether the last block has ended.
@@ -81,7 +90,8 @@ func (in *Inflater) Done() bool { return in.state == atEnd }
 func (in *Inflater) Write(b []byte, sink Sink) (rest []byte, err error) {
 	for in.state != atEnd {
 		var more bool
-		if b, more, err = in.advance(b, sink); err != nil || more {
+		b, more, err = in.advance(b, sink)
+		if err != nil || more {
 			if !in.flush(sink) && err == nil {
 				err = ErrFull
 			}
@@ -146,7 +156,8 @@ func (in *Inflater) advance(b []byte, sink Sink) (rest []byte, more bool, err er
 			return b, true, nil
 		}
 		in.lengths[codeOrder[in.read]] = uint8(in.takeBits(3))
-		if in.read++; in.read == in.codes {
+		in.read++
+		if in.read == in.codes {
 			if !in.literal.build(in.lengths[:19], literalBits) {
 				return nil, false, ErrFormat
 			}
@@ -244,7 +255,9 @@ func (in *Inflater) readLengths(b []byte) (rest []byte, more bool, err error) {
 		case 17:
 			extra, value = 3, 0
 		default:
-			extra, base, value = 7, 11, 0
+			extra = 7
+			base = 11
+			value = 0
 		}
 		if in.numBits < extra {
 			ok = 0
@@ -328,7 +341,8 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, more bool, err err
 			symbol = uint(e >> 4)
 		} else {
 			var ok int
-			if symbol, ok = in.literal.slow(in); ok <= 0 {
+			symbol, ok = in.literal.slow(in)
+			if ok <= 0 {
 				return in.rewindOrFail(b, ok, saved, savedHave)
 			}
 		}
@@ -356,7 +370,8 @@ func (in *Inflater) decode(b []byte, sink Sink) (rest []byte, more bool, err err
 		if symbol > 29 {
 			return nil, false, ErrFormat
 		}
-		if extra = uint(distanceExtra[symbol]); in.numBits < extra {
+		extra = uint(distanceExtra[symbol])
+		if in.numBits < extra {
 			return in.rewindOrFail(b, 0, saved, savedHave)
 		}
 		back := int(distanceBase[symbol]) + int(in.takeBits(extra))
@@ -415,7 +430,9 @@ func (t *huffmanTable) next(z *Inflater) (symbol uint, ok int) {
 
 // slow decodes a symbol bit by bit over the counts of each length.
 func (t *huffmanTable) slow(z *Inflater) (symbol uint, ok int) {
-	code, first, index := 0, 0, 0
+	code := 0
+	first := 0
+	index := 0
 	for n := uint(1); n <= 15; n++ {
 		if n > z.numBits {
 			return 0, 0

@@ -82,7 +82,8 @@ func Verify(text string, here identity.Site, tree *topology.Lineage, trust Trust
 	}
 	chain := make([]*identity.Certificate, len(e.Chain))
 	for i, der := range e.Chain {
-		if chain[i], err = identity.ParseDER(der); err != nil {
+		chain[i], err = identity.ParseDER(der)
+		if err != nil {
 			return nil, errMalformed
 		}
 	}

@@ -70,7 +70,8 @@ func (d Directories) KeepSecrets(old Directories) {
 func newTLSConfig(root string) (*tls.Config, error) {
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
 	if root != "" {
-		if c.RootCAs = x509.NewCertPool(); !c.RootCAs.AppendCertsFromPEM([]byte(root)) {
+		c.RootCAs = x509.NewCertPool()
+		if !c.RootCAs.AppendCertsFromPEM([]byte(root)) {
 			return nil, errors.New("root holds no certificate in PEM")
 		}
 	}

@@ -65,14 +65,16 @@ func (o *OIDC) Begin(ctx context.Context) (*Flow, error) {
 	f := &Flow{state: rand.Text(), nonce: rand.Text(), verifier: oauth2.GenerateVerifier()}
 	f.client = egress.NewClient(egress.Options{Guard: egress.Service, TLS: secure, Redirect: egress.FollowRedirects, Timeout: loginTimeout})
 	f.client.Transport = guardedTransport{f.client.Transport}
-	if f.provider, err = oidc.NewProvider(oidc.ClientContext(ctx, f.client), o.Issuer); err != nil {
+	f.provider, err = oidc.NewProvider(oidc.ClientContext(ctx, f.client), o.Issuer)
+	if err != nil {
 		return nil, fmt.Errorf("reach %s: %w", o.Issuer, err)
 	}
 	f.oauth = oauth2.Config{
 		ClientID: o.Client, ClientSecret: o.Secret, Endpoint: f.provider.Endpoint(), RedirectURL: o.Redirect,
 		Scopes: append([]string{oidc.ScopeOpenID, "profile"}, o.Scopes...),
 	}
-	if f.URL = f.oauth.AuthCodeURL(f.state, oidc.Nonce(f.nonce), oauth2.S256ChallengeOption(f.verifier)); !isSecureURL(f.URL) {
+	f.URL = f.oauth.AuthCodeURL(f.state, oidc.Nonce(f.nonce), oauth2.S256ChallengeOption(f.verifier))
+	if !isSecureURL(f.URL) {
 		return nil, fmt.Errorf("%s takes logins at %q, want https", o.Issuer, f.oauth.Endpoint.AuthURL)
 	}
 	return f, nil

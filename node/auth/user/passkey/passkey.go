@@ -62,7 +62,8 @@ func newCeremony(o Owner) (*Ceremony, error) {
 		return nil, fmt.Errorf("passkeys need the console to be opened by a host name, not as %q", o.Origin)
 	}
 	c := &Ceremony{user: webauthnUser{Owner: o}, ids: map[string]string{}}
-	if c.relyingParty, err = webauthn.New(&webauthn.Config{RPID: u.Hostname(), RPDisplayName: o.Site, RPOrigins: []string{o.Origin}}); err != nil {
+	c.relyingParty, err = webauthn.New(&webauthn.Config{RPID: u.Hostname(), RPDisplayName: o.Site, RPOrigins: []string{o.Origin}})
+	if err != nil {
 		return nil, fmt.Errorf("passkeys at %q: %w", o.Origin, err)
 	}
 	for id, raw := range o.Keys {
@@ -71,7 +72,8 @@ func newCeremony(o Owner) (*Ceremony, error) {
 			return nil, fmt.Errorf("read passkey %s: %w", id, err)
 		}
 		if k.Origin == o.Origin {
-			c.user.credentials, c.ids[string(k.Credential.ID)] = append(c.user.credentials, k.Credential), id
+			c.user.credentials = append(c.user.credentials, k.Credential)
+			c.ids[string(k.Credential.ID)] = id
 		}
 	}
 	return c, nil
@@ -105,7 +107,8 @@ func (c *Ceremony) FinishRegistration(response []byte) (stored []byte, count uin
 		return nil, 0, fmt.Errorf("check the new passkey: %w", err)
 	}
 	credential.Attestation = webauthn.CredentialAttestation{} // attestation is not used
-	if stored, err = json.Marshal(storedKey{Origin: c.user.Origin, Credential: *credential}); len(stored) > maxStoredKeyBytes {
+	stored, err = json.Marshal(storedKey{Origin: c.user.Origin, Credential: *credential})
+	if len(stored) > maxStoredKeyBytes {
 		return nil, 0, fmt.Errorf("the passkey has %d bytes, at most %d are kept", len(stored), maxStoredKeyBytes)
 	}
 	return stored, credential.Authenticator.SignCount, err

@@ -67,10 +67,12 @@ func (c *Claim) Digest() gmcrypto.Fingerprint {
 func Sign(c Claim, key *gmcrypto.PrivateKey, site assertion.Signer) (s *Signature, err error) {
 	c.Key, c.At = key.Public().Bytes(), c.At.UTC()
 	s, digest := &Signature{Claim: c, Chain: site.Chain()}, c.Digest()
-	if s.Own, err = key.Sign(personLabel, digest[:]); err != nil {
+	s.Own, err = key.Sign(personLabel, digest[:])
+	if err != nil {
 		return nil, fmt.Errorf("sign %s: %w", c.Case, err)
 	}
-	if s.Witness, err = site.Sign(witnessLabel, digest[:]); err != nil {
+	s.Witness, err = site.Sign(witnessLabel, digest[:])
+	if err != nil {
 		return nil, fmt.Errorf("witness a signature under %s: %w", c.Case, err)
 	}
 	return s, nil
@@ -86,7 +88,8 @@ func (s *Signature) Verify(trust assertion.Trust) error {
 	}
 	chain := make([]*identity.Certificate, min(len(s.Chain), identity.ChainMax))
 	for i := range chain {
-		if chain[i], err = identity.ParseDER(s.Chain[i]); err != nil {
+		chain[i], err = identity.ParseDER(s.Chain[i])
+		if err != nil {
 			return fmt.Errorf("read who vouches for a signature: %w", err)
 		}
 	}

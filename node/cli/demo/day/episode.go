@@ -49,7 +49,8 @@ func (s *Site) pickEpisode(allowSevere bool) (chosen episode) {
 		if e.severe && !allowSevere {
 			continue
 		}
-		if sum += e.weight; s.rng.IntN(sum) < e.weight {
+		sum += e.weight
+		if s.rng.IntN(sum) < e.weight {
 			chosen = e
 		}
 	}
@@ -58,7 +59,8 @@ func (s *Site) pickEpisode(allowSevere bool) (chosen episode) {
 
 // addEpisode adds an episode to t, along with a harmless page view and a failed SSH login.
 func (s *Site) addEpisode(t *Traces, e episode) {
-	from, to := netip.AddrFrom4([4]byte{198, 51, 100, e.remoteOctet}), s.addr(hosts()[e.hosts[s.rng.IntN(len(e.hosts))]])
+	from := netip.AddrFrom4([4]byte{198, 51, 100, e.remoteOctet})
+	to := s.addr(hosts()[e.hosts[s.rng.IntN(len(e.hosts))]])
 	t.Syslog = fmt.Appendf(t.Syslog, "<38>1 %s jump-1 sshd %d - - Failed password for root from %s port %d ssh2\n",
 		t.packets.Now.Format(time.RFC3339), 2000+s.rng.IntN(7000), from, s.randomPort())
 	if e.outbound {
@@ -81,7 +83,8 @@ func (s *Site) addConnection(t *Traces, from, to netip.Addr, e episode, status s
 		c.Send(packet.ToServer, []byte(e.body))
 		return
 	}
-	agent, page := cmp.Or(e.agent, browserUserAgent), "<html><body>"+status+"</body></html>\n"
+	agent := cmp.Or(e.agent, browserUserAgent)
+	page := "<html><body>" + status + "</body></html>\n"
 	c.Send(packet.ToServer, fmt.Appendf(nil, "%s HTTP/1.1\r\nHost: zwfw.example\r\nUser-Agent: %s\r\nContent-Length: %d\r\n\r\n%s", e.request, agent, len(e.body), e.body))
 	c.Send(packet.ToClient, fmt.Appendf(nil, "HTTP/1.1 %s\r\nServer: nginx\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", status, len(page), page))
 	t.Access = fmt.Appendf(t.Access, "%s - - [%s] \"%s HTTP/1.1\" %.3s %d \"-\" %q\n",

@@ -100,7 +100,8 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 				c.Command += " "
 			}
 			c.Command += unquote(value)
-			c.Command, c.started = c.Command[:min(len(c.Command), commandMax)], true
+			c.Command = c.Command[:min(len(c.Command), commandMax)]
+			c.started = true
 		case kind == unix.AUDIT_SOCKADDR && key == "saddr" && c.connects:
 			c.To = socketAddress([]byte(unquote(value)))
 		}

@@ -45,7 +45,8 @@ func (s *ebpfSource) load() error {
 		return err
 	}
 	s.closers = append(s.closers, ring)
-	if s.missed, err = ebpf.NewMap(&ebpf.MapSpec{Type: ebpf.Array, KeySize: 4, ValueSize: 8, MaxEntries: 1}); err != nil {
+	s.missed, err = ebpf.NewMap(&ebpf.MapSpec{Type: ebpf.Array, KeySize: 4, ValueSize: 8, MaxEntries: 1})
+	if err != nil {
 		return err
 	}
 	s.closers = append(s.closers, s.missed)
@@ -69,7 +70,8 @@ func (s *ebpfSource) load() error {
 		}
 		s.closers = append(s.closers, attached)
 	}
-	if s.ring, err = ringbuf.NewReader(ring); err == nil {
+	s.ring, err = ringbuf.NewReader(ring)
+	if err == nil {
 		s.closers = append(s.closers, s.ring)
 	}
 	return err
@@ -122,7 +124,9 @@ func decode(r []byte) Activity {
 		a.To = netip.AddrPortFrom(to, binary.BigEndian.Uint16(r[atPort:]))
 		return a
 	}
-	a.Parent, a.ParentName, a.Executable = number(atParent), unix.ByteSliceToString(r[atParentName:][:nameBytes]), unix.ByteSliceToString(r[atFile:atArguments])
+	a.Parent = number(atParent)
+	a.ParentName = unix.ByteSliceToString(r[atParentName:][:nameBytes])
+	a.Executable = unix.ByteSliceToString(r[atFile:atArguments])
 	a.Command = strings.TrimSpace(strings.ReplaceAll(string(r[atArguments:][:number(atLength)]), "\x00", " "))
 	return a
 }

@@ -57,15 +57,20 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 	cfg := agent.Config{Logger: log}
 	f.StringVar(&cfg.Addr, "node", "", "")
 	f.StringVar(&cfg.Data, "data", "", "")
-	site, root, token := f.String("site", "", ""), f.String("root", "", ""), f.String("token-file", "", "")
-	files, journal, linkMbps := f.String("files", "", ""), f.Bool("journal", false, ""), f.Int("link", 0, "")
+	site := f.String("site", "", "")
+	root := f.String("root", "", "")
+	token := f.String("token-file", "", "")
+	files := f.String("files", "", "")
+	journal := f.Bool("journal", false, "")
+	linkMbps := f.Int("link", 0, "")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
 	if cfg.Addr == "" || cfg.Data == "" || *site == "" || *root == "" || *token == "" || *files == "" && !*journal {
 		return command.Usagef("want --node, --site, --root, --token-file, --data, and --files or --journal")
 	}
-	if cfg.Root, err = gmcrypto.ParseFingerprint(*root); err != nil {
+	cfg.Root, err = gmcrypto.ParseFingerprint(*root)
+	if err != nil {
 		return command.Usagef("--root: %v", err)
 	}
 	text, err := os.ReadFile(*token)
@@ -73,7 +78,8 @@ func runAgent(ctx context.Context, e command.Env, args []string) error {
 		return fmt.Errorf("read the agent's token: %w", err)
 	}
 	cfg.Site, cfg.Token, cfg.Rate = identity.Site(*site), strings.TrimSpace(string(document.PlainText(text))), uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
-	if cfg.Inputs, err = agentInputs(*files, *journal); err != nil {
+	cfg.Inputs, err = agentInputs(*files, *journal)
+	if err != nil {
 		return err
 	}
 	setMemoryLimit()
@@ -165,7 +171,8 @@ installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both,
 func enrolAgent(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	hostname, _ := os.Hostname() // the site rejects an invalid name
-	name, data := f.String("name", strings.ToLower(hostname), ""), f.String("data", defaultDataDir, "")
+	name := f.String("name", strings.ToLower(hostname), "")
+	data := f.String("data", defaultDataDir, "")
 	var nodes command.List
 	f.Var(&nodes, "node", "")
 	if err := f.ParseArgs(args, 1, 1, "the file of a token"); err != nil {
@@ -201,7 +208,9 @@ func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err er
 	f.DurationVar(&t.ScanInterval, "every", time.Minute, "")
 	f.Var((*command.List)(&t.Allow), "allow", "")
 	f.Var((*command.List)(&t.Watch), "watch", "")
-	files, journal, linkMbps := f.String("files", "", ""), f.Bool("journal", false, ""), f.Int("link", 0, "")
+	files := f.String("files", "", "")
+	journal := f.Bool("journal", false, "")
+	linkMbps := f.Int("link", 0, "")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -209,10 +218,12 @@ func runEnrolledAgent(ctx context.Context, e command.Env, args []string) (err er
 		return command.Usagef("%v", err)
 	}
 	t.Rate = uploadRate(*linkMbps, os.DirFS("/sys/class/net"))
-	if t.Inputs, err = agentInputs(*files, *journal); err != nil {
+	t.Inputs, err = agentInputs(*files, *journal)
+	if err != nil {
 		return err
 	}
-	if t.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text"); err != nil {
+	t.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text")
+	if err != nil {
 		return err
 	}
 	setMemoryLimit()

@@ -151,10 +151,12 @@ func (c *Check) compile() (err error) {
 			return fmt.Errorf("%q is no pattern of files under /etc or /proc/sys", f)
 		}
 	}
-	if c.mode, err = strconv.ParseUint("0"+c.Mode, 8, 9); err != nil {
+	c.mode, err = strconv.ParseUint("0"+c.Mode, 8, 9)
+	if err != nil {
 		return fmt.Errorf("mode %q is not like \"640\"", c.Mode)
 	}
-	if c.pattern, err = regexp.Compile(c.Has + c.Lacks); err == nil && c.Except != "" {
+	c.pattern, err = regexp.Compile(c.Has + c.Lacks)
+	if err == nil && c.Except != "" {
 		c.except, err = regexp.Compile(c.Except)
 	}
 	return err

@@ -123,7 +123,8 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 	general := assignment{value: s.Default}
 	var blocks []block
 	err = c.eachLine(func(where, line string) bool {
-		words, file := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"';", r) }), where[:strings.LastIndexByte(where, ':')]
+		words := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"';", r) })
+		file := where[:strings.LastIndexByte(where, ':')]
 		if s.Key == "" {
 			words = slices.Insert(words, 0, "")
 		}

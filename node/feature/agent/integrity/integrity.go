@@ -70,7 +70,8 @@ func (f File) String() string {
 // or leaves the index because the patterns changed is not a change.
 func Scan(ctx context.Context, root string, patterns []string, old Index) (Index, []Change, error) {
 	root = strings.TrimSuffix(root, "/")
-	now, index := time.Now(), Index{Patterns: patterns, Files: make(map[string]File, len(old.Files))}
+	now := time.Now()
+	index := Index{Patterns: patterns, Files: make(map[string]File, len(old.Files))}
 	freeSlots := filesMax - len(old.Files) // a flood of new files must not push known ones out
 	var changes []Change
 	var patternFiles int // files of the current pattern

@@ -61,7 +61,9 @@ func (c *Collector) Collect(ctx context.Context) (Inventory, error) {
 		if err != nil {
 			return Inventory{}, err
 		}
-		c.dbModTime, c.packages, c.owners = changed, packages, map[string]string{}
+		c.dbModTime = changed
+		c.packages = packages
+		c.owners = map[string]string{}
 	}
 	running := c.scanProcesses()
 	if err := c.cacheOwners(ctx, manager, running); err != nil {

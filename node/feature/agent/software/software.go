@@ -162,7 +162,8 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 	describe := []string{"dpkg-deb", "--showformat", debFields + "\n", "--show", file}
 	install := []string{"dpkg", "--root", m.root, "--log", filepath.Join(m.root, "var/log/dpkg.log"), "--force-confold", "--refuse-downgrade", "--install", file}
 	if m.Format == RPM {
-		describe, install = m.rpm("--query", "--package", "--queryformat", rpmFields+"\n", file), m.rpm("--upgrade", file)
+		describe = m.rpm("--query", "--package", "--queryformat", rpmFields+"\n", file)
+		install = m.rpm("--upgrade", file)
 	}
 	inside, err := queryPackages(ctx, describe...)
 	if err != nil {

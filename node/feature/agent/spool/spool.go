@@ -59,7 +59,8 @@ func (s *Spool) path(g segment) string { return filepath.Join(s.dir, fmt.Sprintf
 func (s *Spool) Add(e *event.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.pending.Add(e); s.pending.Size() >= batchBytes {
+	s.pending.Add(e)
+	if s.pending.Size() >= batchBytes {
 		s.flush()
 	}
 }
@@ -106,7 +107,8 @@ func (s *Spool) write(b *event.Batch) (err error) {
 		if n := len(s.segments); n > 0 {
 			next.number = s.segments[n-1].number + 1
 		}
-		if s.open, err = os.OpenFile(s.path(next), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600); err != nil {
+		s.open, err = os.OpenFile(s.path(next), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+		if err != nil {
 			return err
 		}
 		s.segments = append(s.segments, next)
@@ -116,7 +118,8 @@ func (s *Spool) write(b *event.Batch) (err error) {
 	if _, err := s.open.WriteAt(s.packed, last.size); err != nil {
 		return errors.Join(err, s.open.Truncate(last.size))
 	}
-	last.size, s.size = last.size+int64(len(s.packed)), s.size+int64(len(s.packed))
+	last.size = last.size + int64(len(s.packed))
+	s.size = s.size + int64(len(s.packed))
 	if last.size >= segmentBytes {
 		return s.closeSegment()
 	}
@@ -125,7 +128,8 @@ func (s *Spool) write(b *event.Batch) (err error) {
 
 func (s *Spool) closeSegment() error {
 	f := s.open
-	if s.open = nil; f == nil {
+	s.open = nil
+	if f == nil {
 		return nil
 	}
 	return errors.Join(f.Sync(), f.Close())
@@ -136,15 +140,18 @@ func (s *Spool) closeSegment() error {
 func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.flush(); len(s.segments) == 0 {
+	s.flush()
+	if len(s.segments) == 0 {
 		return nil, false, nil
 	}
-	if more = len(s.segments) > 1; !more {
+	more = len(s.segments) > 1
+	if !more {
 		if err := s.closeSegment(); err != nil {
 			return nil, false, err
 		}
 	}
-	if batches, err = os.ReadFile(s.path(s.segments[0])); errors.Is(err, os.ErrNotExist) { // deleted externally to free disk space
+	batches, err = os.ReadFile(s.path(s.segments[0]))
+	if errors.Is(err, os.ErrNotExist) { // deleted externally to free disk space
 		return []byte{}, more, nil
 	}
 	return batches, more, err

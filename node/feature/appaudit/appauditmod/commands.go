@@ -45,7 +45,8 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 			progress.Show("reading %d files or folders …", len(f.Args)-1)
 			proposal, err := trial.Learn(ctx, f.Args[0], f.Args[1:], columns)
 			progress.Done()
-			if printReadErrors(e, proposal.Notes); err != nil {
+			printReadErrors(e, proposal.Notes)
+			if err != nil {
 				return err
 			}
 			for _, p := range proposal.Polls {
@@ -97,7 +98,8 @@ func businessCheckCommand() command.Command {
 			progress.Show("reading %d files or folders …", len(f.Args)-1)
 			t, err := trial.Try(ctx, list, business.Site{Worked: shipped.Calendar().IsWorkday}, f.Args[1:], columns)
 			progress.Done()
-			if printReadErrors(e, t.Notes); err != nil {
+			printReadErrors(e, t.Notes)
+			if err != nil {
 				return err
 			}
 			f.Rows("")
@@ -176,11 +178,13 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			}
 			f.Alias("reason", "why")
 			f.BoolVar(&r.Clear, "clear", false, "")
-			last, out := f.Duration("last", 7*24*time.Hour, ""), f.String("out", "", "")
+			last := f.Duration("last", 7*24*time.Hour, "")
+			out := f.String("out", "", "")
 			if err := f.ParseArgs(args, 0, 1, ""); err != nil {
 				return err
 			}
-			if r.Alert, r.Since = strings.Join(f.Args, ""), time.Now().Add(-*last); (r.Alert == "") == (r.System == "") {
+			r.Alert, r.Since = strings.Join(f.Args, ""), time.Now().Add(-*last)
+			if (r.Alert == "") == (r.System == "") {
 				return command.Usagef("name an alert, or a --system")
 			}
 			if (*out == "") != (r.Why == "") || r.Clear && *out == "" {

@@ -52,7 +52,8 @@ func (m *Module) openBusiness() {
 // displayMasker returns a function that prepares a field's value for this site's users. It applies the same masking as
 // a search, and also masks names.
 func (m *Module) displayMasker() func(event.Name, string) string {
-	masks, sealing := m.masking.Builtin.Transforms(privacy.Answers, m.masking.Seals), m.masking.Seals.Sealing()
+	masks := m.masking.Builtin.Transforms(privacy.Answers, m.masking.Seals)
+	sealing := m.masking.Seals.Sealing()
 	return func(field event.Name, text string) string {
 		if field == event.UserName && text != "" && m.masking.Seals.Sealed(field) {
 			return string(sealing.Text(nil, field, []byte(text)))
@@ -193,7 +194,10 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	files, err := t.Files(mask)
 	if a != nil && err == nil {
 		if !r.Clear { // the trace identifies the person, as far as the export rules allow
-			a.Entity, a.Line, a.SrcIP, a.Roles = "", "", "", triage.Roles{Outcome: a.Outcome}
+			a.Entity = ""
+			a.Line = ""
+			a.SrcIP = ""
+			a.Roles = triage.Roles{Outcome: a.Outcome}
 		}
 		files["alert.json"], err = json.MarshalIndent(a, "", "  ")
 	}

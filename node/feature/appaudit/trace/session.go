@@ -26,14 +26,16 @@ func splitSessions(actions []action) (sessions [][]action) {
 		if at, seen := byAddress[d.Address]; !known && seen {
 			last := &sessions[at][len(sessions[at])-1]
 			startsNew := d.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout || d.At.Sub(last.At) > sessionIdleTimeout
-			if i, known = at, !startsNew && (d.Session == "" || last.Session == ""); known {
+			i, known = at, !startsNew && (d.Session == "" || last.Session == "")
+			if known {
 				d.Session = cmp.Or(d.Session, last.Session)
 			}
 		}
 		if !known {
 			i, sessions = len(sessions), append(sessions, nil)
 		}
-		if sessions[i], byAddress[d.Address] = append(sessions[i], d), i; d.Session != "" {
+		sessions[i], byAddress[d.Address] = append(sessions[i], d), i
+		if d.Session != "" {
 			byID[d.Session] = i
 		}
 	}
@@ -70,10 +72,12 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 	}
 	var export *action // the largest export
 	for i, d := range actions {
-		s.Role, s.Person = cmp.Or(s.Role, d.Role), cmp.Or(s.Person, d.row["user.full_name"])
+		s.Role = cmp.Or(s.Role, d.Role)
+		s.Person = cmp.Or(s.Person, d.row["user.full_name"])
 		t.addStep(s, d, false)
 		if d.Address.IsValid() && !slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == d.Address.String() }) {
-			if t.addGapIf(len(s.Machines) == machinesMax, Cut); len(s.Machines) < machinesMax {
+			t.addGapIf(len(s.Machines) == machinesMax, Cut)
+			if len(s.Machines) < machinesMax {
 				s.Machines = append(s.Machines, t.identifyMachine(ctx, d))
 			}
 		}
@@ -115,7 +119,10 @@ func (t *traceBuilder) addStep(s *Session, d action, inferred bool) {
 		s.Steps = append(s.Steps, Step{At: d.At, Event: idOf(d.row), Store: d.store, Verb: d.Verb, Resource: d.Resource, Table: d.Database, Refused: d.Refused})
 	}
 	x := &s.Steps[i]
-	x.Acts, x.Rows, x.Asked, x.Inferred = x.Acts+1, x.Rows+d.Rows, x.Asked || d.isSeed, inferred
+	x.Acts = x.Acts + 1
+	x.Rows = x.Rows + d.Rows
+	x.Asked = x.Asked || d.isSeed
+	x.Inferred = inferred
 }
 
 // identifyMachine identifies the client from the last DHCP lease before the action, because the address may be
@@ -131,7 +138,8 @@ func (t *traceBuilder) identifyMachine(ctx context.Context, d action) *Machine {
 		}
 	}
 	if lease != nil {
-		m.Host, m.MAC = cmp.Or(lease["fengsui.dhcp.hostname"], m.Host), cmp.Or(lease["fengsui.dhcp.client_mac"], lease["source.mac"])
+		m.Host = cmp.Or(lease["fengsui.dhcp.hostname"], m.Host)
+		m.MAC = cmp.Or(lease["fengsui.dhcp.client_mac"], lease["source.mac"])
 		t.trace.rows[idOf(lease)] = lease
 	}
 	t.addGapIf(m.Host+m.MAC+m.Asset == "" && !d.isProgram(), NoMachine)

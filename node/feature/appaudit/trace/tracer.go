@@ -243,7 +243,8 @@ func (t *traceBuilder) inferRequests(ctx context.Context, seed action) []action 
 	var found []action
 	for i := 0; i < len(tests) && found == nil; i++ {
 		for _, d := range requests {
-			if d.inferred = true; tests[i](d) {
+			d.inferred = true
+			if tests[i](d) {
 				found = append(found, d)
 			}
 		}
@@ -260,7 +261,8 @@ func (t *traceBuilder) follow(ctx context.Context, seeds []action) (*Trace, erro
 	var actors []string
 	byActor := map[string][]action{}
 	for _, d := range seeds {
-		if d.isSeed = true; byActor[d.Actor()] == nil {
+		d.isSeed = true
+		if byActor[d.Actor()] == nil {
 			actors = append(actors, d.Actor())
 		}
 		byActor[d.Actor()] = append(byActor[d.Actor()], d)
@@ -289,7 +291,8 @@ func (t *traceBuilder) addSurrounding(ctx context.Context, seeds []action) []act
 		}
 		return cmp.Or(cmp.Compare(idOf(a.row), idOf(b.row)), cmp.Compare(a.Resource, b.Resource), cmp.Compare(a.Verb, b.Verb))
 	}
-	first, last := slices.MinFunc(seeds, inOrder), slices.MaxFunc(seeds, inOrder)
+	first := slices.MinFunc(seeds, inOrder)
+	last := slices.MaxFunc(seeds, inOrder)
 	if first.Account != "" {
 		first.Address = netip.Addr{}
 	}

@@ -116,7 +116,8 @@ type skipped struct {
 }
 
 func (s *skipped) add(place string, reason error) {
-	if s.count++; s.first == nil {
+	s.count++
+	if s.first == nil {
 		s.first = fmt.Errorf("%s: %w", place, reason)
 	}
 }
@@ -218,7 +219,8 @@ func (p *player) playList(path string, records []*fastjson.Value, emit func(*eve
 	for i, v := range records {
 		e.Reset(business.KindRecord, time.Time{})
 		e.Class = event.ClassLog
-		if e.Bytes(event.EventOriginal, v.MarshalTo(nil)); i < lookaheadMax {
+		e.Bytes(event.EventOriginal, v.MarshalTo(nil))
+		if i < lookaheadMax {
 			for name := range business.Members(&e) {
 				p.seen = addName(p.seen, name)
 			}

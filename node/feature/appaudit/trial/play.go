@@ -96,14 +96,16 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 			sink(e)
 			return
 		}
-		if records++; records <= lookaheadMax || len(p.columns) > 0 {
+		records++
+		if records <= lookaheadMax || len(p.columns) > 0 {
 			for name := range business.Members(e) {
 				names = addName(names, name)
 			}
 		}
 		hasOwnTime := e.Time != 0 && (e.Time < began || e.Time > time.Now().UnixNano()) // a line without a time gets the time at which it was read
 		if dated := e.Kind == business.KindRecord || p.setTime(e, hasOwnTime) == nil; p.understands(e) {
-			if acts++; !dated {
+			acts++
+			if !dated {
 				undated++
 				return
 			}
@@ -120,7 +122,8 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	if err != nil {
 		return err
 	}
-	if order.flush(); order.overflowed {
+	order.flush()
+	if order.overflowed {
 		return fmt.Errorf("%s has more than %d records that must be sorted by time: split it", path, sortedMax)
 	}
 	if len(headings) > 0 && (exported || acts == 0) {
@@ -129,7 +132,8 @@ func (p *player) playFile(ctx context.Context, path string, sink engine.Tap) err
 	for _, name := range names {
 		p.seen = addName(p.seen, name)
 	}
-	switch p.anyUnderstood = p.anyUnderstood || acts > undated; {
+	p.anyUnderstood = p.anyUnderstood || acts > undated
+	switch {
 	case undated > 0:
 		p.notes = append(p.notes, fmt.Errorf("%s: %d records are left out because their time was not understood", path, undated))
 	case acts == 0 && records > 0:
@@ -169,7 +173,8 @@ func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 			continue
 		}
 		var at time.Time
-		if at, err = parseTime(date, clock); err == nil {
+		at, err = parseTime(date, clock)
+		if err == nil {
 			e.Time = at.UnixNano()
 			return nil
 		}
@@ -181,7 +186,8 @@ func (p *player) setTime(e *event.Event, hasTime bool) (err error) {
 func parseTime(date, clock string) (time.Time, error) {
 	var first error
 	for _, text := range []string{clock, date + " " + clock, date} {
-		if text = strings.TrimSpace(text); text == "" {
+		text = strings.TrimSpace(text)
+		if text == "" {
 			continue
 		}
 		d, err := document.ParseDate(text, logs.China())
@@ -234,8 +240,10 @@ func (s *sorter) add(e *event.Event) {
 	case len(s.buffered) == sortedMax:
 		s.overflowed = true
 	default:
-		if s.buffered = append(s.buffered, e.Clone()); len(s.buffered) == lookaheadMax {
-			if s.detectOrder(); !s.mustSort {
+		s.buffered = append(s.buffered, e.Clone())
+		if len(s.buffered) == lookaheadMax {
+			s.detectOrder()
+			if !s.mustSort {
 				s.flush()
 			}
 		}

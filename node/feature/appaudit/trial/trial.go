@@ -38,7 +38,8 @@ func Try(ctx context.Context, list []*business.System, site business.Site, paths
 		}
 	})
 	err = in.play(ctx, paths, func(e *event.Event) {
-		if t.Events++; len(list) == 1 && e.Class == event.ClassLog {
+		t.Events++
+		if len(list) == 1 && e.Class == event.ClassLog {
 			addNodeFields(e, list[0])
 		}
 		evaluator.Event(e)
@@ -48,7 +49,8 @@ func Try(ctx context.Context, list []*business.System, site business.Site, paths
 			t.Acts += n
 		}
 	}
-	if t.Notes = in.notes; err == nil && len(paths) > 0 && t.Acts == 0 && len(t.Findings) == 0 {
+	t.Notes = in.notes
+	if err == nil && len(paths) > 0 && t.Acts == 0 && len(t.Findings) == 0 {
 		err = in.explainNothingUnderstood(fmt.Errorf("none of %d events is an act of a described system: compare logs and servers with `fengsui normalize test auto`", t.Events))
 	}
 	if err == nil && len(t.Findings) == findingsMax {
@@ -89,7 +91,8 @@ func Learn(ctx context.Context, name string, paths []string, columns Columns) (p
 		return p, err
 	}
 	p.Polls, p.Notes = l.Polls(), in.notes
-	if p.Text, err = l.Propose(name); l.Acts == 0 {
+	p.Text, err = l.Propose(name)
+	if l.Acts == 0 {
 		err = in.explainNothingUnderstood(err)
 	}
 	return p, err

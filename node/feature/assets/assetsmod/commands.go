@@ -26,8 +26,11 @@ func assetListCommand() command.Command {
 important, cii, overdue or unapproved.
 
     fengsui asset list 3389/tcp --only shadow`, func(f *command.Flags) command.Action {
-			only, zone, site := f.String("only", "", "which assets"), f.String("zone", "", "of the network"), f.String("site", "", "a site below")
-			limit, offset := f.Int("limit", 100, "how many"), f.Int("offset", 0, "how many to pass over")
+			only := f.String("only", "", "which assets")
+			zone := f.String("zone", "", "of the network")
+			site := f.String("site", "", "a site below")
+			limit := f.Int("limit", 100, "how many")
+			offset := f.Int("offset", 0, "how many to pass over")
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows("rows")
 				found, err := Inventory(ctx, c, assets.Filter{Scope: triage.Scope(*site), Text: strings.Join(f.Args, " "), Only: *only, Zone: *zone, Limit: *limit, Offset: *offset})
@@ -46,7 +49,8 @@ func assetShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			page, s := assettext.Address{Profile: profile}, profile.Searches
+			page := assettext.Address{Profile: profile}
+			s := profile.Searches
 			ask := func(store, expr, top string) api.QueryResult {
 				found, err := c.Query(ctx, api.QueryRequest{Expr: expr, Store: store, Top: top, Scope: s.Scope, Since: time.Now().Add(-24 * time.Hour), Limit: 20})
 				if err != nil {
@@ -107,7 +111,8 @@ rate is probes per second.
 			f.StringVar(&p.Hours, "hours", "", "of the day")
 			f.IntVar(&p.Rate, "rate", 0, "probes a second")
 			f.Var((*command.List)(&p.Exclude), "exclude", "what is never probed")
-			until, purposes := f.String("until", "", "its last day"), f.String("for", scanpermit.Inventory, "purposes")
+			until := f.String("until", "", "its last day")
+			purposes := f.String("for", scanpermit.Inventory, "purposes")
 			f.Alias("purpose", "for")
 			return func(ctx context.Context, c *api.Client) error {
 				last, err := time.ParseInLocation(time.DateOnly, cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), duty.Zone)
@@ -145,8 +150,10 @@ func assetScanCommand() command.Command {
 another round of the same scan.
 
     fengsui asset scan 10.106.8.0/24 --ports common,8000-8100 --every 168`, func(f *command.Flags) command.Action {
-			ports, every := f.String("ports", string(asset.CommonPorts), "TCP ports"), f.Int("every", 0, "hours between rounds")
-			nmap, wait := f.Bool("nmap", false, "through nmap"), f.Bool("wait", false, "until the round has ended")
+			ports := f.String("ports", string(asset.CommonPorts), "TCP ports")
+			every := f.Int("every", 0, "hours between rounds")
+			nmap := f.Bool("nmap", false, "through nmap")
+			wait := f.Bool("wait", false, "until the round has ended")
 			return func(ctx context.Context, c *api.Client) error {
 				scan, err := SaveScan(ctx, c, assets.Scan{Targets: f.Args, Ports: asset.Ports(*ports), Every: *every, Nmap: *nmap})
 				if err != nil {

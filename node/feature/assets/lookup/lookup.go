@@ -123,7 +123,9 @@ func (a *Asset) Value() (confidentiality, integrity, availability int) {
 		return 2, 2, 2
 	}
 	base := max(2, map[string]int{directory.Important: 4, directory.EspeciallyImportant: 5}[a.Entry.Importance])
-	confidentiality, integrity, availability = base, base, base
+	confidentiality = base
+	integrity = base
+	availability = base
 	for _, data := range a.Entry.Data {
 		confidentiality = max(confidentiality, map[string]int{"sensitive": 3, "key_data": 4, "state_secret": 5}[data])
 	}

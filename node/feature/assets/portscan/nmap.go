@@ -85,8 +85,10 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 			}
 		}
 		for _, p := range h.Ports {
-			if h.Others = append(h.Others, p.Is); p.Is.State == "open" {
-				s.Services, s.OS = append(s.Services, p.Service.toOpenPort(p.Number)), cmp.Or(s.OS, p.Service.OS)
+			h.Others = append(h.Others, p.Is)
+			if p.Is.State == "open" {
+				s.Services = append(s.Services, p.Service.toOpenPort(p.Number))
+				s.OS = cmp.Or(s.OS, p.Service.OS)
 			}
 		}
 		for _, is := range h.Others {
@@ -100,7 +102,8 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 // toOpenPort converts an nmap service, using our own protocol and product names where they exist.
 func (n *nmapService) toOpenPort(port uint16) (s asset.OpenPort) {
 	if n.Method == "probed" && n.Name != "tcpwrapped" { // otherwise nmap guessed the name from the port number
-		if s = asset.Recognise("", n.Product+" "+n.Version); s.Product == "" {
+		s = asset.Recognise("", n.Product+" "+n.Version)
+		if s.Product == "" {
 			s.Product, s.Version = n.Product, n.Version
 			if len(n.CPEs) > 0 {
 				s.CPE = n.CPEs[0]
@@ -109,6 +112,8 @@ func (n *nmapService) toOpenPort(port uint16) (s asset.OpenPort) {
 		protocolNames := map[string]string{"ssl": "tls", "microsoft-ds": "smb", "ms-wbt-server": "rdp", "ms-sql-s": "mssql", "postgresql": "pgsql", "domain": "dns", "vnc": "rfb"}
 		s.Protocol = cmp.Or(protocolNames[n.Tunnel], protocolNames[n.Name], n.Name)
 	}
-	s.Port, s.Transport, s.Source = port, "tcp", "nmap"
+	s.Port = port
+	s.Transport = "tcp"
+	s.Source = "nmap"
 	return s
 }

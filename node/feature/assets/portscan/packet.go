@@ -72,9 +72,11 @@ func listen(conn *net.IPConn, handle func([]byte)) (stop func()) {
 
 // ping reports whether an address answers an echo request.
 func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
-	protocol, reply := syscall.IPPROTO_ICMP, byte(layers.ICMPv4TypeEchoReply)
+	protocol := syscall.IPPROTO_ICMP
+	reply := byte(layers.ICMPv4TypeEchoReply)
 	if to.Is6() {
-		protocol, reply = syscall.IPPROTO_ICMPV6, layers.ICMPv6TypeEchoReply
+		protocol = syscall.IPPROTO_ICMPV6
+		reply = layers.ICMPv6TypeEchoReply
 	}
 	conn := p.openRawSocket(to, protocol)
 	if conn == nil {
@@ -114,8 +116,11 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 		port uint16
 		open bool
 	}
-	from, sequence := layers.TCPPort(61000+rand.N(4000)), rand.Uint32() // above the ports that Linux gives to clients
-	replies, pending := make(chan reply, len(ports)), slices.Sorted(slices.Values(ports))
+	// above the ports that Linux gives to clients
+	from := layers.TCPPort(61000 + rand.N(4000))
+	sequence := rand.Uint32()
+	replies := make(chan reply, len(ports))
+	pending := slices.Sorted(slices.Values(ports))
 	defer listen(conn, func(b []byte) {
 		var in layers.TCP
 		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil || in.DstPort != from || !in.ACK || in.Ack != sequence+1 {

@@ -74,7 +74,9 @@ func (p *Prober) Probe(ctx context.Context, v Target) (asset.Sighting, error) {
 			return s, err
 		}
 		g.service.Port, g.service.Transport = port, "tcp"
-		s.Services, s.OS, s.Names = append(s.Services, g.service), cmp.Or(s.OS, g.system), append(s.Names, g.names...)
+		s.Services = append(s.Services, g.service)
+		s.OS = cmp.Or(s.OS, g.system)
+		s.Names = append(s.Names, g.names...)
 	}
 	return s, ctx.Err()
 }

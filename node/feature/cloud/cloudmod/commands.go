@@ -66,7 +66,8 @@ func cloudPostureCommand() command.Command {
 		`KEY is a platform, a tenant or a VPC, as shown in the first column.
 
     fengsui cloud posture 440106/school --view boundary`, func(f *command.Flags) command.Action {
-			view, site := f.String("view", "", "one of the four"), f.String("site", "", "a site below")
+			view := f.String("view", "", "one of the four")
+			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
 				p, err := CloudPosture(ctx, c, cloud.Filter{Scope: triage.Scope(*site), Within: cmp.Or(f.Args...), View: *view})
 				return command.Present(f, p, err, func(p cloud.Posture) string { return postureText(assettext.For(f), p) })
@@ -99,7 +100,8 @@ func postureText(x assettext.Text, p cloud.Posture) string {
 			return []any{key, f.Instances, f.Public, f.Flows, f.Bytes, f.Alerts[0], f.Alerts[1], f.Alerts[2], f.Alerts[3]}
 		}) + "\n"
 	}
-	if p.ZoneError = x.Message(p.ZoneError); p.Incomplete {
+	p.ZoneError = x.Message(p.ZoneError)
+	if p.Incomplete {
 		p.ZoneError += x.T(" not everything is counted")
 	}
 	return statsTable("view", p.Views) + statsTable("platform", p.Platforms) + statsTable("tenant", p.Tenants) + statsTable("vpc", p.VPCs) + x.T("Probes\n") +

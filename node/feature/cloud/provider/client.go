@@ -79,7 +79,8 @@ func collect[T any](page pager, read func(value) T) (all []T, err error) {
 	token := ""
 	for number := range itemsMax / pageSize {
 		var items []value
-		if items, token, err = page(number, token); err != nil {
+		items, token, err = page(number, token)
+		if err != nil {
 			return all, err
 		}
 		for _, item := range items {

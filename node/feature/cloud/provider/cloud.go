@@ -97,7 +97,8 @@ func Open(a Access) (Cloud, error) {
 	}
 	var roots *x509.CertPool
 	if a.Roots != "" {
-		if roots = x509.NewCertPool(); !roots.AppendCertsFromPEM([]byte(a.Roots)) {
+		roots = x509.NewCertPool()
+		if !roots.AppendCertsFromPEM([]byte(a.Roots)) {
 			return nil, errors.New("roots holds no certificate in PEM")
 		}
 	}

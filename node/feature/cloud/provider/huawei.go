@@ -91,12 +91,15 @@ func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (acts
 		return nil, nil
 	}
 	central := huawei{h.withRegion(region)}
-	if central.Project = h.CentralProject; central.Project == "" {
-		if central.Project, err = central.findProject(ctx); err != nil {
+	central.Project = h.CentralProject
+	if central.Project == "" {
+		central.Project, err = central.findProject(ctx)
+		if err != nil {
 			return nil, fmt.Errorf("logins and changes of rights are not read: give central_project, the project's ID in %s: %w", region, err)
 		}
 	}
-	if acts, err = central.traces(ctx, "IAM", from, to); err != nil {
+	acts, err = central.traces(ctx, "IAM", from, to)
+	if err != nil {
 		err = fmt.Errorf("logins and changes of rights in %s: %w", region, err)
 	}
 	return acts, err

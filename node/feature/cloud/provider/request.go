@@ -49,7 +49,8 @@ func (e *cloudError) Error() string {
 func (c *client) do(ctx context.Context, action, member string, sign func() (*http.Request, error)) (value, error) {
 	c.pace.mu.Lock()
 	defer c.pace.mu.Unlock()
-	pause, retry := callPause, task.Backoff{First: retryMin, Max: retryMax, Jitter: true}
+	pause := callPause
+	retry := task.Backoff{First: retryMin, Max: retryMax, Jitter: true}
 	if action == "LookupEvents" {
 		pause = lookupPause
 	}

@@ -45,9 +45,11 @@ func (t tencent) call(ctx context.Context, service, version, action, member stri
 
 func (t tencent) pages(ctx context.Context, service, version, action, member string, parameters object) pager {
 	return func(number int, _ string) ([]value, string, error) {
-		parameters["Offset"], parameters["Limit"] = number*pageSize, pageSize
+		parameters["Offset"] = number * pageSize
+		parameters["Limit"] = pageSize
 		if service == "vpc" { // only this service wants them as strings
-			parameters["Offset"], parameters["Limit"] = strconv.Itoa(number*pageSize), strconv.Itoa(pageSize)
+			parameters["Offset"] = strconv.Itoa(number * pageSize)
+			parameters["Limit"] = strconv.Itoa(pageSize)
 		}
 		answer, err := t.call(ctx, service, version, action, member, parameters)
 		items := answer.list(member)
@@ -130,7 +132,9 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 			Instance: v.text("InstanceId"), Source: v.addr("SrcIp"), Host: v.addr("MachineIp"), Settled: cmp.Or(v.text("DataStatus"), "0") != "0",
 		}
 		if v.text("Status") == "SUCCESS" {
-			f.Kind, f.Title, f.Level = "password-guessed", "密码破解成功 "+v.text("Protocol"), alert.Critical
+			f.Kind = "password-guessed"
+			f.Title = "密码破解成功 " + v.text("Protocol")
+			f.Level = alert.Critical
 		}
 		return f
 	})

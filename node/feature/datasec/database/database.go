@@ -136,7 +136,8 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 			tables = append(tables, t)
 		}
 		last := &tables[len(tables)-1]
-		if columns++; columns > columnsMax || len(last.Columns) == tableColumnsMax || max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax {
+		columns++
+		if columns > columnsMax || len(last.Columns) == tableColumnsMax || max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax {
 			tables = tables[:len(tables)-1]
 			return fmt.Errorf("it lists more than %d columns, or a table that no database can have: let the account see less", columnsMax)
 		}
@@ -154,20 +155,24 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 // this package's errors the columns lack values, and the next table may be sampled. Any other error means that the
 // database is unreachable.
 func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, count int64, err error) {
-	cells, into := make([]sql.RawBytes, len(t.Columns)), make([]any, len(t.Columns))
+	cells := make([]sql.RawBytes, len(t.Columns))
+	into := make([]any, len(t.Columns))
 	for i, c := range t.Columns {
-		columns, into[i] = append(columns, dataclass.Column{Name: c.Name, Comment: c.Comment}), &cells[i]
+		columns = append(columns, dataclass.Column{Name: c.Name, Comment: c.Comment})
+		into[i] = &cells[i]
 	}
 	size := 0
 	row := func(rows *sql.Rows) error {
-		if count++; count > 2*rowsSampled || size > sampleBytesMax {
+		count++
+		if count > 2*rowsSampled || size > sampleBytesMax {
 			return errEnough
 		}
 		err := rows.Scan(into...)
 		for i, cell := range cells {
 			cell = cell[:min(len(cell), valueMax)]
 			if text, err := personal.Encoding(cell).NewDecoder().Bytes(cell); err == nil && len(text) > 0 {
-				columns[i].Values, size = append(columns[i].Values, string(text)), size+len(text)
+				columns[i].Values = append(columns[i].Values, string(text))
+				size = size + len(text)
 			}
 		}
 		return err

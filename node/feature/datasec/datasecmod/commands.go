@@ -39,7 +39,10 @@ The password is read from a file, or with - from standard input. A source of the
 			f.IntVar(&s.Ceiling, "ceiling", 0, "the highest grade that may lie there")
 			f.Var((*command.List)(&s.Exclude), "exclude", "tables, files or paths to leave alone")
 			return func(ctx context.Context, c *api.Client) error {
-				s.ID, s.Kind, s.Address, s.Database = f.Args[0], f.Args[1], f.Args[2], strings.Join(f.Args[3:], "")
+				s.ID = f.Args[0]
+				s.Kind = f.Args[1]
+				s.Address = f.Args[2]
+				s.Database = strings.Join(f.Args[3:], "")
 				known, err := DataSources(ctx, c)
 				if err != nil {
 					return err
@@ -128,7 +131,8 @@ func dataAlertsCommand() command.Command {
 	return command.ForNode("data alerts", "[--site SITE] [--days N] [--json]", 0, 0, "list alerts about data, with type, level and asset", `Shows the newest 200 alert groups that are not closed.
 
     fengsui data alerts --days 30`, func(f *command.Flags) command.Action {
-		scope, days := f.String("scope", "", "a site and all below it"), f.Int("days", 7, "how far back")
+		scope := f.String("scope", "", "a site and all below it")
+		days := f.Int("days", 7, "how far back")
 		f.Alias("site", "scope")
 		return func(ctx context.Context, c *api.Client) error {
 			p, err := DataPosture(ctx, c, *scope, *days)
@@ -224,8 +228,11 @@ func dataCorrectCommand() command.Command {
 		`Without FIELD it sets the grade of the whole asset. With --everywhere it applies to all columns of that name, also those found later. Scans never change it.
 
     fengsui data correct social/public.insured bz9 --class health --everywhere --reason "the vendor's name for a diagnosis"`, func(f *command.Flags) command.Action {
-			class, grade, reason := f.String("class", "", "or none"), f.Int("grade", 0, "instead of that of the class"), f.String("reason", "", "why")
-			everywhere, undo := f.Bool("everywhere", false, "for all columns of that name"), f.Bool("undo", false, "undo the correction")
+			class := f.String("class", "", "or none")
+			grade := f.Int("grade", 0, "instead of that of the class")
+			reason := f.String("reason", "", "why")
+			everywhere := f.Bool("everywhere", false, "for all columns of that name")
+			undo := f.Bool("undo", false, "undo the correction")
 			return func(ctx context.Context, c *api.Client) error {
 				a, err := findDataAsset(ctx, c, f.Args[0])
 				if err != nil {
@@ -305,16 +312,19 @@ func dataFindCommand() command.Command {
 			defer progress.Done()
 			for _, root := range f.Args {
 				more, err := examineFiles(ctx, scheme, root, func(isDocument bool) {
-					if examined++; !isDocument {
+					examined++
+					if !isDocument {
 						skipped++
 					}
 					progress.Count("files examined", examined, 0)
 				})
-				if found = append(found, more...); err != nil {
+				found = append(found, more...)
+				if err != nil {
 					return err
 				}
 			}
-			if progress.Done(); skipped > 0 {
+			progress.Done()
+			if skipped > 0 {
 				f.Notef("%s\n", f.Sprintf("not searched: %d files that are no documents, such as programs, video and links", skipped))
 			}
 			if len(found) == 0 {
@@ -332,7 +342,8 @@ func dataFindCommand() command.Command {
 }
 
 func examineFiles(ctx context.Context, scheme *dataclass.Scheme, root string, count func(isDocument bool)) (found []examinedFile, err error) {
-	if root, err = filepath.EvalSymlinks(root); err != nil {
+	root, err = filepath.EvalSymlinks(root)
+	if err != nil {
 		return nil, err
 	}
 	err = filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {

@@ -118,7 +118,8 @@ func (s *Share) Walk(skip func(name string) bool, visit func(name string, info f
 				}
 			}
 		}
-		if entries += len(list); entries > entriesMax {
+		entries += len(list)
+		if entries > entriesMax {
 			return fmt.Errorf("it holds more than %d files: make a source of each of its folders", entriesMax)
 		}
 	}

@@ -37,7 +37,8 @@ func (a *Alarm) Look(f Facts) (due []*alert.Alert) {
 			continue
 		}
 		t := a.recordOutage(s, f.Now)
-		if present = append(present, t); t.lasted >= alarmAfter && t.raisedSeverity != s.Severity && t.raisedSeverity != api.SeverityBlind {
+		present = append(present, t)
+		if t.lasted >= alarmAfter && t.raisedSeverity != s.Severity && t.raisedSeverity != api.SeverityBlind {
 			t.raisedSeverity, due = s.Severity, append(due, a.impairedAlert(t))
 		}
 	}
@@ -82,9 +83,11 @@ func (a *Alarm) recordOutage(s api.BlindSpot, now time.Time) *outage {
 
 func (a *Alarm) impairedAlert(t *outage) *alert.Alert {
 	s := t.spot
-	level, rule := alert.Medium, map[string]string{NoTraffic: "capture-no-tcp", PacketDrops: "capture-drops"}[s.ID]
+	level := alert.Medium
+	rule := map[string]string{NoTraffic: "capture-no-tcp", PacketDrops: "capture-drops"}[s.ID]
 	if s.Severity == api.SeverityBlind { // a separate rule, so that the alert is not aggregated with the warning
-		level, rule = alert.High, map[string]string{NoTraffic: "capture-no-traffic", PacketDrops: "capture-heavy-drops"}[s.ID]
+		level = alert.High
+		rule = map[string]string{NoTraffic: "capture-no-traffic", PacketDrops: "capture-heavy-drops"}[s.ID]
 	}
 	return a.newAlert(t, rule, "Capture impaired", level, wordingf("节点 %[1]s：%[2]s，%[4]s", "node %[1]s: %[3]s: %[5]s", a.Node, s.Title.ZH, s.Title.EN, s.Detail.ZH, s.Detail.EN))
 }

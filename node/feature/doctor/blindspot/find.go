@@ -92,9 +92,11 @@ func (f *Facts) sourceSpots() []api.BlindSpot {
 	}
 	switch {
 	case f.Siblings:
-		s.Severity, s.Detail = api.SeverityNote, wordingf("本节点不采集，由本站点的其他节点采集", "this node has none; other nodes of the site do")
+		s.Severity = api.SeverityNote
+		s.Detail = wordingf("本节点不采集，由本站点的其他节点采集", "this node has none; other nodes of the site do")
 	case f.Children:
-		s.Severity, s.Detail = api.SeverityNote, wordingf("本节点不采集，只接收下级的告警", "this node has none; it receives the alerts of the sites below")
+		s.Severity = api.SeverityNote
+		s.Detail = wordingf("本节点不采集，只接收下级的告警", "this node has none; it receives the alerts of the sites below")
 	}
 	return []api.BlindSpot{s}
 }
@@ -126,10 +128,12 @@ func (f *Facts) ruleSpots() []api.BlindSpot {
 		s.Severity = api.SeverityNote
 	case Rules(d) == 0:
 	case readsPackets(f.Capture) && d.Signatures == 0 && !d.Web:
-		s.Severity, s.Title = api.SeverityWarning, wordingf("缺少流量内容检测规则", "No rules for the content of traffic")
+		s.Severity = api.SeverityWarning
+		s.Title = wordingf("缺少流量内容检测规则", "No rules for the content of traffic")
 		s.Detail = wordingf("正在采集流量，但无特征规则，且未开启 Web 攻击检测", "traffic is captured, but no signature is in force and the web attack detector is off")
 	case readsLogs(f.Inputs) && d.Sigma+d.Scenarios == 0 && !d.Web:
-		s.Severity, s.Title = api.SeverityWarning, wordingf("缺少日志检测规则", "No rules for logs")
+		s.Severity = api.SeverityWarning
+		s.Title = wordingf("缺少日志检测规则", "No rules for logs")
 		s.Detail = wordingf("正在接收日志，但无 Sigma 规则或行为场景", "logs are received, but no Sigma rule or scenario is in force")
 	default:
 		return nil
@@ -213,7 +217,8 @@ func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool)
 	case f.Now.Sub(cmp.Or(h.LastPacket, h.Since)) > silentAfter:
 		s.Detail = wordingf("已有 %d 分钟未收到报文", "no packet has arrived for %d minutes", int(f.Now.Sub(cmp.Or(h.LastPacket, h.Since)).Minutes()))
 	case f.Now.Sub(cmp.Or(h.LastTCP, h.Since)) > silentAfter:
-		s.Severity, s.Title = api.SeverityWarning, wordingf("%s 无 TCP 流量", "No TCP traffic on %s", c.Name)
+		s.Severity = api.SeverityWarning
+		s.Title = wordingf("%s 无 TCP 流量", "No TCP traffic on %s", c.Name)
 		s.Detail = wordingf("有报文，但已有 %d 分钟无 TCP 流量：未配置镜像的端口只能收到广播", "packets arrive, but no TCP for %d minutes: a port that mirrors nothing receives only broadcasts",
 			int(f.Now.Sub(cmp.Or(h.LastTCP, h.Since)).Minutes()))
 	default:

@@ -30,9 +30,11 @@ func (f *Facts) lossSpots(c api.CaptureStatus) (list []api.BlindSpot) {
 	h := f.Health[c.Name]
 	// The one-minute window shows a new overload at once. The ten-minute window keeps recurring bursts from making the
 	// report flap.
-	loss, period := h.LastTenMinutes, wordingf("最近 10 分钟", "in the last ten minutes")
+	loss := h.LastTenMinutes
+	period := wordingf("最近 10 分钟", "in the last ten minutes")
 	if dropRatio(h.LastMinute) >= dropRatio(loss) {
-		loss, period = h.LastMinute, wordingf("最近 1 分钟", "in the last minute")
+		loss = h.LastMinute
+		period = wordingf("最近 1 分钟", "in the last minute")
 	}
 	if share := dropRatio(loss); share >= 0.01 {
 		s := api.BlindSpot{

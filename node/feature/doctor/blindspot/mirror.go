@@ -16,7 +16,8 @@ func mirrorSpots(name string, faults []pipeline.Fault) (list []api.BlindSpot) {
 		// Few segments have length 0, but those are the large ones.
 		if f.Count > 0 && (2*f.Count >= f.Of || f.Count >= faultsMin && (20*f.Count >= f.Of || f.Kind == pipeline.FaultZeroLength)) {
 			s := spotForFault(f)
-			s.Source, s.Title = name, api.Wording{ZH: name + "：" + s.Title.ZH, EN: name + ": " + s.Title.EN}
+			s.Source = name
+			s.Title = api.Wording{ZH: name + "：" + s.Title.ZH, EN: name + ": " + s.Title.EN}
 			list = append(list, s)
 		}
 	}
@@ -41,21 +42,30 @@ func spotForFault(f pipeline.Fault) api.BlindSpot {
 	unit, setting := wordingf("个 TCP 会话", "TCP sessions"), ""
 	switch f.Kind {
 	case pipeline.FaultBadChecksum:
-		s.Title, unit = wordingf("校验和错误", "Wrong checksums"), wordingf("个 TCP 报文段", "TCP segments")
+		s.Title = wordingf("校验和错误", "Wrong checksums")
+		unit = wordingf("个 TCP 报文段", "TCP segments")
 		s.Advice = wordingf("在发送主机上抓包时，把 capture.checksum_validation 设为 auto（仍有错误则设为 false）；否则检查网线和网卡",
 			"if packets are captured on the sending host, set capture.checksum_validation to auto, or to false if that is not enough; else check cable and network card")
 	case pipeline.FaultOffload:
-		s.Title, unit = wordingf("校验和由网卡计算（卸载）", "Checksums left to the network card (offload)"), wordingf("个 TCP 报文段", "TCP segments")
+		s.Title = wordingf("校验和由网卡计算（卸载）", "Checksums left to the network card (offload)")
+		unit = wordingf("个 TCP 报文段", "TCP segments")
 	case pipeline.FaultZeroLength:
-		s.Title, unit, setting = wordingf("IP 长度为 0（分段卸载）", "IP length 0 (segmentation offload)"), wordingf("个 TCP 报文段", "TCP segments"), "capture.zero_length: true"
+		s.Title = wordingf("IP 长度为 0（分段卸载）", "IP length 0 (segmentation offload)")
+		unit = wordingf("个 TCP 报文段", "TCP segments")
+		setting = "capture.zero_length: true"
 	case pipeline.FaultVLAN:
-		s.Title, unit, setting = wordingf("两个方向的 VLAN 标签不同", "VLAN tags differ by direction"), wordingf("条流", "flows"), "capture.vlan_tracking: auto"
+		s.Title = wordingf("两个方向的 VLAN 标签不同", "VLAN tags differ by direction")
+		unit = wordingf("条流", "flows")
+		setting = "capture.vlan_tracking: auto"
 	case pipeline.FaultSynAckFirst:
-		s.Title, setting = wordingf("SYN/ACK 先于 SYN 到达", "SYN/ACK captured before SYN"), "capture.synack_first: true"
+		s.Title = wordingf("SYN/ACK 先于 SYN 到达", "SYN/ACK captured before SYN")
+		setting = "capture.synack_first: true"
 	case pipeline.FaultMidstream:
-		s.Title, setting = wordingf("会话缺少握手", "Sessions without a handshake"), "capture.midstream: true"
+		s.Title = wordingf("会话缺少握手", "Sessions without a handshake")
+		setting = "capture.midstream: true"
 	case pipeline.FaultOneSided:
-		s.Title, setting = wordingf("只有一个方向的流量", "Only one direction is captured"), "capture.async_oneside: true"
+		s.Title = wordingf("只有一个方向的流量", "Only one direction is captured")
+		setting = "capture.async_oneside: true"
 	}
 	result := wordingf("未检测", "were not inspected")
 	switch {
@@ -67,9 +77,11 @@ func spotForFault(f pipeline.Fault) api.BlindSpot {
 			s.Severity = api.SeverityWarning
 		}
 	case f.Handled:
-		result, s.Advice = wordingf("已照常检测", "were inspected all the same"), wordingf("无需处理", "nothing to do")
+		result = wordingf("已照常检测", "were inspected all the same")
+		s.Advice = wordingf("无需处理", "nothing to do")
 	default:
-		if s.Severity = api.SeverityWarning; 2*f.Count >= f.Of {
+		s.Severity = api.SeverityWarning
+		if 2*f.Count >= f.Of {
 			s.Severity = api.SeverityBlind
 		}
 		if setting != "" {

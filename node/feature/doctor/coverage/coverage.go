@@ -92,7 +92,9 @@ func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]s
 	for id := range assigned { // replaced below if the probe still exists
 		p := ProbeState{ID: id, Name: id, Region: regionOf(id), State: Offline}
 		if node, source, local := strings.Cut(id, "/"); local {
-			p.Node, p.Name, p.Region = node, source, own
+			p.Node = node
+			p.Name = source
+			p.Region = own
 		}
 		probes[id] = p
 	}
@@ -107,11 +109,13 @@ func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]s
 			probes[s.Site] = ProbeState{ID: s.Site, Name: cmp.Or(s.Name, s.Site), Region: regionOf(s.Site), State: stateOf(s)}
 		}
 	}
-	out, regions := ProbeCoverage{Probes: []ProbeState{}}, []string{own}
+	out := ProbeCoverage{Probes: []ProbeState{}}
+	regions := []string{own}
 	for _, id := range slices.Sorted(maps.Keys(probes)) {
 		p := probes[id]
 		p.Areas = append([]string{}, assigned[id]...)
-		if out.Probes = append(out.Probes, p); !slices.Contains(regions, p.Region) {
+		out.Probes = append(out.Probes, p)
+		if !slices.Contains(regions, p.Region) {
 			regions = append(regions, p.Region)
 		}
 	}

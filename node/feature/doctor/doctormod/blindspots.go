@@ -62,7 +62,8 @@ func (m *Module) addSensorVitals(v *api.Vitals) {
 // BlindSpots returns the reasons why this node may miss attacks.
 func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f := m.captureFacts()
-	f.Inputs, f.Detection = m.collector.InputsStatus(), m.detection.Status()
+	f.Inputs = m.collector.InputsStatus()
+	f.Detection = m.detection.Status()
 	f.Siblings = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
 		return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
 	})

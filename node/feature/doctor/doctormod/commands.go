@@ -36,12 +36,14 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			f := command.NewFlags(e).ForNode()
 			compliance := f.Bool("compliance", false, "list the clauses of the standards")
 			modules := f.Bool("modules", false, "list the seven modules with their states")
-			export, verify := f.String("export", "", "file for the inspector"), f.String("verify", "", "exported file to check")
+			export := f.String("export", "", "file for the inspector")
+			verify := f.String("verify", "", "exported file to check")
 			lang := f.String("lang", "", "zh or en")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
-			if *lang = cmp.Or(*lang, e.Lang()); *lang != "zh" && *lang != "en" {
+			*lang = cmp.Or(*lang, e.Lang())
+			if *lang != "zh" && *lang != "en" {
 				return command.Usagef("--lang %s: want zh or en", *lang)
 			}
 			v := doctorRun{e, f, *lang}
@@ -82,7 +84,8 @@ func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) er
 		d.Findings = doctor.DiagnoseMachine(dir)
 	}
 	if modules {
-		if d.Findings = d.Modules; len(d.Modules) == 0 {
+		d.Findings = d.Modules
+		if len(d.Modules) == 0 {
 			return errors.New("this node's release does not report modules")
 		}
 	}

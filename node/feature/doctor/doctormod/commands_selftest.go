@@ -33,7 +33,8 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *lang = cmp.Or(*lang, e.Lang()); *lang != "zh" && *lang != "en" {
+	*lang = cmp.Or(*lang, e.Lang())
+	if *lang != "zh" && *lang != "en" {
 		return command.Usagef("--lang %s: want zh or en", *lang)
 	}
 	if *timeout <= 0 || *timeout > time.Minute {
@@ -46,7 +47,8 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	progress := e.Progress()
 	progress.Show("following the test event …")
 	r, err := SelfTest(ctx, c, api.SelfTestRequest{Timeout: *timeout})
-	if progress.Done(); err != nil {
+	progress.Done()
+	if err != nil {
 		return err
 	}
 	if *f.JSON {

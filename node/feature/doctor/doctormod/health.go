@@ -56,7 +56,8 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot || refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
 			continue
 		}
-		if add(f.Name, api.SiteDegraded, f.Detail); f.Name == sitehealth.Firewall {
+		add(f.Name, api.SiteDegraded, f.Detail)
+		if f.Name == sitehealth.Firewall {
 			h.Enforcement = sitehealth.EnforcementFailing
 		}
 	}

@@ -71,7 +71,8 @@ func New(
 	}
 	m.tree.Role, m.tree.Vitals = m.role, func() api.Vitals { return m.Service.Vitals() }
 	m.tree.NodeHealth = m.nodeHealth
-	m.sensor.Hints, m.collector.Notifies = m.replayHints, m.dispatch.CanNotify
+	m.sensor.Hints = m.replayHints
+	m.collector.Notifies = m.dispatch.CanNotify
 	m.sensor.Impaired = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
 	return m
 }
@@ -156,7 +157,8 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	}
 	out.Areas, _ = m.areas.All() // also not fatal; no area then counts as covered
 	sources, err := m.intel.Service.Sources()
-	if out.IntelSources = len(sources); err != nil {
+	out.IntelSources = len(sources)
+	if err != nil {
 		out.IntelFailing = []string{err.Error()}
 	}
 	for _, s := range sources {

@@ -69,7 +69,8 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.Timeout, timeoutDefault))
 	defer cancel()
-	id, skipped := t.Intake.NewID(), wordingf("前序环节未通过，未执行", "the test stopped before")
+	id := t.Intake.NewID()
+	skipped := wordingf("前序环节未通过，未执行", "the test stopped before")
 	stages := []api.SelfTestStep{
 		{ID: "detection", Title: wordingf("检测", "Detection")},
 		{ID: "ledger", Title: wordingf("入库", "Ledger")},

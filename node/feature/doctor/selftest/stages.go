@@ -75,7 +75,8 @@ func (t *Tester) raise(id journal.ID) (found *alert.Alert, err error) {
 	for i := range c.Frames {
 		pipe.Frame(&c.Frames[i])
 	}
-	if pipe.Flush(); found == nil {
+	pipe.Flush()
+	if found == nil {
 		return nil, errors.New("the test request raised no alert")
 	}
 	found.ID = id
@@ -177,7 +178,8 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	var err error
 	arrived := pollUntil(ctx, func() bool {
 		var balances api.Balances
-		if balances, err = t.Balance(ctx); err != nil {
+		balances, err = t.Balance(ctx)
+		if err != nil {
 			return true
 		}
 		all := true

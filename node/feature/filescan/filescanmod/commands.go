@@ -24,7 +24,8 @@ func fileAnalyzeCommand() command.Command {
     fengsui file analyse notice.docm` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			traits, submit := f.String("traits", "", "a file of traits and families"), f.Bool("submit", false, "analyse on the node")
+			traits := f.String("traits", "", "a file of traits and families")
+			submit := f.Bool("submit", false, "analyse on the node")
 			if err := f.ParseArgs(args, 1, -1, "files"); err != nil {
 				return err
 			}
@@ -49,7 +50,8 @@ func fileAnalyzeCommand() command.Command {
 				switch {
 				case ctx.Err() != nil:
 				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL): // these formats end with a single error object
-					unread, err = errors.Join(unread, fmt.Errorf("%s: %s", name, command.ErrorText(err))), nil
+					unread = errors.Join(unread, fmt.Errorf("%s: %s", name, command.ErrorText(err)))
+					err = nil
 				case err != nil:
 					_, err = fmt.Fprintf(e.Stderr, "fengsui: file analyse: %s: %s\n", name, command.OneLine(e.Message(command.ErrorText(err))))
 				case *f.JSON:
@@ -80,7 +82,8 @@ func newFileAnalyzer(ctx context.Context, e command.Env, f *command.Flags, trait
 			return file.Report, err
 		}, err
 	case traits != "":
-		if text, err = command.ReadText(e, traits, filescan.BytesMax); err != nil {
+		text, err = command.ReadText(e, traits, filescan.BytesMax)
+		if err != nil {
 			return nil, err
 		}
 		if _, err := specimen.Learn(string(text)); err != nil {
@@ -123,7 +126,8 @@ func fileListCommand() command.Command {
     fengsui file list --verdict malicious` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			verdict, limit := f.String("verdict", "", "only these"), f.Int("limit", 100, "at most so many")
+			verdict := f.String("verdict", "", "only these")
+			limit := f.Int("limit", 100, "at most so many")
 			c, err := f.ParseAndDial(args, 0, 1, "")
 			if err != nil {
 				return err

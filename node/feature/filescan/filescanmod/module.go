@@ -32,7 +32,9 @@ type Module struct {
 func New(policy *policymod.Module, sensor *sensormod.Module) *Module {
 	m := &Module{policy: policy, sensor: sensor}
 	m.sensor.ScanFiles = func(c *file.Config, keep *file.StoreConfig) {
-		c.Wanted, keep.Kept, keep.FileBytesMax = dissect.Worth, m.offerStoredFile, filescan.BytesMax
+		c.Wanted = dissect.Worth
+		keep.Kept = m.offerStoredFile
+		keep.FileBytesMax = filescan.BytesMax
 	}
 	return m
 }

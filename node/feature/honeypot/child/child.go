@@ -43,7 +43,8 @@ func serve() error {
 	if _, err := os.Stdin.WriteString(readyMessage); err != nil {
 		return err
 	}
-	message, rights := make([]byte, roleBytesMax), make([]byte, unix.CmsgSpace(2*4))
+	message := make([]byte, roleBytesMax)
+	rights := make([]byte, unix.CmsgSpace(2*4))
 	for {
 		n, m, _, _, err := unix.Recvmsg(unix.Stdin, message, rights, 0)
 		if errors.Is(err, unix.EINTR) {

@@ -59,7 +59,8 @@ func start(child *exec.Cmd) (*Process, error) {
 	if err := errors.Join(child.Start(), theirs.Close()); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the honeypot process: %w", err), ours.Close())
 	}
-	c, answer := &Process{child: child, control: ours}, make([]byte, 512)
+	c := &Process{child: child, control: ours}
+	answer := make([]byte, 512)
 	_ = ours.SetReadDeadline(time.Now().Add(startTimeout))
 	n, err := ours.Read(answer)
 	if err == nil && string(answer[:n]) != readyMessage {
@@ -82,7 +83,11 @@ func (p *Process) Serve(ctx context.Context, conn *net.TCPConn, role emulator.Ro
 	if err != nil {
 		return err
 	}
-	hangUp := func() { _, _, _ = conn.CloseRead(), conn.CloseWrite(), ours.Close() } // shutdown also affects the child's copy of the socket
+	hangUp := func() {
+		_ = conn.CloseRead()
+		_ = conn.CloseWrite()
+		_ = ours.Close()
+	} // shutdown also affects the child's copy of the socket
 	defer hangUp()
 	defer context.AfterFunc(ctx, hangUp)()
 	if err := errors.Join(p.handOver(role, conn, theirs), theirs.Close()); err != nil {

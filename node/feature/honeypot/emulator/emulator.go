@@ -52,7 +52,8 @@ func (l Line) Clean() Line {
 }
 
 func printable(text string, maxBytes int) string {
-	if text = strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")); len(text) > maxBytes {
+	text = strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n"))
+	if len(text) > maxBytes {
 		text = text[:maxBytes] + "…"
 	}
 	return strings.Map(func(r rune) rune {
@@ -105,7 +106,8 @@ func (s *session) Read(b []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.firstBytes = append(s.firstBytes, b[:min(n, firstBytesMax-len(s.firstBytes))]...)
-	if s.bytesRead += n; s.bytesRead > sessionBytesMax {
+	s.bytesRead += n
+	if s.bytesRead > sessionBytesMax {
 		return 0, io.EOF
 	}
 	return n, err

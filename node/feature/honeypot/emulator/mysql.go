@@ -80,7 +80,8 @@ func (m *mysql) query(text string) {
 		action = Exploit
 	}
 	column, rows := m.result(strings.ToLower(text))
-	if m.record(action, text, strings.Join(rows, ", ")); column == "" {
+	m.record(action, text, strings.Join(rows, ", "))
+	if column == "" {
 		m.send(mysqlOK)
 		return
 	}

@@ -24,7 +24,8 @@ func serveRedis(v *session) {
 			words[i] = maskPassword(words[i])
 		}
 		v.record(action, strings.Join(words, " "), answer)
-		if v.respond([]byte(answer + "\r\n")); name == "quit" || name == "host:" { // like Redis, close the connection on an HTTP request
+		v.respond([]byte(answer + "\r\n"))
+		if name == "quit" || name == "host:" { // like Redis, close the connection on an HTTP request
 			return
 		}
 	}

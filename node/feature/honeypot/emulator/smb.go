@@ -49,7 +49,8 @@ func serveSMB(v *session) {
 		le.PutUint32(header[8:], status)
 		le.PutUint16(header[14:], 1) // grant one credit
 		le.PutUint64(header[16:], 1) // flags: response; no further command in the chain
-		if clear(header[40:]); le.Uint16(header[12:]) != smbNegotiate {
+		clear(header[40:])
+		if le.Uint16(header[12:]) != smbNegotiate {
 			le.PutUint64(header[40:], 0x4000000005) // session ID
 		}
 		v.respond(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(smbHeader+len(body))), header, body))

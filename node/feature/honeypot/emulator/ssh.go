@@ -36,7 +36,8 @@ func serveSSH(v *session) {
 		// Accepting any password on the first try would reveal the honeypot.
 		PasswordCallback: func(c ssh.ConnMetadata, password []byte) (*ssh.Permissions, error) {
 			login := c.User() + " / " + maskPassword(string(password))
-			if tries++; tries < 3 && !commonPassword.Match(password) {
+			tries++
+			if tries < 3 && !commonPassword.Match(password) {
 				v.record(Login, login, "denied")
 				return nil, errDenied
 			}
@@ -64,7 +65,8 @@ func serveSSH(v *session) {
 		if c.ChannelType() == "direct-tcpip" {
 			v.record(Bridge, "forward to "+endpoint(c.ExtraData()), "refused")
 		}
-		if sessions++; c.ChannelType() != "session" || sessions > sshChannelsMax {
+		sessions++
+		if c.ChannelType() != "session" || sessions > sshChannelsMax {
 			_ = c.Reject(ssh.ConnectionFailed, "No route to host")
 		} else if channel, requests, err := c.Accept(); err == nil {
 			all.Go(func() { (&shell{session: v, user: printable(conn.User(), 32)}).serve(&all, channel, requests) })

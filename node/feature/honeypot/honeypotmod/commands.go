@@ -32,7 +32,8 @@ func honeypotSetCommand() command.Command {
 					return err
 				}
 				command.ApplyGivenFlags(f, map[string]any{"service": &d.Service, "listen": &d.Listen, "on": &d.Node, "host": &d.Host, "ignore": &d.Ignore, "off": &d.Off})
-				if d.ID, d.State = f.Args[0], (honeypot.State{}); d.Service == "" || d.Listen == "" {
+				d.ID, d.State = f.Args[0], (honeypot.State{})
+				if d.Service == "" || d.Listen == "" {
 					return command.Usagef("a new decoy wants --service and --listen")
 				}
 				err = SetHoneypot(ctx, c, d)

@@ -23,7 +23,8 @@ type hostAction = func(context.Context, *api.Client) error
 func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostAction) command.Command {
 	want, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
 	return command.Command{Name: "host " + name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, given []string) error {
-		f, words := command.NewFlags(e).ForNode(), len(strings.Fields(want))
+		f := command.NewFlags(e).ForNode()
+		words := len(strings.Fields(want))
 		work := declare(f)
 		c, err := f.ParseAndDial(given, words, words, strings.TrimSpace(want))
 		if err != nil {
@@ -95,7 +96,9 @@ func printCreated(f *command.Flags, value any, id string) error {
 }
 
 func inviteHosts(f *command.Flags) hostAction {
-	hosts, valid, group := f.Int("hosts", 1, ""), f.Duration("valid", 24*time.Hour, ""), f.String("group", "", "")
+	hosts := f.Int("hosts", 1, "")
+	valid := f.Duration("valid", 24*time.Hour, "")
+	group := f.String("group", "", "")
 	f.Alias("duration", "valid")
 	return func(ctx context.Context, c *api.Client) error {
 		in, err := InviteHosts(ctx, c, HostInvite{Group: *group, Hosts: *hosts, Valid: *valid})
@@ -137,7 +140,10 @@ func scoreHosts(f *command.Flags) hostAction {
 }
 
 func listHosts(f *command.Flags) hostAction {
-	text, state, lacks, fails := f.String("find", "", ""), f.String("state", "", ""), f.String("lacks", "", ""), f.String("fails", "", "")
+	text := f.String("find", "", "")
+	state := f.String("state", "", "")
+	lacks := f.String("lacks", "", "")
+	fails := f.String("fails", "", "")
 	return func(ctx context.Context, c *api.Client) error {
 		var rows []hosts.Row
 		for more := true; more; {
@@ -279,7 +285,9 @@ func announceUpdate(f *command.Flags) hostAction {
 	f.StringVar(&r.Note, "note", "", "")
 	f.Var((*command.List)(&r.Fixes), "fixes", "")
 	return func(ctx context.Context, c *api.Client) (err error) {
-		r.Kind, r.Name, r.To = f.Args[0], f.Args[1], f.Args[2]
+		r.Kind = f.Args[0]
+		r.Name = f.Args[1]
+		r.To = f.Args[2]
 		if info, missing := os.Stat(*file); missing == nil && info.Size() > HostUpdateBytesMax {
 			r.Path, err = filepath.Abs(*file)
 		} else if *file != "" {

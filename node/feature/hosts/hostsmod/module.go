@@ -76,7 +76,8 @@ func (m *Module) open(h *module.Host) (err error) {
 		}
 		return collectormod.ErrNoAgents
 	}
-	if m.Service, err = hosts.Open(cfg); err != nil {
+	m.Service, err = hosts.Open(cfg)
+	if err != nil {
 		return err
 	}
 	m.BackupFiles = append(m.BackupFiles, m.backupFiles)

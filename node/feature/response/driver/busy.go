@@ -27,7 +27,8 @@ func (s *Session) exchange(ctx context.Context, e *Exchange, step Step, v Values
 	retry := task.Backoff{First: minBusyDelay, Max: maxBusyDelay}
 	for try := 1; ; try++ {
 		e.Error = ""
-		if answer, err = s.exchangeOnce(ctx, e, step, v); !errors.Is(err, ErrBusy) || try == maxBusyAttempts || !retry.Wait(ctx) {
+		answer, err = s.exchangeOnce(ctx, e, step, v)
+		if !errors.Is(err, ErrBusy) || try == maxBusyAttempts || !retry.Wait(ctx) {
 			return answer, err
 		}
 	}

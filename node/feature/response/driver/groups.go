@@ -52,7 +52,8 @@ func (s *Session) alibabaGroup(ctx context.Context, v Values) (g securityGroup, 
 		if page.NextToken == "" {
 			return g, nil
 		}
-		step.Send, v["next"] = first+"&NextToken=${next|query}", []string{page.NextToken}
+		step.Send = first + "&NextToken=${next|query}"
+		v["next"] = []string{page.NextToken}
 	}
 	return g, errors.New("the list of rules does not end")
 }
@@ -75,12 +76,14 @@ type alibabaRule struct {
 func (a alibabaRule) rule() rule {
 	r := rule{outbound: a.Direction == "egress", allow: !strings.EqualFold(a.Policy, "drop"), protocol: emptyIfAny(a.Protocol, "all")}
 	r.priority, _ = strconv.Atoi(a.Priority.String()) // a missing priority counts as the highest
-	peer, own := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList), cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
+	peer := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList)
+	own := cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
 	if r.outbound {
 		peer, own = own, peer
 	}
 	// A rule that restricts the machine's own side does not apply to all traffic.
-	r.peer, r.ports = peer, cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"), emptyIfAny(own, ipv4, ipv6))
+	r.peer = peer
+	r.ports = cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"), emptyIfAny(own, ipv4, ipv6))
 	return r
 }
 
@@ -113,7 +116,8 @@ func (s *Session) tencentGroup(ctx context.Context, v Values) (g securityGroup, 
 
 // huaweiGroup reads the quarantine group through version 3 of the API, whose rules have an action and a priority.
 func (s *Session) huaweiGroup(ctx context.Context, v Values) (g securityGroup, err error) {
-	if g.warning, err = s.huaweiPort(ctx, v); err != nil {
+	g.warning, err = s.huaweiPort(ctx, v)
+	if err != nil {
 		return g, err
 	}
 	var answer struct {

@@ -35,10 +35,12 @@ func (s *Session) subnets(ctx context.Context, v Values) (all []subnet, err erro
 		if err := s.queryJSON(ctx, step, v, &page); err != nil {
 			return nil, err
 		}
-		if all = append(all, page.Subnets...); len(page.Subnets) < subnetsPageSize {
+		all = append(all, page.Subnets...)
+		if len(page.Subnets) < subnetsPageSize {
 			return all, nil
 		}
-		step.Send, v["marker"] = first+"&marker=${marker|query}", []string{all[len(all)-1].ID}
+		step.Send = first + "&marker=${marker|query}"
+		v["marker"] = []string{all[len(all)-1].ID}
 	}
 	return nil, fmt.Errorf("%w: the list of subnets does not end", ErrRefused)
 }

@@ -127,13 +127,16 @@ func (p *Profile) check() (err error) {
 	case len(p.Acts) == 0:
 		return errors.New("there are no acts: describe block, isolate or both")
 	}
-	if p.prompt, err = regexp.Compile(`^(?:` + p.Prompt + `)\s*$`); err != nil {
+	p.prompt, err = regexp.Compile(`^(?:` + p.Prompt + `)\s*$`)
+	if err != nil {
 		return fmt.Errorf("prompt: %w", err)
 	}
-	if p.refusal, err = regexp.Compile("(?m)" + p.Error); err != nil {
+	p.refusal, err = regexp.Compile("(?m)" + p.Error)
+	if err != nil {
 		return fmt.Errorf("error: %w", err)
 	}
-	if p.busy, err = regexp.Compile("(?m)" + p.Busy); err != nil {
+	p.busy, err = regexp.Compile("(?m)" + p.Busy)
+	if err != nil {
 		return fmt.Errorf("busy: %w", err)
 	}
 	known := (&Device{Profile: p}).values()

@@ -19,8 +19,11 @@ func (t scriptTransport) send(ctx context.Context, s Step) (string, error) {
 	var out limitedBuffer
 	cmd := exec.CommandContext(ctx, t.device.Address, strings.Fields(s.Send)...)
 	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", "DEVICE_USER=" + t.device.User, "DEVICE_SECRET=" + t.device.Secret}
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(s.Body), &out, &out
-	cmd.SysProcAttr, cmd.WaitDelay = &syscall.SysProcAttr{Setpgid: true}, time.Second
+	cmd.Stdin = strings.NewReader(s.Body)
+	cmd.Stdout = &out
+	cmd.Stderr = &out
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.WaitDelay = time.Second
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) } // kill the group, or the script's children could act after the undo
 	err := cmd.Run()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Exited() {

@@ -140,7 +140,8 @@ func (s *Session) IsInForce(ctx context.Context, j Job) (bool, error) {
 	answer, err := s.exchange(ctx, &e, act.Check.Step, v)
 	holds, err := act.Check.evaluate(v, answer, err)
 	if err == nil {
-		e.Error, e.Shows = "", map[bool]string{true: "present", false: "absent"}[holds]
+		e.Error = ""
+		e.Shows = map[bool]string{true: "present", false: "absent"}[holds]
 	}
 	s.record(e)
 	return holds, err
@@ -217,7 +218,8 @@ func (s *Session) send(ctx context.Context, phase string, step Step, v Values) (
 
 func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Values) (string, error) {
 	step, err := v.fillStep(step)
-	if e.At, e.Sent = time.Now(), s.redact(step.String()); err != nil {
+	e.At, e.Sent = time.Now(), s.redact(step.String())
+	if err != nil {
 		e.Error = err.Error()
 		return "", err
 	}
@@ -238,7 +240,8 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 	case err == nil && s.profile.Error != "" && s.profile.refusal.MatchString(answer):
 		err = ErrRefused
 	}
-	if e.Answer = s.redact(answer); err != nil {
+	e.Answer = s.redact(answer)
+	if err != nil {
 		e.Error = s.redact(err.Error())
 		if first, _, _ := strings.Cut(e.Answer, "\n"); first != "" {
 			err = fmt.Errorf("%w: %.200s", err, first)
@@ -254,7 +257,8 @@ func (s *Session) redact(text string) string {
 			text = strings.NewReplacer(secret, "***", url.QueryEscape(secret), "***", inJSON, `"***"`).Replace(text)
 		}
 	}
-	if text = strings.TrimSpace(text); len(text) > recordedBytesMax {
+	text = strings.TrimSpace(text)
+	if len(text) > recordedBytesMax {
 		text = text[:recordedBytesMax] + "…"
 	}
 	return strings.Clone(strings.ToValidUTF8(text, "?"))

@@ -107,10 +107,12 @@ func (s *shellTransport) start() error {
 	if err != nil {
 		return err
 	}
-	if s.stdin, err = session.StdinPipe(); err != nil {
+	s.stdin, err = session.StdinPipe()
+	if err != nil {
 		return err
 	}
-	if s.stdout, err = session.StdoutPipe(); err != nil {
+	s.stdout, err = session.StdoutPipe()
+	if err != nil {
 		return err
 	}
 	if err := errors.Join(session.RequestPty("vt100", 0, terminalColumns, nil), session.Shell()); err != nil {

@@ -56,7 +56,8 @@ fingerprint to compare.
 				f.String(name, "", "of the device")
 			}
 			f.Bool("dry", false, "on trial")
-			described, secret := f.String("described", "", "a profile of your own"), f.String("secret", "", "a file")
+			described := f.String("described", "", "a profile of your own")
+			secret := f.String("secret", "", "a file")
 			return func(ctx context.Context, c *api.Client) error {
 				overview, err := GetOverview(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
@@ -69,12 +70,14 @@ fingerprint to compare.
 				command.ApplyGivenFlags(f, map[string]any{
 					"profile": &d.Profile, "at": &d.Address, "login": &d.User, "fingerprint": &d.Fingerprint, "networks": &d.Networks, "spare": &d.Spare, "dry": &d.Dry,
 				})
-				if d.ID = f.Args[0]; d.Settings == nil {
+				d.ID = f.Args[0]
+				if d.Settings == nil {
 					d.Settings = map[string]string{}
 				}
 				for _, pair := range f.Args[1:] {
 					name, value, _ := strings.Cut(pair, "=")
-					if d.Settings[name] = value; value == "" {
+					d.Settings[name] = value
+					if value == "" {
 						delete(d.Settings, name)
 					}
 				}

@@ -98,7 +98,8 @@ func coverageRoute(s *api.Router, own func() (*coverage.Index, error)) {
 				return out, api.Problemf(api.CodeBadRequest, "", "%.64q is not the address of one host", in.Target)
 			}
 			index, err := own()
-			if a = a.Unmap(); err == nil {
+			a = a.Unmap()
+			if err == nil {
 				out.Covers = index.Check([]coverage.Entry{{Prefix: netip.PrefixFrom(a, a.BitLen())}})
 			}
 			return out, err

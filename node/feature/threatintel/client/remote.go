@@ -113,7 +113,8 @@ func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.
 	if err != nil {
 		return nil, nil, errors.New("the URL is malformed")
 	}
-	if r.Header.Set("User-Agent", "fengsui"); accept != "" {
+	r.Header.Set("User-Agent", "fengsui")
+	if accept != "" {
 		r.Header.Set("Accept", accept)
 	}
 	switch {
@@ -135,7 +136,8 @@ func (c *Client) Get(ctx context.Context, address, accept string) ([]byte, http.
 		return nil, nil, fmt.Errorf("%s answers %d %s", r.URL.Host, answer.StatusCode, http.StatusText(answer.StatusCode))
 	}
 	body, err := io.ReadAll(io.LimitReader(answer.Body, c.remaining+1))
-	if c.remaining -= int64(len(body)); c.remaining < 0 {
+	c.remaining -= int64(len(body))
+	if c.remaining < 0 {
 		return nil, nil, fmt.Errorf("%s sends more than %d MiB", r.URL.Host, c.budget>>20)
 	} else if err != nil {
 		return nil, nil, fmt.Errorf("%s %w to the end: %w", r.URL.Host, ErrOffline, err)

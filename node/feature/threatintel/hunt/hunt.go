@@ -57,7 +57,8 @@ func Search(ctx context.Context, store Store, node string, claims []claim.Claim,
 			return err
 		}
 		for _, p := range intel.Places() {
-			q, span := victorialogs.Query{Query: filter(p, claims), End: before, Only: []string{fmt.Sprintf("{%s=%q}", event.Node, node)}}, store.Retention(class)+week
+			q := victorialogs.Query{Query: filter(p, claims), End: before, Only: []string{fmt.Sprintf("{%s=%q}", event.Node, node)}}
+			span := store.Retention(class) + week
 			oldest := before.Add(-span)
 			if len(claims) > MaxFilterValues || len(q.Query) > filterBytesMax {
 				q.Query, span = p.Field.String()+":*", week
@@ -90,7 +91,9 @@ func queryGroups(ctx context.Context, store Store, class event.Class, q victoria
 		if err = errors.Join(err, firstErr, lastErr); err != nil {
 			return fmt.Errorf("read what the store has counted: %w", err)
 		}
-		g.Count, g.First, g.Last = uint32(min(count, math.MaxUint32)), first, last
+		g.Count = uint32(min(count, math.MaxUint32))
+		g.First = first
+		g.Last = last
 		g.Event.Reset("", last)
 		for _, name := range by {
 			g.Event.Str(g.Event.Name(name), r.Get(name))

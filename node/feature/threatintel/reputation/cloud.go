@@ -54,14 +54,17 @@ func Ask(ctx context.Context, source, service string, at client.Endpoint, x thre
 	if calls == nil {
 		return Answer{Source: source, State: "refused", Why: "it is not asked about values of the kind " + x.Kind}
 	}
-	if at.Header = a.header; a.parameter != "" {
-		key, at.Secret = "&"+a.parameter+"="+url.QueryEscape(at.Secret), ""
+	at.Header = a.header
+	if a.parameter != "" {
+		key = "&" + a.parameter + "=" + url.QueryEscape(at.Secret)
+		at.Secret = ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	conn := at.Open(maxResponseBytes)
 	defer conn.Close()
-	answer, facts := Answer{Source: source, State: "answered"}, map[string][]string{}
+	answer := Answer{Source: source, State: "answered"}
+	facts := map[string][]string{}
 	for i, c := range calls {
 		body, _, err := conn.Get(ctx, strings.TrimSuffix(at.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(x.Value), 1)+key, "application/json")
 		if err == nil {
@@ -70,7 +73,8 @@ func Ask(ctx context.Context, source, service string, at client.Endpoint, x thre
 		switch {
 		case err == nil:
 		case i > 0 || errors.Is(err, errIncomplete): // many licences cover only the first call
-			answer.State, answer.Why = "partial", cmp.Or(answer.Why, err.Error())
+			answer.State = "partial"
+			answer.Why = cmp.Or(answer.Why, err.Error())
 		case errors.Is(err, client.ErrOffline):
 			return Answer{Source: source, State: "offline", Why: err.Error()}
 		case errors.Is(err, client.ErrNotFound):

@@ -150,7 +150,8 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	c.Confidence = int(ranked(func(c *claim.Claim) int64 { return int64(c.Confidence) }))
 	c.Severity = int(-ranked(func(c *claim.Claim) int64 { return -int64(cmp.Or(c.Severity, 2)) }))
 	// Round to whole days, so that an ongoing finding does not change the catalogue every hour.
-	c.Seen, c.Until = time.Unix(ranked(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day), time.Time{}
+	c.Seen = time.Unix(ranked(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day)
+	c.Until = time.Time{}
 	if end := ranked(func(c *claim.Claim) int64 {
 		if c.Expires().IsZero() {
 			return math.MaxInt64
@@ -162,7 +163,8 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 	voices := make([]claim.Voice, len(list))
 	c.Tags = slices.Clone(c.Tags)
 	for i, r := range list {
-		if voices[i].TLP = r.Item.Indicator.TLP; i < 3 {
+		voices[i].TLP = r.Item.Indicator.TLP
+		if i < 3 {
 			c.Tags = append(c.Tags, "from:"+r.Origin.String())
 		}
 	}
@@ -279,7 +281,8 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 		if d == nil || old != nil && old.Rule == "" {
 			continue
 		}
-		if d.ID = id; old != nil {
+		d.ID = id
+		if old != nil {
 			d.Head, d.Added = old.Head, old.Added
 		}
 		if lessons.has(id) {
@@ -314,7 +317,9 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 			return err
 		}
 		id, action := k.id(key), "rejected"
-		list, old, d := v.activeReports(id), v.decisions[id], &decision{Head: docstore.Head{ID: id}, By: by, Rejected: !adopt}
+		list := v.activeReports(id)
+		old := v.decisions[id]
+		d := &decision{Head: docstore.Head{ID: id}, By: by, Rejected: !adopt}
 		if list == nil {
 			return fmt.Errorf("%w: no site below reports %.200s", docstore.ErrUnknown, key)
 		}
@@ -324,10 +329,13 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 		switch {
 		case !adopt:
 		case k == lessons:
-			action, d.Origin, d.Lesson = "adopted", list[0].Origin, list[0].Item.Lesson
+			action = "adopted"
+			d.Origin = list[0].Origin
+			d.Lesson = list[0].Item.Lesson
 		default:
 			action, d.Indicator = "adopted", v.mergeReports(list, 1)
-			d.Indicator.Confidence, d.Indicator.Seen = max(d.Indicator.Confidence, claim.High), v.now
+			d.Indicator.Confidence = max(d.Indicator.Confidence, claim.High)
+			d.Indicator.Seen = v.now
 			if reason := v.guard(d.Indicator); reason != "" {
 				return docstore.Invalidf("%.200s is %s", d.Indicator.Value, reason)
 			}

@@ -80,10 +80,12 @@ type snapshot struct {
 
 func (s *Service) takeSnapshot() (v *snapshot, err error) {
 	v = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.Guards()}
-	if v.decisions, v.decisionsChange, err = s.decisions.Read(); err != nil { // read before the reports, or a fresh adoption would seem to have none
+	v.decisions, v.decisionsChange, err = s.decisions.Read()
+	if err != nil { // read before the reports, or a fresh adoption would seem to have none
 		return nil, err
 	}
-	if v.index, err = s.currentIndex(); err == nil && len(v.byID) > 0 {
+	v.index, err = s.currentIndex()
+	if err == nil && len(v.byID) > 0 {
 		v.branch, v.children, err = s.branches()
 	}
 	return v, err
@@ -117,10 +119,14 @@ func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 		})
 	}
 	if d := s.decisions[list[0].Item.ID]; d != nil {
-		c.State, c.By, c.Rule, c.AlertOnly = d.state(), d.By, d.Rule, d.Rule == RuleTrusted
+		c.State = d.state()
+		c.By = d.By
+		c.Rule = d.Rule
+		c.AlertOnly = d.Rule == RuleTrusted
 	}
 	if c.State != StateRejected {
-		if c.Why = s.guard(first); c.Why != "" {
+		c.Why = s.guard(first)
+		if c.Why != "" {
 			c.State = StateHeld
 		}
 	}
@@ -169,7 +175,8 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 		for _, r := range c.Reports {
 			texts = append(texts, r.Origin.String(), r.Description)
 		}
-		if p.States[c.State]++; cmp.Or(f.State, c.State) == c.State && matches(f.Text, texts...) {
+		p.States[c.State]++
+		if cmp.Or(f.State, c.State) == c.State && matches(f.Text, texts...) {
 			p.Rows = append(p.Rows, c)
 		}
 	}

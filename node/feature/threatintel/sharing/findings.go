@@ -62,7 +62,10 @@ func (s *Service) outgoingFromFinding(f *Finding, basis string, guard func(*clai
 	if reason := guard(&c); reason != "" {
 		return o, docstore.Invalidf("%s is %s", c.Value, reason)
 	}
-	c.Name, c.Family, c.Severity, c.Seen = cmp.Or(f.TitleZH, f.Msg), f.Family, min(max(f.Level, 2), 4), f.Last
+	c.Name = cmp.Or(f.TitleZH, f.Msg)
+	c.Family = f.Family
+	c.Severity = min(max(f.Level, 2), 4)
+	c.Seen = f.Last
 	c.Confidence = map[string]int{BasisHoneypot: 80, BasisFile: 85, BasisAlert: 90}[basis]
 	if c.Kind == threat.IP {
 		c.Until = f.Last.Add(addressTTL)
@@ -73,7 +76,8 @@ func (s *Service) outgoingFromFinding(f *Finding, basis string, guard func(*clai
 
 // addFinding adds an automatic finding. It never overrides a user's decision.
 func (e *outboxEdit) addFinding(o outgoing) {
-	old, basis := e.get(indicators.id(o.Item.key())), o.Item.Evidence.Basis
+	old := e.get(indicators.id(o.Item.key()))
+	basis := o.Item.Evidence.Basis
 	was, live := old.Item.Evidence, old.Item.isLive(e.now)
 	switch {
 	case old.Person && (live || old.Item.Withdrawn), live && (was.Basis == BasisHand || was.Basis == BasisImport || was.Basis == BasisAlert):
@@ -142,7 +146,8 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 			}
 			if o, notShareable := l.outgoingFromFinding(&f, basis, guard); notShareable == nil {
 				var e *outboxEdit
-				if e, editErr = outbox(); editErr == nil {
+				e, editErr = outbox()
+				if editErr == nil {
 					e.addFinding(o)
 				}
 			}
@@ -168,7 +173,8 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 		if err != nil {
 			return next, err
 		}
-		byAlert, guard := map[triage.ID]*outgoing{}, l.cfg.Intel.Guards()
+		byAlert := map[triage.ID]*outgoing{}
+		guard := l.cfg.Intel.Guards()
 		for _, o := range e.stored {
 			byAlert[triage.ID(o.Item.Evidence.Alert)] = o
 		}

@@ -101,7 +101,8 @@ func (it *item) rewriteTexts(f func(string) string) {
 	}
 	if it.Indicator != nil {
 		c, e := *it.Indicator, &it.Evidence
-		it.Indicator, c.Tags = &c, slices.Clone(c.Tags[:min(len(c.Tags), 4)])
+		it.Indicator = &c
+		c.Tags = slices.Clone(c.Tags[:min(len(c.Tags), 4)])
 		limit(100, &c.Family, &c.Actor, &c.Stage, &c.Platform, &e.Source)
 		limit(200, &c.Name, &e.Title, &e.TitleZH)
 		limit(600, &c.Description)
@@ -132,7 +133,8 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 		err = it.checkIndicator()
 	case k == lessons && it.Lesson != nil:
 		it.Indicator, it.Evidence = nil, threatintel.Evidence{}
-		if it.rewriteTexts(strings.Clone); !strings.HasPrefix(it.Lesson.Case, origin.String()+"-") || len(it.Lesson.Case) > 100 {
+		it.rewriteTexts(strings.Clone)
+		if !strings.HasPrefix(it.Lesson.Case, origin.String()+"-") || len(it.Lesson.Case) > 100 {
 			err = fmt.Errorf("%.100q is no incident of %s", it.Lesson.Case, origin)
 		} else if it.Lesson.Advice == "" {
 			err = errors.New("a lesson needs advice")

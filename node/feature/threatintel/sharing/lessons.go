@@ -158,7 +158,8 @@ func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
 		d := s.received[st.Key]
 		if version := st.Versions[0].GetHeader().GetVersion(); d == nil || d.report.Version != version {
 			d = &lessonDocument{report: issue.Report{Key: st.Key, Version: version, InForce: version, State: wire.StateApplied}}
-			if d.lessons, err = s.readLessons(st.Versions[0]); err != nil {
+			d.lessons, err = s.readLessons(st.Versions[0])
+			if err != nil {
 				d.report.State, d.report.InForce, d.report.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
 			}
 			if st.Issuer == s.cfg.Site { // the document store has the same lessons, and has them sooner
@@ -246,7 +247,8 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 	if err != nil {
 		return err
 	}
-	draft, before := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(signed.Versions) == 0}, "[]"
+	draft := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(signed.Versions) == 0}
+	before := "[]"
 	if !draft.First {
 		draft.Replaces = signed.Newest().GetVersion()
 		before, _ = s.documentText(signed.Versions[0]) // an unreadable version is replaced

@@ -60,7 +60,9 @@ func (e *outboxEdit) get(id string) *outgoing {
 }
 
 func (e *outboxEdit) set(old *outgoing, o outgoing) {
-	o.Head, o.Item.ID, o.Item.Version = old.Head, old.ID, max(e.now.UnixNano(), old.Item.Version+1)
+	o.Head = old.Head
+	o.Item.ID = old.ID
+	o.Item.Version = max(e.now.UnixNano(), old.Item.Version+1)
 	e.next[o.ID] = &o
 	e.count(old, -1)
 	e.count(&o, 1)
@@ -171,7 +173,9 @@ func (l *leader) send(ctx context.Context) error {
 	}
 	route := fmt.Sprintf("%s %.8x", parent, gmcrypto.SM3(l.cfg.Signer.Chain()...))
 	if route != mark.Route || time.Since(mark.Began).Abs() > resendInterval {
-		mark.Position, mark.Route, mark.Began = 0, route, time.Now()
+		mark.Position = 0
+		mark.Route = route
+		mark.Began = time.Now()
 	}
 	if change == mark.Position {
 		return nil

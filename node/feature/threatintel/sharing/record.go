@@ -45,8 +45,10 @@ func pack(origin identity.Site, signer journal.Signer, items []item) (records []
 		if err != nil {
 			return nil, fmt.Errorf("encode %s: %w", it.ID, err)
 		}
-		if size += len(text); len(statements) == 0 || size > bodyBytesMax || len(statements[len(statements)-1].Items) == recordItemsMax {
-			statements, size = append(statements, statement{Origin: origin, At: time.Now().UTC()}), len(text)
+		size += len(text)
+		if len(statements) == 0 || size > bodyBytesMax || len(statements[len(statements)-1].Items) == recordItemsMax {
+			statements = append(statements, statement{Origin: origin, At: time.Now().UTC()})
+			size = len(text)
 		}
 		last := &statements[len(statements)-1]
 		last.Items = append(last.Items, text)
@@ -66,7 +68,8 @@ func (s *statement) sign(signer journal.Signer) ([]byte, error) {
 	sum := gmcrypto.SM3(body)
 	for err == nil {
 		e := envelope{Body: body, Chain: signer.Chain()}
-		if e.Signature, err = signer.Sign(signatureLabel, sum[:]); err == nil && slices.EqualFunc(e.Chain, signer.Chain(), bytes.Equal) { // otherwise the key has just changed, so retry
+		e.Signature, err = signer.Sign(signatureLabel, sum[:])
+		if err == nil && slices.EqualFunc(e.Chain, signer.Chain(), bytes.Equal) { // otherwise the key has just changed, so retry
 			return json.Marshal(e)
 		}
 	}
@@ -89,7 +92,8 @@ func unpack(origin identity.Site, trust journal.Verifier, record []byte) ([]json
 	chain, at := make([]*identity.Certificate, len(e.Chain)), s.At
 	for i, der := range e.Chain {
 		var err error
-		if chain[i], err = identity.ParseDER(der); err != nil {
+		chain[i], err = identity.ParseDER(der)
+		if err != nil {
 			return nil, fmt.Errorf("certificate %d: %w", i+1, err)
 		}
 		if from := chain[i].NotBefore(); from.After(at) { // the origin's clock is behind its parent's

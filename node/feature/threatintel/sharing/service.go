@@ -169,21 +169,28 @@ func currentPeriod() int64 { return time.Now().UnixNano() / int64(expiryCheckInt
 // Run performs the sharing work until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	l := &leader{Service: s, positions: map[string]uint64{}, lastInputs: map[string]any{}}
-	retry, reported := task.Backoff{First: 200 * time.Millisecond, Max: expiryCheckInterval}, map[issue.Key]issue.Report{}
+	retry := task.Backoff{First: 200 * time.Millisecond, Max: expiryCheckInterval}
+	reported := map[issue.Key]issue.Report{}
 	for failing := false; ctx.Err() == nil; task.Sleep(ctx, minRoundInterval) {
-		lead, issued := s.cfg.LeaderChanged(), s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
+		lead := s.cfg.LeaderChanged()
+		issued := s.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
 		var records, docs, intel, acts, moved, states <-chan struct{}
 		err := l.runIfChanged("acknowledge", issued, func() error { return s.acknowledge(ctx, reported) })
 		if s.cfg.IsLeader() {
-			records, docs, intel = s.cfg.Ledger.Watch(), s.cfg.Docs.Ledger.Watch(), s.cfg.Intel.Changed()
-			acts, moved, states = s.cfg.Triage.Changed(), s.cfg.Tree.Changed(), s.cfg.Documents.Ledger.Watch()
+			records = s.cfg.Ledger.Watch()
+			docs = s.cfg.Docs.Ledger.Watch()
+			intel = s.cfg.Intel.Changed()
+			acts = s.cfg.Triage.Changed()
+			moved = s.cfg.Tree.Changed()
+			states = s.cfg.Documents.Ledger.Watch()
 			err = errors.Join(err, l.work(ctx))
 		}
 		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, docstore.ErrChanged) {
 			s.cfg.Logger.Warn("sharing of intelligence has failed, and is tried again", "error", err)
 		}
 		pause := expiryCheckInterval
-		if failing = err != nil; failing {
+		failing = err != nil
+		if failing {
 			pause = retry.Next()
 		} else {
 			retry.Reset()

@@ -23,12 +23,14 @@ func Poll(ctx context.Context, client *client.Client, collection, cursor string,
 	u.Path = strings.TrimSuffix(strings.TrimSuffix(u.Path, "/"), "/objects") + "/objects/"
 	query, requested := u.Query(), map[string]bool{}
 	for next := ""; ; {
-		if query.Del("next"); next != "" { // next is valid only with the filters that it was issued for
+		query.Del("next")
+		if next != "" { // next is valid only with the filters that it was issued for
 			query.Set("next", next)
 		} else if cursor != "" {
 			query.Set("added_after", cursor)
 		}
-		if u.RawQuery = query.Encode(); requested[u.RawQuery] {
+		u.RawQuery = query.Encode()
+		if requested[u.RawQuery] {
 			return "", errors.New("the server says that there is more, and gives the same page again")
 		}
 		requested[u.RawQuery] = true
@@ -46,13 +48,15 @@ func Poll(ctx context.Context, client *client.Client, collection, cursor string,
 		}
 		enough, err := handle(fmt.Appendf(nil, `{"type":"bundle","objects":%s}`, cmp.Or(string(page.Objects), "[]")))
 		last, dateErr := time.Parse(time.RFC3339Nano, header.Get(addedLast))
-		if enough = enough && dateErr == nil && page.More; enough { // the next page may have more objects with the same timestamp
+		enough = enough && dateErr == nil && page.More
+		if enough { // the next page may have more objects with the same timestamp
 			last = last.Add(-time.Microsecond)
 		}
 		if dateErr == nil {
 			cursor = formatTimestamp(last)
 		}
-		if next = page.Next; err != nil || enough || !page.More {
+		next = page.Next
+		if err != nil || enough || !page.More {
 			return cursor, err
 		}
 	}

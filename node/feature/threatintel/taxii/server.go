@@ -146,10 +146,12 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 		if objectID != "" && o.ID() != objectID || !f.matches(o) {
 			return true
 		}
-		if more = len(list) == f.limit; more {
+		more = len(list) == f.limit
+		if more {
 			return false
 		}
-		if list = append(list, l.each(o, added)); len(list) == 1 {
+		list = append(list, l.each(o, added))
+		if len(list) == 1 {
 			w.Header().Set(addedFirst, formatTimestamp(added))
 		}
 		w.Header().Set(addedLast, formatTimestamp(added))
@@ -175,7 +177,8 @@ type filter struct {
 }
 
 func parseFilter(query string) (f filter, err error) {
-	if f.Values, err = url.ParseQuery(query); err != nil {
+	f.Values, err = url.ParseQuery(query)
+	if err != nil {
 		return f, fmt.Errorf("the query is malformed: %w", err)
 	}
 	for name, values := range f.Values {
@@ -183,12 +186,14 @@ func parseFilter(query string) (f filter, err error) {
 			return f, fmt.Errorf("%.50q is given more than once", name)
 		}
 	}
-	if f.limit, err = strconv.Atoi(cmp.Or(f.Get("limit"), strconv.Itoa(pageMax))); err != nil || f.limit < 1 {
+	f.limit, err = strconv.Atoi(cmp.Or(f.Get("limit"), strconv.Itoa(pageMax)))
+	if err != nil || f.limit < 1 {
 		return f, fmt.Errorf("the limit %.50q is no positive number", f.Get("limit"))
 	}
 	f.limit = min(f.limit, pageMax)
 	if after := cmp.Or(f.Get("next"), f.Get("added_after")); after != "" {
-		if f.after, err = time.Parse(time.RFC3339Nano, after); err != nil {
+		f.after, err = time.Parse(time.RFC3339Nano, after)
+		if err != nil {
 			return f, fmt.Errorf("%.50q is no timestamp", after)
 		}
 	}

@@ -52,7 +52,8 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 		}
 		progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
 		var folder feed.Reading
-		if one.Content, folder, err = intelContent(f.Env, name, in.As != "sample"); err != nil {
+		one.Content, folder, err = intelContent(f.Env, name, in.As != "sample")
+		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		if in.Replace && folder.Incomplete {
@@ -81,7 +82,8 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 func intelContent(e command.Env, name string, pack bool) (content []byte, reading feed.Reading, err error) {
 	if command.IsDir(name) {
 		all := threat.NewCollection(time.Now())
-		if reading, err = feed.ReadFolder(os.DirFS(name), all); err == nil {
+		reading, err = feed.ReadFolder(os.DirFS(name), all)
+		if err == nil {
 			content, _, err = feed.Write(feed.STIX, all, nil)
 		}
 	} else {
@@ -133,13 +135,15 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 			f.IntVar(&d.Severity, "severity", 0, "")
 			f.Func("tlp", "", func(light string) error {
 				var understood bool
-				if d.TLP, understood = threat.ParseMark(light); !understood {
+				d.TLP, understood = threat.ParseMark(light)
+				if !understood {
 					return errors.New("want clear, white, green, amber, amber+strict or red")
 				}
 				return nil
 			})
 			f.BoolVar(&d.Share, "share", false, "")
-			days, duration := f.Int("days", 0, ""), f.Duration("duration", 0, "")
+			days := f.Int("days", 0, "")
+			duration := f.Duration("duration", 0, "")
 			f.Hide("days")
 			return decideIntel(f, d, "added", func() []string {
 				if *duration != 0 {
@@ -265,7 +269,8 @@ func intelExportCommand() command.Command {
 		`Indicators that are marked TLP:RED or AMBER+STRICT, dismissed, or held back by a safeguard are left out.
 
     fengsui intel export ours.json --to gbt36643 --source hand`, func(f *command.Flags) command.Action {
-			to, source := f.String("to", feed.STIX, ""), f.String("source", "", "")
+			to := f.String("to", feed.STIX, "")
+			source := f.String("source", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				x, err := ExportIntel(ctx, c, threatintel.Export{Format: *to, Source: *source})
 				if err == nil {
@@ -315,7 +320,8 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 			f.BoolVar(&s.Private, "private", false, "")
 			f.BoolVar(&s.Local, "local", false, "")
 			return func(ctx context.Context, c *api.Client) error {
-				switch s.Name = f.Args[1]; {
+				s.Name = f.Args[1]
+				switch {
 				case f.Args[0] == "set":
 					return setIntelSource(ctx, c, f, s)
 				case len(f.Args) > 2:
@@ -345,7 +351,8 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 
 func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s threatintel.Source) error {
 	if len(f.Args) > 2 {
-		if s.Kind = f.Args[2]; s.Kind == threatintel.KindOwn {
+		s.Kind = f.Args[2]
+		if s.Kind == threatintel.KindOwn {
 			s.Own = f.Args[3:]
 		} else {
 			s.URL = strings.Join(f.Args[3:], " ")

@@ -91,7 +91,8 @@ func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
 	if command.IsDir(top) {
 		here, _ := filepath.Glob(filepath.Join(top, "*.json")) // a bad pattern finds nothing
 		below, _ := filepath.Glob(filepath.Join(top, "*", "list.json"))
-		if names = slices.Concat(here, below); len(names) == 0 {
+		names = slices.Concat(here, below)
+		if len(names) == 0 {
 			return fmt.Errorf("%s holds no warning list: want *.json or */list.json", top)
 		}
 	}
@@ -130,7 +131,8 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}
-	if in.Columns = f.columns; !in.Trial || in.Source != "" || in.As != "" {
+	in.Columns = f.columns
+	if !in.Trial || in.Source != "" || in.As != "" {
 		return f.importIntoNode(ctx, in)
 	}
 	c, readings, err := f.read(ctx)

@@ -190,7 +190,8 @@ func lessonAddCommand() command.Command {
 				f.StringVar(to, name, "", "")
 			}
 			return func(ctx context.Context, c *api.Client) error {
-				if l.Case = f.Args[0]; l.Advice == "" {
+				l.Case = f.Args[0]
+				if l.Advice == "" {
 					return command.Usagef("say with --advice what others should do")
 				}
 				added, err := api.Post[sharing.LessonEntry](ctx, c, RouteLessons, l)

@@ -83,7 +83,8 @@ func (m *Module) open(h *module.Host) (err error) {
 	if m.events.Store != nil {
 		cfg.Events = m.events.Store
 	}
-	if m.Service, err = threatintel.Open(cfg); err != nil {
+	m.Service, err = threatintel.Open(cfg)
+	if err != nil {
 		return err
 	}
 	m.openSharing(cfg, decisions)

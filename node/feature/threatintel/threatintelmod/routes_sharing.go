@@ -129,7 +129,9 @@ func (m *Module) addLesson(ctx context.Context, l sharing.Lesson) (none sharing.
 	case incident.Closed.IsZero():
 		return none, docstore.Invalidf("%s is not closed yet", incident.Number)
 	}
-	l.Case, l.Title, l.Class = incident.Number, cmp.Or(l.Title, incident.Title), cmp.Or(l.Class, incident.Class.ZH)
+	l.Case = incident.Number
+	l.Title = cmp.Or(l.Title, incident.Title)
+	l.Class = cmp.Or(l.Class, incident.Class.ZH)
 	if err := m.Sharing.AddLesson(ctx, l); err != nil {
 		return none, err
 	}

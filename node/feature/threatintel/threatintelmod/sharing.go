@@ -72,7 +72,8 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, visit func(sharing.Finding)) (uint64, error) {
 	reader := l.m.records.Reader
 	end := reader.AlarmSequence()
-	if from = max(from, 1); limit > 0 && end > from+limit {
+	from = max(from, 1)
+	if limit > 0 && end > from+limit {
 		from = end - limit
 	}
 	if from >= end {

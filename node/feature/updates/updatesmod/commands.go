@@ -29,7 +29,9 @@ func updatesListCommand() command.Command {
 					return err
 				}
 				return command.PrintAll(f, all.Sources, []string{"source", "kind", "schedule", "entries>", "updated", "licence", "last result…"}, func(s updates.UpdateSource) []any {
-					schedule, updated, last := f.T("off"), "", ""
+					schedule := f.T("off")
+					updated := ""
+					last := ""
 					if s.Enabled {
 						schedule = f.Sprintf("every %dh", s.Hours)
 					}
@@ -104,7 +106,8 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 			f.IntVar(&s.Hours, "hours", 0, "")
 			f.BoolVar(&s.Local, "local", false, "")
 			f.BoolVar(&s.DefaultURL, "default-url", false, "")
-			atOnce, plan := f.Bool("at-once", false, ""), policymod.WaveFlags(f)
+			atOnce := f.Bool("at-once", false, "")
+			plan := policymod.WaveFlags(f)
 			return func(ctx context.Context, c *api.Client) error {
 				f.Visit(func(given *flag.Flag) {
 					if given.Name == "at-once" {
@@ -176,7 +179,8 @@ func updatesPullCommand() command.Command {
 					progress := terminal.NewProgress(f.Env.Stderr)
 					progress.Show("updating %s (%d/%d) …", name, i+1, len(f.Args))
 					r, err := PullUpdateSource(ctx, c, name, updates.UpdatePull{Shrink: *shrink})
-					if progress.Done(); err != nil {
+					progress.Done()
+					if err != nil {
 						return errors.Join(printUpdates(f, results), err)
 					}
 					results = append(results, r)
@@ -218,7 +222,9 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
 			f := command.NewFlags(e)
 			via := client.Endpoint{Local: true} // the command runs on the caller's own machine
 			endpointFlags(f, &via)
-			keyFile, passphrase, out := f.String("key", "", "signing key"), command.PassphraseFlag(f), f.String("out", "", "file to write")
+			keyFile := f.String("key", "", "signing key")
+			passphrase := command.PassphraseFlag(f)
+			out := f.String("out", "", "file to write")
 			if err := f.ParseArgs(args, 1, -1, "at least one source"); err != nil {
 				return err
 			}
@@ -254,7 +260,8 @@ func updatesTrustCommand() command.Command {
 		`The key's holder controls what this site and those below it detect. Get the fingerprint from the holder, not from the package.
 
     fengsui updates trust "$(cat updates.fingerprint)" --note "provincial CERT"`, func(f *command.Flags) command.Action {
-			note, remove := f.String("note", "", ""), f.Bool("remove", false, "")
+			note := f.String("note", "", "")
+			remove := f.Bool("remove", false, "")
 			return func(ctx context.Context, c *api.Client) (err error) {
 				switch {
 				case *remove && len(f.Args) == 0:
@@ -290,7 +297,8 @@ func updatesImportCommand() command.Command {
 				progress := terminal.NewProgress(f.Env.Stderr)
 				progress.Show("applying the package …")
 				results, err := ImportUpdatePackage(ctx, c, updates.UpdatePackage{Content: data, Shrink: *shrink})
-				if progress.Done(); err != nil {
+				progress.Done()
+				if err != nil {
 					return err
 				}
 				return printUpdates(f, results)

@@ -60,7 +60,9 @@ func updateRoutes(s *api.Router, svc *updates.Service) {
 			return struct{}{}, api.StoreProblem(svc.Trust(ctx, updates.UpdateKey{Fingerprint: in.Fingerprint}, false))
 		})
 	upload := change("POST", RouteUpdatePackage, "import-update-package", "Apply an offline package")
-	upload.Waits, upload.Audited, upload.BodyMax = true, true, updates.UpdatePackageBytesMax*4/3+4<<10
+	upload.Waits = true
+	upload.Audited = true
+	upload.BodyMax = updates.UpdatePackageBytesMax*4/3 + 4<<10
 	api.Handle(s, tag, upload, func(ctx context.Context, in *api.Body[updates.UpdatePackage]) ([]updates.UpdateResult, error) {
 		out, err := svc.Import(ctx, in.Body)
 		return out, api.StoreProblem(err)

@@ -157,7 +157,8 @@ func (a *Asset) treatment() (what, treatment, measure string) {
 	case w == nil:
 		return "位于攻击路径上", "reduce", "修复路径入口的漏洞，收紧访问控制"
 	}
-	what, measure = cmp.Or(w.Number, w.TitleZH, w.Title), cmp.Or(w.Advice(""), "修复后复测")
+	what = cmp.Or(w.Number, w.TitleZH, w.Title)
+	measure = cmp.Or(w.Advice(""), "修复后复测")
 	if w.State == vulnmgmt.Accepted {
 		return what, "accept", "接受至 " + printdoc.Date(w.Until)
 	}

@@ -70,7 +70,8 @@ func (svc *Service) Assets(ctx context.Context, f Filter) (Assets, error) {
 	if err != nil {
 		return Assets{}, err
 	}
-	out, text := Assets{Rows: []Asset{}, At: p.at, Method: risk.Matrices()}, strings.ToLower(strings.TrimSpace(f.Text))
+	out := Assets{Rows: []Asset{}, At: p.at, Method: risk.Matrices()}
+	text := strings.ToLower(strings.TrimSpace(f.Text))
 	for _, s := range p.assets {
 		if !chosen(s.marks) || text != "" && !s.matches(text) {
 			continue
@@ -147,7 +148,8 @@ func (svc *Service) Paths(ctx context.Context, scope string) (Graph, error) {
 			steps[i] = Step{AssetRef: h.ref(), How: h.How, Port: h.Port, Paths: through[h.assetState]}
 			for w := range p.vulnerabilities(h.assetState) {
 				if w.ID() == h.Opening {
-					steps[i].Vulnerability, steps[i].Others = new(p.ranking.Row(w)), len(h.openings)-1
+					steps[i].Vulnerability = new(p.ranking.Row(w))
+					steps[i].Others = len(h.openings) - 1
 				}
 			}
 		}

@@ -81,7 +81,8 @@ func (svc *Service) subjectOf(ctx context.Context, q Query) (s subject, err erro
 	s.numbers = append([]string{}, publicNumber.FindAllString(strings.ToUpper(strings.Join(texts, " ")), 1000)...)
 	for _, p := range svc.cfg.Vulnerabilities.Packages() {
 		if p.Name == q.Package || q.Warning != "" && p.Warning == q.Warning {
-			found, s.signatures = true, slices.Concat(s.signatures, p.Rules, p.Indicators)
+			found = true
+			s.signatures = slices.Concat(s.signatures, p.Rules, p.Indicators)
 			for _, f := range p.Flaws {
 				s.numbers = append(s.numbers, f.ID)
 			}
@@ -131,7 +132,8 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		if timeline == (Timeline{}) {
 			continue
 		}
-		if timelines, began = append(timelines, timeline), earlier(began, earlier(timeline.Vulnerable, timeline.Attacked)); len(timelines) <= exposedMax {
+		timelines, began = append(timelines, timeline), earlier(began, earlier(timeline.Vulnerable, timeline.Attacked))
+		if len(timelines) <= exposedMax {
 			e := Exposed{AssetRef: s.ref(), Timeline: timeline}
 			if w.EnrichedDefinition != nil {
 				e.Vulnerability = new(p.ranking.Row(w))
@@ -142,7 +144,10 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	for at := p.at.Add(-min(p.at.Sub(began), alertWindow)).Truncate(time.Hour); at.Before(p.at) && len(timelines) > 0; at = at.Add(time.Hour) {
 		out.Hours = append(out.Hours, countAt(timelines, at))
 	}
-	out.Total, out.Now, out.Unsurveyed, out.Partial = len(timelines), countAt(timelines, p.at), len(p.assets)-p.count(risk.Surveyed), p.partial
+	out.Total = len(timelines)
+	out.Now = countAt(timelines, p.at)
+	out.Unsurveyed = len(p.assets) - p.count(risk.Surveyed)
+	out.Partial = p.partial
 	out.Hours = append(out.Hours, out.Now)
 	return out, nil
 }
@@ -155,7 +160,8 @@ func (sn *snapshot) timeline(s *assetState, target subject) (f Timeline, worst v
 			continue
 		}
 		first, fixed := w.Span()
-		if f.Vulnerable = earlier(f.Vulnerable, earlier(first, sn.at)); fixed.After(f.Fixed) {
+		f.Vulnerable = earlier(f.Vulnerable, earlier(first, sn.at))
+		if fixed.After(f.Fixed) {
 			f.Fixed = earlier(fixed, sn.at)
 		}
 		if worst.EnrichedDefinition == nil || w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
@@ -195,8 +201,10 @@ func countAt(timelines []Timeline, at time.Time) Hour {
 		return 1
 	}
 	for _, f := range timelines {
-		h.Vulnerable, h.Fixed = h.Vulnerable+max(0, happened(f.Vulnerable)-happened(f.Fixed)), h.Fixed+happened(f.Fixed)
-		h.Attacked, h.Compromised = h.Attacked+happened(f.Attacked), h.Compromised+happened(f.Compromised)
+		h.Vulnerable = h.Vulnerable + max(0, happened(f.Vulnerable)-happened(f.Fixed))
+		h.Fixed = h.Fixed + happened(f.Fixed)
+		h.Attacked = h.Attacked + happened(f.Attacked)
+		h.Compromised = h.Compromised + happened(f.Compromised)
 	}
 	return h
 }

@@ -31,10 +31,12 @@ func vulnListCommand() command.Command {
 			f.IntVar(&q.Offset, "offset", 0, "")
 			out := f.String("out", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				if q.Text = strings.Join(f.Args, " "); *out != "" {
+				q.Text = strings.Join(f.Args, " ")
+				if *out != "" {
 					return fetchAs(*out, func(format string) ([]byte, error) { return VulnerabilityTable(ctx, c, q, format) })
 				}
-				if f.Rows("rows"); q.By != "" {
+				f.Rows("rows")
+				if q.By != "" {
 					f.Rows("groups")
 				}
 				list, err := Vulnerabilities(ctx, c, q)
@@ -90,13 +92,15 @@ func vulnDecideCommand() command.Command {
 		`"accepted" lasts for --duration (30 days), "false" (a false positive) for good, and "mended" (fixed) until the vulnerability is seen again; "open" undoes a decision.
 
     fengsui vulnerability decide kqzmwhtrbdxaplte false --reason "Debian has fixed it"`, func(f *command.Flags) command.Action {
-			reason, days := f.String("reason", "", ""), f.Int("days", 30, "")
+			reason := f.String("reason", "", "")
+			days := f.Int("days", 30, "")
 			duration := f.Duration("duration", 0, "")
 			f.Hide("days")
 			return func(ctx context.Context, c *api.Client) error {
 				v := vulnmgmt.Verdict{State: vulnmgmt.State(f.Args[1]), Reason: *reason}
 				if v.State == vulnmgmt.Accepted {
-					if v.Until = time.Now().AddDate(0, 0, *days); *duration != 0 {
+					v.Until = time.Now().AddDate(0, 0, *days)
+					if *duration != 0 {
 						v.Until = time.Now().Add(*duration)
 					}
 				}

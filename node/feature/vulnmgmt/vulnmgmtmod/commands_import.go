@@ -58,8 +58,10 @@ type scanFile struct {
 
 func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	dry, all := f.Bool("dry-run", false, ""), f.Bool("all", false, "")
-	retest, tool := f.Bool("retest", false, ""), f.String("tool", "", "")
+	dry := f.Bool("dry-run", false, "")
+	all := f.Bool("all", false, "")
+	retest := f.Bool("retest", false, "")
+	tool := f.String("tool", "", "")
 	var hosts, catalogs, exposed, important command.List
 	var columns table.Mapping
 	f.Var(&columns, "column", "")
@@ -80,7 +82,8 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	files, findings := make([]scanFile, len(f.Args)), []vuln.Finding{}
+	files := make([]scanFile, len(f.Args))
+	findings := []vuln.Finding{}
 	var readErrs []error
 	progress := e.Progress()
 	for i, name := range f.Args {
@@ -88,7 +91,8 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 		file := &files[i]
 		file.File = name
 		err := command.WithInput(ctx, e, name, func(r io.Reader) (err error) {
-			if file.Report, err = scan.ReadWith(r, scan.Options{Columns: columns, Tool: *tool}); err != nil {
+			file.Report, err = scan.ReadWith(r, scan.Options{Columns: columns, Tool: *tool})
+			if err != nil {
 				return err
 			}
 			file.Count, findings = len(file.Findings), append(findings, file.Findings...)
@@ -113,7 +117,8 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	}
 	findings = append(findings, matches...)
 	vulns := vuln.Merge(findings)
-	isExposed, isImportant := vuln.Among(exposed, findings), vuln.Among(important, findings)
+	isExposed := vuln.Among(exposed, findings)
+	isImportant := vuln.Among(important, findings)
 	vuln.Rank(vulns, func(w vuln.Vulnerability) vuln.Circumstances {
 		entry := known.Entry(w.ID)
 		return vuln.Circumstances{Exploited: entry.Exploited, EPSS: entry.EPSS, Exposed: isExposed[w.Host], Important: isImportant[w.Host]}
@@ -202,7 +207,8 @@ func compressReport(r io.Reader) ([]byte, error) {
 	}
 	for read := int64(0); read <= limit && sent.Len() <= ScanBytesMax; {
 		n, err := io.CopyN(to, in, 1<<20)
-		if read += n; err == nil {
+		read += n
+		if err == nil {
 			continue
 		}
 		if errors.Is(err, io.EOF) {
@@ -230,7 +236,8 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 		errs = append(errs, command.WithInput(ctx, f.Env, name, func(r io.Reader) error {
 			progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
 			defer progress.Done()
-			if u.Content, err = compressReport(r); err != nil {
+			u.Content, err = compressReport(r)
+			if err != nil {
 				return err
 			}
 			done, err := ImportVulnerabilities(ctx, c, u)

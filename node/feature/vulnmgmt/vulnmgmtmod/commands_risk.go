@@ -34,7 +34,9 @@ func riskAssetsCommand() command.Command {
 important, exposed or unregistered, or an input of the posture. --out FILE.pdf or FILE.docx writes the assessment with its treatment plan.
 
     fengsui risk assets --only important`, func(f *command.Flags) command.Action {
-			scope, only, out := f.String("scope", "", ""), f.String("only", "", ""), f.String("out", "", "")
+			scope := f.String("scope", "", "")
+			only := f.String("only", "", "")
+			out := f.String("out", "", "")
 			f.Alias("site", "scope")
 			limit, offset := f.Int("limit", 50, ""), f.Int("offset", 0, "")
 			return func(ctx context.Context, c *api.Client) error {
@@ -126,7 +128,9 @@ func riskExposureCommand() command.Command {
 		`Name vulnerabilities by their IDs, by an issued package (fengsui policy issue catalog NAME FILE), or by a warning whose text has their IDs.
 
     fengsui risk exposure CVE-2021-44228`, func(f *command.Flags) command.Action {
-			scope, pack, warning := f.String("scope", "", ""), f.String("package", "", ""), f.String("warning", "", "")
+			scope := f.String("scope", "", "")
+			pack := f.String("package", "", "")
+			warning := f.String("warning", "", "")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows("assets")
@@ -141,7 +145,8 @@ func riskEntriesCommand() command.Command {
 		`FILE is one entry in JSON, as --json prints them; with id and version it reassesses that risk. docs/en/risk.md has an example.
 
     fengsui risk entries --save cellar.json`, func(f *command.Flags) command.Action {
-			save, remove := f.String("save", "", ""), f.String("remove", "", "")
+			save := f.String("save", "", "")
+			remove := f.String("remove", "", "")
 			return func(ctx context.Context, c *api.Client) (err error) {
 				if *remove != "" {
 					if err := f.Confirm("Risk entry %s will be removed with its treatment plan.", *remove); err != nil {

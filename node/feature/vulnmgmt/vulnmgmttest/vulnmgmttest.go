@@ -61,8 +61,11 @@ func Is(t testing.TB, want string, got ...any) {
 
 // Config returns the configuration for the leader of a site.
 func Config(t testing.TB, site identity.Site) vulnmgmt.Config {
-	docs, log, isLeader := docstoretest.New(t), slog.New(slog.DiscardHandler), func() bool { return true }
-	dir, mask := directorytest.Empty(docs, site), strings.NewReplacer("13812345678", "138****5678").Replace
+	docs := docstoretest.New(t)
+	log := slog.New(slog.DiscardHandler)
+	isLeader := func() bool { return true }
+	dir := directorytest.Empty(docs, site)
+	mask := strings.NewReplacer("13812345678", "138****5678").Replace
 	Must(dir.Units.Import(t.Context(), directorytest.Rows("id,name", "school,教育局"), false))
 	Must(dir.Assets.Import(t.Context(), directorytest.Rows("ip,name,type,system,place,owner,unit,importance,data,tags",
 		Portal+",门户,server,学籍,cloud,lin,教育局,,,internet", Database+",学籍库,server,学籍,cloud,lin,教育局,important,sensitive", Printer+",打印机,device,办公,office,lin,教育局"), false))

@@ -168,7 +168,8 @@ func (t *tab) recordStep(s Step, body []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s.URL, s.Error = webpage.Clip(s.URL), webpage.Clip(s.Error)
-	if t.result.Trace = append(t.result.Trace, s); s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") || bytes.HasPrefix(body, []byte("\x00asm")) {
+	t.result.Trace = append(t.result.Trace, s)
+	if s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") || bytes.HasPrefix(body, []byte("\x00asm")) {
 		t.result.Code = append(t.result.Code, string(body))
 	}
 }
@@ -196,13 +197,15 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 	step := Step{
 		Type: strings.ToLower(string(e.ResourceType)), URL: to.String(), Status: a.Status, Bytes: len(a.Body), Inward: errors.Is(a.Err, fetch.ErrNotPublic), Program: IsProgram(a),
 	}
-	if step.Framed = e.FrameID != t.frame; e.ResourceType == network.ResourceTypeDocument && !step.Framed {
+	step.Framed = e.FrameID != t.frame
+	if e.ResourceType == network.ResourceTypeDocument && !step.Framed {
 		step.Type = Navigation
 	}
 	if a.Err != nil {
 		step.Error = a.Err.Error()
 	}
-	if t.recordStep(step, a.Body); a.Err != nil || step.Program {
+	t.recordStep(step, a.Body)
+	if a.Err != nil || step.Program {
 		return nil
 	}
 	answer := &intercept.FulfillRequestParams{RequestID: e.RequestID, ResponseCode: int64(a.Status), ResponsePhrase: "-", Body: a.Body}

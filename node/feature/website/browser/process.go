@@ -61,7 +61,8 @@ func start(ctx context.Context, program string) (*process, error) {
 		io.Reader
 		io.Closer
 	}{io.LimitReader(fromChild, outputBytesMax), fromChild}, toChild)}
-	cmd.ExtraFiles, cmd.Stderr = []*os.File{childIn, childOut}, &p.stderr
+	cmd.ExtraFiles = []*os.File{childIn, childOut}
+	cmd.Stderr = &p.stderr
 	if err := cmd.Start(); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the browser in namespaces of its own (under systemd, see /usr/share/doc/fengsui/cells.conf): %w", err), p.pipes.Close())
 	}
@@ -70,7 +71,9 @@ func start(ctx context.Context, program string) (*process, error) {
 
 // stop kills the process. Errors are ignored, because they could only report the kill. It may be called twice.
 func (p *process) stop() {
-	_, _, _ = p.cmd.Process.Kill(), p.cmd.Wait(), p.pipes.Close()
+	_ = p.cmd.Process.Kill()
+	_ = p.cmd.Wait()
+	_ = p.pipes.Close()
 }
 
 // Allocate implements chromedp.Allocator.

@@ -132,10 +132,13 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 // lacks are recorded too, as guesses.
 func (c Checker) discoverAttachments(address string, p *webpage.Page, front map[string]bool, known *Surroundings) {
 	const guessesMax = 8
-	linked, inner, guesses := map[string]bool{}, address != c.Client.Site.String(), 0
+	linked := map[string]bool{}
+	inner := address != c.Client.Site.String()
+	guesses := 0
 	lists := inner && rosterPattern.MatchString(p.Title)
 	for _, r := range collectRefs(p) {
-		at, own := r.URL.String(), webpage.SameOwner(c.Client.Site, r.URL)
+		at := r.URL.String()
+		own := webpage.SameOwner(c.Client.Site, r.URL)
 		if len(at) >= 1000 || at == address || linked[at] || !isSafeToFetch(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
 			continue
 		}
@@ -144,11 +147,13 @@ func (c Checker) discoverAttachments(address string, p *webpage.Page, front map[
 		if guess && (r.Use != webpage.Link || !inner || r.URL.Host != p.URL.Host || isPageURL(r.URL) || front[at] || guesses == guessesMax) {
 			continue
 		}
-		if linked[at] = true; guess {
+		linked[at] = true
+		if guess {
 			guesses++
 		}
 		if a := known.findOrAddAttachment(at, address); a != nil && a.Tried.IsZero() && (!guess || a.Page == address) {
-			if a.Name, a.Guess = documentExtension(r), guess; !own {
+			a.Name, a.Guess = documentExtension(r), guess
+			if !own {
 				a.Unread = errElsewhere.Error()
 			}
 		}
@@ -239,9 +244,13 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 	now.Guess = a.Guess && (answer.Status/100 != 2 || isPage(answer))
 	switch {
 	case now.Guess, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
-		now.Sum, now.Holds, now.Unread = nil, "", ""
+		now.Sum = nil
+		now.Holds = ""
+		now.Unread = ""
 	case answer.Status/100 != 2 && answer.Err == nil:
-		now.Sum, now.Holds, err = nil, "", fmt.Errorf("the server answers with status %d", answer.Status)
+		now.Sum = nil
+		now.Holds = ""
+		err = fmt.Errorf("the server answers with status %d", answer.Status)
 		if answer.Status/100 == 5 || answer.Status == http.StatusTooManyRequests {
 			now.Holds = a.Holds
 		}
@@ -250,14 +259,16 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
 	default:
 		now.Holds, err = c.readFile(ctx, a.Name, answer)
-		if now.Sum, now.Unread = sum[:], ""; answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
+		now.Sum, now.Unread = sum[:], ""
+		if answer.Err != nil || errors.Is(err, textextract.ErrNoTool) {
 			now.Sum, now.Holds = nil, cmp.Or(now.Holds, a.Holds)
 		}
 	}
 	if err != nil {
 		now.Unread = personal.Redact(webpage.Clip(err.Error()))
 	}
-	if now.Tried = time.Now(); ctx.Err() == nil {
+	now.Tried = time.Now()
+	if ctx.Err() == nil {
 		*a = now
 	}
 }

@@ -30,7 +30,8 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	if a.Status/100 == 2 && !isPage(a) && !textextract.IsText(a.Body) && !textextract.IsMedia(a.Body) {
 		var file Attachment
 		c.readAttachment(ctx, &file, c.getFile(ctx, a.URL))
-		if v.Signs, j.Partial = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Leak }), file.Unread; file.Holds != "" {
+		v.Signs, j.Partial = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Leak }), file.Unread
+		if file.Holds != "" {
 			v.Signs = append(v.Signs, leakSign(a.URL, file.Holds))
 		}
 	} else if a.Address.IsValid() {
@@ -39,11 +40,13 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 		if err != nil {
 			j.Partial = err.Error()
 		}
-		if v.Signs, j.Trace = append(v.Signs, rendered.Signs...), rendered.Trace; !v.Leaks() {
+		v.Signs, j.Trace = append(v.Signs, rendered.Signs...), rendered.Trace
+		if !v.Leaks() {
 			j.Screenshot = rendered.Screenshot
 		}
 	}
-	switch j.Signs = Mask(webpage.Gravest(v.Signs, 10)); {
+	j.Signs = Mask(webpage.Gravest(v.Signs, 10))
+	switch {
 	case len(j.Signs) > 0 && j.Signs[0].Weight == webpage.Sure:
 		j.Verdict = "harmful"
 	case len(j.Signs) > 0 && j.Signs[0].Weight == webpage.Odd:

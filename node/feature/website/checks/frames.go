@@ -14,7 +14,8 @@ const framesMax = 6
 // of it. It returns p with their references and scripts added, and their sure signs.
 func (c Checker) withFrames(ctx context.Context, p *webpage.Page) (combined *webpage.Page, signs []webpage.Sign) {
 	combined = new(*p)
-	combined.Refs, combined.Code = slices.Clone(p.Refs), slices.Clone(p.Code)
+	combined.Refs = slices.Clone(p.Refs)
+	combined.Code = slices.Clone(p.Code)
 	seen := map[string]bool{p.URL.RequestURI(): true}
 	for i := 0; i < len(combined.Refs) && len(seen) <= framesMax; i++ {
 		r := combined.Refs[i]

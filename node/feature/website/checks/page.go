@@ -55,7 +55,8 @@ func (c Checker) Read(ctx context.Context, a *fetch.Answer) View {
 		v.parse(webpage.Decode(a.Body, a.Header.Get("Content-Type")), webpage.Parse)
 	}
 	v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: a.URL})
-	if v.Signs = append(v.Signs, c.signs(v.Page)...); a.OK() {
+	v.Signs = append(v.Signs, c.signs(v.Page)...)
+	if a.OK() {
 		v.Outline = v.Page.Outline()
 	}
 	return v
@@ -110,14 +111,16 @@ func (c Checker) Render(ctx context.Context) (View, error) {
 		case step.Program:
 			v.Signs = append(v.Signs, webpage.Download(to))
 		case step.Type == browser.Navigation:
-			v.Page.Refs, status = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: to}), cmp.Or(step.Status, status)
+			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Redirect, URL: to})
+			status = cmp.Or(step.Status, status)
 		case step.Inward && (step.Type != "image" || to.RawQuery != ""): // editors paste images from their internal network
 			v.Signs = append(v.Signs, webpage.NewSign(webpage.Trojan, webpage.Odd, "the page reaches for the visitor's inner network", "页面试图访问内网", to.Host))
 		case !step.Framed && slices.Contains([]string{"script", "xhr", "fetch", "ping", browser.Socket}, step.Type):
 			v.Page.Refs = append(v.Page.Refs, webpage.Ref{Use: webpage.Script, URL: to})
 		}
 	}
-	if v.Signs = append(v.Signs, c.signs(v.Page)...); err == nil && status/100 == 2 {
+	v.Signs = append(v.Signs, c.signs(v.Page)...)
+	if err == nil && status/100 == 2 {
 		v.Outline = v.Page.Outline()
 		v.Outline.Picture = webpage.GridOf(v.Screenshot)
 	}

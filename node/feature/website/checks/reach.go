@@ -86,7 +86,8 @@ func (c Checker) Names(ctx context.Context, resolvers []string, w *KnownAddresse
 		if err != nil { // retry: one lost datagram is not a failure
 			found, err = c.Client.Resolve(ctx, resolver, name)
 		}
-		r, who := Resolution{Resolver: resolver}, cmp.Or(resolver, "local")
+		r := Resolution{Resolver: resolver}
+		who := cmp.Or(resolver, "local")
 		for _, a := range found {
 			r.Addresses = append(r.Addresses, a.String())
 		}
@@ -121,6 +122,7 @@ func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, w *Kno
 	case w.HadValidCert, w.Page != nil && (page == nil || webpage.Compare(w.Page, page).Text >= 50):
 		return false
 	}
-	w.Known, w.HadValidCert = append(w.Known[max(0, len(w.Known)-knownMax):], c.Client.Addresses...), w.HadValidCert || validCert
+	w.Known = append(w.Known[max(0, len(w.Known)-knownMax):], c.Client.Addresses...)
+	w.HadValidCert = w.HadValidCert || validCert
 	return true
 }

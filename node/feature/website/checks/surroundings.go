@@ -44,7 +44,9 @@ func (c Checker) Cloaked(ctx context.Context, usual View) (v View) {
 		}
 		for _, s := range other.Signs {
 			if !shown[s.Mark()] {
-				s.Weight, s.Why, s.WhyZH = min(s.Weight+1, webpage.Sure), s.Why+", only for "+persona.who, s.WhyZH+"，仅对"+persona.whoZH+"显示"
+				s.Weight = min(s.Weight+1, webpage.Sure)
+				s.Why = s.Why + ", only for " + persona.who
+				s.WhyZH = s.WhyZH + "，仅对" + persona.whoZH + "显示"
 				v.Signs, v.Source = append(v.Signs, s), other.Source
 			}
 		}
@@ -135,7 +137,8 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 	for i, s := range signs {
 		if at := webpage.Clip(u.RequestURI()); s.Kind != webpage.Leak {
-			signs[i].Why, signs[i].WhyZH = s.Why+" in "+at, s.WhyZH+"，位于 "+at
+			signs[i].Why = s.Why + " in " + at
+			signs[i].WhyZH = s.WhyZH + "，位于 " + at
 		}
 	}
 	return signs
@@ -147,14 +150,16 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	const linksPerPass, remembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
 	p, signs = c.withFrames(ctx, p)
-	links, pages := sameHostURLs(p, webpage.Link, remembered), map[string]bool{c.Client.Site.String(): true}
+	links := sameHostURLs(p, webpage.Link, remembered)
+	pages := map[string]bool{c.Client.Site.String(): true}
 	for _, u := range links {
 		pages[u.String()] = true
 	}
 	for _, bad := range known.Bad {
 		pages[bad] = true
 	}
-	if known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.Unread != errWaiting.Error() }); len(known.Attachments) < attachmentsMax {
+	known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.Unread != errWaiting.Error() })
+	if len(known.Attachments) < attachmentsMax {
 		known.Overflow = ""
 	}
 	c.discoverAttachments(c.Client.Site.String(), p, pages, known)
@@ -172,7 +177,8 @@ func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings
 	for _, u := range links {
 		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-remembered):], func(k uint32) bool { return k == key(u) }), key(u))
 		found := onlySure(c.checkLinkedPage(ctx, u, pages, known))
-		if signs = append(signs, annotateLocation(u, found)...); len(found) > 0 && len(known.Bad) < linksPerPass {
+		signs = append(signs, annotateLocation(u, found)...)
+		if len(found) > 0 && len(known.Bad) < linksPerPass {
 			known.Bad = append(known.Bad, u.String())
 		}
 	}

@@ -117,10 +117,12 @@ func (c Client) Get(ctx context.Context, u *url.URL, header http.Header) *Answer
 	jar, _ := cookiejar.New(nil) // never fails
 	a := &Answer{}
 	for range redirectsMax {
-		if c.roundTrip(ctx, Request{URL: u, Header: header}, jar, a); a.Err != nil || a.Status/100 != 3 || a.Header.Get("Location") == "" {
+		c.roundTrip(ctx, Request{URL: u, Header: header}, jar, a)
+		if a.Err != nil || a.Status/100 != 3 || a.Header.Get("Location") == "" {
 			return a
 		}
-		if u, a.Err = u.Parse(a.Header.Get("Location")); a.Err != nil {
+		u, a.Err = u.Parse(a.Header.Get("Location"))
+		if a.Err != nil {
 			return a
 		}
 	}
@@ -138,13 +140,17 @@ func (c Client) Do(ctx context.Context, r Request) *Answer {
 }
 
 func (c Client) roundTrip(ctx context.Context, r Request, jar http.CookieJar, a *Answer) {
-	a.URL, a.Status, a.Header, a.Body = r.URL, 0, nil, nil
+	a.URL = r.URL
+	a.Status = 0
+	a.Header = nil
+	a.Body = nil
 	conn, err := c.connect(ctx, r, a)
 	if err == nil {
 		defer conn.Close()
 		err = exchange(ctx, conn, r, jar, cmp.Or(c.BodyMax, BodyMax), a)
 	}
-	if a.Err = err; err != nil && ctx.Err() != nil {
+	a.Err = err
+	if err != nil && ctx.Err() != nil {
 		a.Err = context.Cause(ctx)
 	}
 }
@@ -160,17 +166,20 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 	if !known {
 		return nil, fmt.Errorf("%.20q is not the web", r.URL.Scheme)
 	}
-	host, port := r.URL.Hostname(), cmp.Or(r.URL.Port(), defaultPort)
+	host := r.URL.Hostname()
+	port := cmp.Or(r.URL.Port(), defaultPort)
 	isOwnSite := strings.EqualFold(host, c.Site.Hostname()) && (port == c.Site.Port() || port == defaultPort && c.Site.Port() == "")
 	addresses := c.Addresses
 	if !isOwnSite || len(addresses) == 0 {
 		done := startTimer(&a.Phases.DNS)
 		addresses, err = c.Resolve(ctx, "", host)
-		if done(); err != nil {
+		done()
+		if err != nil {
 			return nil, err
 		}
 	}
-	if conn, err = c.dial(ctx, addresses, port, isOwnSite, a); err != nil || r.URL.Scheme == "http" {
+	conn, err = c.dial(ctx, addresses, port, isOwnSite, a)
+	if err != nil || r.URL.Scheme == "http" {
 		return conn, err
 	}
 	defer startTimer(&a.Phases.TLS)()
@@ -236,13 +245,15 @@ func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar,
 	request.Header.Del("Accept-Encoding") // lets the transport decompress, so that the limit applies to the decompressed size
 	done := startTimer(&a.Phases.Wait)
 	response, err := egress.OverConn(conn, jar, 64<<10).Do(request)
-	if done(); err != nil {
+	done()
+	if err != nil {
 		return errors.Unwrap(err) // the caller knows the URL
 	}
 	defer response.Body.Close()
 	defer startTimer(&a.Phases.Transfer)()
 	a.Status, a.Header = response.StatusCode, response.Header
-	if a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(maxBodyBytes)+1)); len(a.Body) > maxBodyBytes {
+	a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(maxBodyBytes)+1))
+	if len(a.Body) > maxBodyBytes {
 		return ErrTooLarge
 	}
 	return err

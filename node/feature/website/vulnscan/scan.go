@@ -80,7 +80,8 @@ func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.
 	c := scan{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
 	var exposures []Exposure
 	home := client.Get(ctx, client.Site, nil)
-	if c.err = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtin), &exposures)); c.err == nil && home.URL.Hostname() != client.Site.Hostname() {
+	c.err = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtin), &exposures))
+	if c.err == nil && home.URL.Hostname() != client.Site.Hostname() {
 		c.err = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked", home.URL.Host)
 	}
 	if c.err != nil {
@@ -180,7 +181,8 @@ var (
 )
 
 func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
-	host, port := vuln.Host{Address: home.Address.Addr().String()}, home.Address.Port()
+	host := vuln.Host{Address: home.Address.Addr().String()}
+	port := home.Address.Port()
 	if home.URL.Hostname() != host.Address {
 		host.Name = home.URL.Hostname()
 	}

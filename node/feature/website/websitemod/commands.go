@@ -28,11 +28,16 @@ func websiteAddCommand() command.Command {
     fengsui website add 4401060001 https://www.example.gov.cn/ --from 440106,440111 --resolvers 114.114.114.114` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			name, unit, expect := f.String("name", "", "what people call it"), f.String("unit", "", "who answers for it"), f.String("expect", "", "words that it must show")
-			from, every := f.String("from", "", "the sites that look"), f.Duration("every", 5*time.Minute, "between rounds")
-			addresses, resolvers := f.String("addresses", "", "where its name may lead"), f.String("resolvers", "", "asked beside the node's own")
+			name := f.String("name", "", "what people call it")
+			unit := f.String("unit", "", "who answers for it")
+			expect := f.String("expect", "", "words that it must show")
+			from := f.String("from", "", "the sites that look")
+			every := f.Duration("every", 5*time.Minute, "between rounds")
+			addresses := f.String("addresses", "", "where its name may lead")
+			resolvers := f.String("resolvers", "", "asked beside the node's own")
 			trusted := f.String("trusted", "", "domains that are not foreign to it")
-			inside, paused := f.Bool("inside", false, "it lies in an inner network"), f.Bool("paused", false, "do not look for now")
+			inside := f.Bool("inside", false, "it lies in an inner network")
+			paused := f.Bool("paused", false, "do not look for now")
 			c, err := f.ParseAndDial(args, 2, 2, "an ID and a URL")
 			if err != nil {
 				return err
@@ -108,7 +113,9 @@ func websiteListCommand() command.Command {
 		Help: "A website is up, down for all probe sites, or partly down. Availability covers the last 30 days.\n\n    fengsui website list --only unsafe" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			scope, only, limit := f.String("scope", "", "this site and all below it"), f.String("only", "", "only these"), f.Int("limit", 1000, "how many at most")
+			scope := f.String("scope", "", "this site and all below it")
+			only := f.String("only", "", "only these")
+			limit := f.Int("limit", 1000, "how many at most")
 			f.Alias("site", "scope")
 			c, err := f.ParseAndDial(args, 0, 1, "")
 			if err != nil {

@@ -54,7 +54,8 @@ func (h Hosts) answer(conn net.Conn) {
 	}
 	q := m.Questions[0]
 	addresses, known := h[strings.TrimSuffix(q.Name.String(), ".")]
-	if m.Response, m.RecursionAvailable = true, true; !known {
+	m.Response, m.RecursionAvailable = true, true
+	if !known {
 		m.RCode = dnsmessage.RCodeNameError
 	}
 	for text := range strings.FieldsSeq(addresses) {

@@ -95,7 +95,10 @@ func (f *Face) Advance(r rune) float64 { return float64(f.glyphs[r].advance) / f
 // Subset returns a font for a PDF in which chars[i] is glyph i+1.
 func (f *Face) Subset(chars []rune) []byte {
 	be := binary.BigEndian
-	glyf, loca, hmtx := []byte{}, make([]byte, 8), make([]byte, 4) // glyph 0 is blank
+	// glyph 0 is blank
+	glyf := []byte{}
+	loca := make([]byte, 8)
+	hmtx := make([]byte, 4)
 	for _, r := range chars {
 		g := f.glyphs[r]
 		glyf = padded(append(glyf, g.outline...))
@@ -110,7 +113,9 @@ func (f *Face) Subset(chars []rune) []byte {
 	be.PutUint16(tables["hhea"][hheaMetrics:], uint16(len(chars)+1))
 	be.PutUint16(tables["maxp"][maxpGlyphs:], uint16(len(chars)+1))
 
-	index, body := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}, []byte{} // version 1.0, seven tables, and the binary search parameters for seven
+	// version 1.0, seven tables, and the binary search parameters for seven
+	index := []byte{0, 1, 0, 0, 0, 7, 0, 64, 0, 2, 0, 48}
+	body := []byte{}
 	for _, tag := range slices.Sorted(maps.Keys(tables)) {
 		table, sum := padded(tables[tag]), uint32(0)
 		for word := range slices.Chunk(table, 4) {

@@ -67,7 +67,8 @@ func Each(file []byte, turns int, page func(Page)) error {
 			}
 			return err
 		}
-		if page(prepare(picture, turns)); kind != "tiff" || !nextDirectory(file) {
+		page(prepare(picture, turns))
+		if kind != "tiff" || !nextDirectory(file) {
 			return nil
 		}
 	}
@@ -82,7 +83,8 @@ func nextDirectory(file []byte) bool {
 		order = binary.BigEndian
 	}
 	at := int(order.Uint32(file[4:]))
-	if at += 2 + 12*int(order.Uint16(file[at:])); at+4 > len(file) || order.Uint32(file[at:]) == 0 {
+	at += 2 + 12*int(order.Uint16(file[at:]))
+	if at+4 > len(file) || order.Uint32(file[at:]) == 0 {
 		return false
 	}
 	copy(file[4:8], file[at:])
@@ -126,7 +128,9 @@ func prepare(picture image.Image, turns int) Page {
 // OCR finds nothing in it.
 func countTextRows(g *image.Gray) (rows int) {
 	const minRows = 4
-	w, h, band := g.Rect.Dx(), g.Rect.Dy(), 0
+	w := g.Rect.Dx()
+	h := g.Rect.Dy()
+	band := 0
 	for y := range h {
 		ink := 0
 		for _, v := range g.Pix[y*w : (y+1)*w] {
@@ -159,7 +163,9 @@ func encodePGM(g *image.Gray) []byte {
 
 // resample returns an image whose pixels are interpolated from g at the positions that source returns.
 func resample(g *image.Gray, width, height int, source func(x, y float64) (float64, float64)) *image.Gray {
-	out, w, h := newWhiteImage(width, height), g.Rect.Dx(), g.Rect.Dy()
+	out := newWhiteImage(width, height)
+	w := g.Rect.Dx()
+	h := g.Rect.Dy()
 	for y := range height {
 		for x := range width {
 			sx, sy := source(float64(x), float64(y))
@@ -167,7 +173,11 @@ func resample(g *image.Gray, width, height int, source func(x, y float64) (float
 			if sx < 0 || sy < 0 || ix >= w || iy >= h {
 				continue
 			}
-			fx, fy, right, upper, lower := sx-float64(ix), sy-float64(iy), min(ix+1, w-1), g.Pix[iy*w:], g.Pix[min(iy+1, h-1)*w:]
+			fx := sx - float64(ix)
+			fy := sy - float64(iy)
+			right := min(ix+1, w-1)
+			upper := g.Pix[iy*w:]
+			lower := g.Pix[min(iy+1, h-1)*w:]
 			out.Pix[y*width+x] = uint8((float64(upper[ix])*(1-fx)+float64(upper[right])*fx)*(1-fy) + (float64(lower[ix])*(1-fx)+float64(lower[right])*fx)*fy + 0.5)
 		}
 	}
@@ -180,7 +190,9 @@ const inkMax = 190
 // whiten makes the background white, even where it is grey or in shadow. Light text on a dark screen is inverted.
 func whiten(g *image.Gray) {
 	const block = 48
-	w, h, dark := g.Rect.Dx(), g.Rect.Dy(), 0
+	w := g.Rect.Dx()
+	h := g.Rect.Dy()
+	dark := 0
 	for _, v := range g.Pix {
 		if v < 80 {
 			dark++
@@ -226,7 +238,9 @@ func estimateSkew(g *image.Gray) (best float64, ink int) {
 			}
 		}
 	}
-	rows, stride, sharpest := make([]int, h+2*w), 1+len(points)/pointsMax, 0
+	rows := make([]int, h+2*w)
+	stride := 1 + len(points)/pointsMax
+	sharpest := 0
 	try := func(slope float64) {
 		clear(rows)
 		sharpness := 0

@@ -70,11 +70,14 @@ type run struct{ start, length int }
 func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 	const thin = 215 // a hairline is lighter than text
 	for line := 1; line < count-1; line++ {
-		start, last, exact := -1, 0, 0
+		start := -1
+		last := 0
+		exact := 0
 		for i := 0; i <= size; i++ {
 			at := line*pitch + i*step
 			if i < size && min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]) <= thin {
-				if last = i; start < 0 {
+				last = i
+				if start < 0 {
 					start, exact = i, 0
 				}
 				if g.Pix[at] <= thin {
@@ -93,11 +96,14 @@ func (g grid) findRuns(count, size, pitch, step, minLength int) (found []run) {
 
 // isSolid distinguishes a ruling line, whose darkness hardly changes along its length, from a row of joined characters.
 func (g grid) isSolid(start, length, pitch, step int) bool {
-	sum, change, before := 0, 0, 0
+	sum := 0
+	change := 0
+	before := 0
 	for i := range length {
 		at := start + i*step
 		dark := 255 - int(min(g.Pix[at], g.Pix[at-pitch], g.Pix[at+pitch]))
-		if sum += dark; i > 0 {
+		sum += dark
+		if i > 0 {
 			change += max(dark-before, before-dark)
 		}
 		before = dark
@@ -135,7 +141,8 @@ func (g grid) floodFill(start int) (lines []textLine) {
 	var rows []row
 	for stack := []int{start}; len(stack) > 0; {
 		at := stack[len(stack)-1]
-		if stack = stack[:len(stack)-1]; g.area[at] != 0 {
+		stack = stack[:len(stack)-1]
+		if g.area[at] != 0 {
 			continue
 		}
 		y := at / g.w
@@ -146,7 +153,8 @@ func (g grid) floodFill(start int) (lines []textLine) {
 			rows = append(rows, row{left: g.w})
 		}
 		for first := at; at < (y+1)*g.w && g.area[at] == 0; at++ {
-			if g.area[at] = id; g.Pix[at] <= textMax {
+			g.area[at] = id
+			if g.Pix[at] <= textMax {
 				r := &rows[y-top]
 				*r = row{r.ink + 1, min(r.left, at-y*g.w), max(r.right, at-y*g.w+1)}
 			}
@@ -193,12 +201,15 @@ func (g grid) stackLines(cuts []textLine) (*image.Gray, []Line) {
 	var lines []Line
 	var texts []*image.Gray
 	for _, c := range cuts {
-		if c.bands = slices.DeleteFunc(c.bands, func(b image.Rectangle) bool { return b.Dy()*2 < usual }); len(c.bands) == 0 { // specks
+		c.bands = slices.DeleteFunc(c.bands, func(b image.Rectangle) bool { return b.Dy()*2 < usual })
+		if len(c.bands) == 0 { // specks
 			continue
 		}
 		text, place := g.joinBands(c, usual*2/3)
 		shown := image.Rect(margin, size.Y, margin+int(scale*float64(text.Rect.Dx())), size.Y+int(scale*float64(text.Rect.Dy())))
-		lines, texts, size = append(lines, Line{shown, place, c.middle > 0}), append(texts, text), image.Pt(max(size.X, shown.Max.X+margin), shown.Max.Y+margin)
+		lines = append(lines, Line{shown, place, c.middle > 0})
+		texts = append(texts, text)
+		size = image.Pt(max(size.X, shown.Max.X+margin), shown.Max.Y+margin)
 		if max(size.X, size.Y) > sizeMax || size.X*size.Y > pixelsMax {
 			return nil, nil
 		}
@@ -219,7 +230,9 @@ func (g grid) joinBands(c textLine, gap int) (text *image.Gray, place image.Rect
 	const blur = 2
 	width, height := -gap, 0
 	for _, b := range c.bands {
-		width, height, place = width+gap+b.Dx(), max(height, b.Dy()), place.Union(b)
+		width = width + gap + b.Dx()
+		height = max(height, b.Dy())
+		place = place.Union(b)
 	}
 	if c.middle > 0 {
 		place.Min.Y, place.Max.Y = c.middle-gap*3/4, c.middle+gap*3/4+1
@@ -228,7 +241,8 @@ func (g grid) joinBands(c textLine, gap int) (text *image.Gray, place image.Rect
 	left := 0
 	for _, b := range c.bands {
 		padded := b.Inset(-blur)
-		shift, from := image.Pt(left, (height-b.Dy())/2).Sub(padded.Min), padded.Intersect(g.Rect)
+		shift := image.Pt(left, (height-b.Dy())/2).Sub(padded.Min)
+		from := padded.Intersect(g.Rect)
 		for y := from.Min.Y; y < from.Max.Y; y++ {
 			for x := from.Min.X; x < from.Max.X; x++ {
 				if g.area[y*g.w+x] == c.area {

@@ -75,7 +75,8 @@ workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 // nodeCommand returns a command that takes only positional arguments and calls a node.
 func nodeCommand(name, args, summary, help string, minArgs, maxArgs int, do func(context.Context, *command.Flags, *api.Client) error) command.Command {
 	return command.Command{Name: name, Args: args, Summary: summary, Help: help + command.NodeFlagsHelp, Run: func(ctx context.Context, e command.Env, rest []string) error {
-		f, want := command.NewFlags(e).ForNode(), strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
+		f := command.NewFlags(e).ForNode()
+		want := strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
 		c, err := f.ParseAndDial(rest, minArgs, maxArgs, want)
 		if err != nil {
 			return err
@@ -151,7 +152,8 @@ func (k collectionKind) put(ctx context.Context, f *command.Flags, c *api.Client
 		if !ok {
 			return command.Usagef("%q is not KEY=VALUE", arg)
 		}
-		if values[key] = value; value == "" {
+		values[key] = value
+		if value == "" {
 			delete(values, key)
 		}
 	}

@@ -59,7 +59,8 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	reader, masker := normalize.NewReader(normalize.NewPacks(set)), privacy.NewMasker(rules.Transforms(where, nil))
+	reader := normalize.NewReader(normalize.NewPacks(set))
+	masker := privacy.NewMasker(rules.Transforms(where, nil))
 	in := bufio.NewScanner(e.Stdin)
 	in.Buffer(nil, logs.FrameMax)
 	for in.Scan() && ctx.Err() == nil {

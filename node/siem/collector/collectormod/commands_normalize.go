@@ -138,7 +138,8 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	for err == nil && ctx.Err() == nil {
 		var line []byte
 		then := time.Time{}
-		if line, err = in.Next(); err != nil {
+		line, err = in.Next()
+		if err != nil {
 			then = time.Now()
 		} else if r.Line(from, line, time.Now(), &ev).IsEvent() || r.Trace().Packs.Fate == normalize.Dropped {
 			show(from)

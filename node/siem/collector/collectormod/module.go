@@ -58,7 +58,8 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	if m.Packs, err = OpenPacks(m.Config); err != nil {
+	m.Packs, err = OpenPacks(m.Config)
+	if err != nil {
 		return err
 	}
 	m.policy.Handle(policy.KindPacks, m.Packs)

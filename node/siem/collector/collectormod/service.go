@@ -95,7 +95,9 @@ func (m *Module) NewLogEvaluator() collector.Evaluator { return m.sensor.Service
 // senderSilent raises an alert, because a device that has stopped logging is either broken or has been silenced by an
 // attacker.
 func (m *Module) senderSilent(s collector.Silence) {
-	now, from, since := time.Now(), s.From, s.Since
+	now := time.Now()
+	from := s.From
+	since := s.Since
 	who := from.Name
 	if s.Others > 0 {
 		who = fmt.Sprintf("%s and %d others", who, s.Others)
@@ -125,7 +127,11 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			s.Silent = append(s.Silent, api.SenderStatus{Name: from.Name, Lines: from.Lines, Shed: from.Shed, Unread: from.Unread, Last: from.Last})
 		}
 		for _, from := range in.Senders {
-			s.Lines, s.Bytes, s.Shed, s.Cut, s.Unread = s.Lines+from.Lines, s.Bytes+from.Bytes, s.Shed+from.Shed, s.Cut+from.Cut, s.Unread+from.Unread
+			s.Lines = s.Lines + from.Lines
+			s.Bytes = s.Bytes + from.Bytes
+			s.Shed = s.Shed + from.Shed
+			s.Cut = s.Cut + from.Cut
+			s.Unread = s.Unread + from.Unread
 			one := api.SenderStatus{Name: from.Name, Lines: from.Lines, Shed: from.Shed, Unread: from.Unread, Last: from.Last}
 			if from.Clock.Hours != 0 && len(s.ClockOffsets) < maxSendersInStatus {
 				s.ClockOffsets = append(s.ClockOffsets, api.SenderClockOffset{Sender: from.Name, Hours: from.Clock.Hours, TimeZone: from.Clock.Zone})

@@ -67,7 +67,8 @@ func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, e
 		return nil, api.Problemf(api.CodeNotFound, "", "this node has no input %q", name)
 	}
 	p.m.Recorder.RecordSearch(ctx, audit.Search{Where: search.Logs, What: "read the last lines of", Query: p.m.masking.Quote(name)})
-	masks, seals := privacy.NewMasker(p.m.masking.Answers()), p.m.masking.Seals.Sealing()
+	masks := privacy.NewMasker(p.m.masking.Answers())
+	seals := p.m.masking.Seals.Sealing()
 	out := []LastLine{}
 	for _, e := range events {
 		masks.Start(e)

@@ -168,7 +168,8 @@ func (in *sharedInput) assignment() (assignment, error) {
 func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 	s, me := in.s, in.s.cfg.Node
 	for s.cfg.Current(ctx) != nil {
-		if standby(true); !task.Sleep(ctx, pollInterval) {
+		standby(true)
+		if !task.Sleep(ctx, pollInterval) {
 			return nil
 		}
 	}
@@ -193,7 +194,8 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 				return nil
 			}
 		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(seen) >= s.cfg.Grace:
-			if a.Owner, a.Wanted, description = me, false, "taken by node "+me; a.Home == "" {
+			a.Owner, a.Wanted, description = me, false, "taken by node "+me
+			if a.Home == "" {
 				a.Home = me
 			}
 		case a.Home == me && !a.Wanted:
@@ -203,7 +205,8 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", description)
 			continue
 		}
-		if standby(true); !task.Sleep(ctx, pollInterval) {
+		standby(true)
+		if !task.Sleep(ctx, pollInterval) {
 			return nil
 		}
 	}
@@ -267,7 +270,9 @@ func (i *intake) Keep(key string, position []byte) error {
 			p.Values = map[string][]byte{}
 		}
 		a, _ := i.in.assignment() // the serial of a handover whose position has not arrived
-		p.Node, p.Serial, p.Values[key] = s.cfg.Node, max(p.Serial, a.Serial)+1, position
+		p.Node = s.cfg.Node
+		p.Serial = max(p.Serial, a.Serial) + 1
+		p.Values[key] = position
 		err = s.positions.Put(i.in.id, p)
 	}
 	if err != nil {

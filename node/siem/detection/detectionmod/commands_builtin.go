@@ -102,9 +102,13 @@ func isWholePart(selector string) bool {
 
 // builtinSwitchCommand returns the command `builtin on` or `builtin off`.
 func builtinSwitchCommand(on bool) command.Command {
-	args, minArgs, example := "SELECTOR… [--yes]", 1, "fengsui builtin off port-scan signatures/mining"
+	args := "SELECTOR… [--yes]"
+	minArgs := 1
+	example := "fengsui builtin off port-scan signatures/mining"
 	if on {
-		args, minArgs, example = "[SELECTOR…]", 0, "fengsui builtin on --subtree"
+		args = "[SELECTOR…]"
+		minArgs = 0
+		example = "fengsui builtin on --subtree"
 	}
 	return command.Command{
 		Name: "builtin " + onOff(on), Args: args + " [--subtree] [--json]", Summary: "switch built-in detections " + onOff(on),

@@ -67,8 +67,10 @@ Each rule that matched is one line: level, events, files, id, title.
 			f.Rows("")
 			var rules, files, stores command.List
 			f.Var(&stores, "in", "")
-			since, until := f.String("since", "", ""), f.String("until", "", "")
-			scope, deadline := f.String("scope", "site", ""), f.Duration("deadline", 30*time.Second, "")
+			since := f.String("since", "", "")
+			until := f.String("until", "", "")
+			scope := f.String("scope", "site", "")
+			deadline := f.Duration("deadline", 30*time.Second, "")
 			f.Var(&rules, "rules", "")
 			f.Var(&files, "logs", "")
 			f.StringVar(&c.LogSource, "logsource", "", "")
@@ -94,16 +96,19 @@ Each rule that matched is one line: level, events, files, id, title.
 			if len(stores) > 0 {
 				asked := &sigma.Stored{Stores: stores, Scope: *scope, Deadline: *deadline}
 				var err error
-				if asked.Since, err = command.ParseTime(*since); err != nil {
+				asked.Since, err = command.ParseTime(*since)
+				if err != nil {
 					return command.Usagef("--since: %v", err)
 				}
-				if asked.Until, err = command.ParseTime(*until); err != nil {
+				asked.Until, err = command.ParseTime(*until)
+				if err != nil {
 					return command.Usagef("--until: %v", err)
 				}
 				if slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" }) || len(c.Logs) > 0 {
 					return command.Usagef("--in wants logs, events or both, and no --logs")
 				}
-				if asked.Querier, err = f.Client(); err != nil {
+				asked.Querier, err = f.Client()
+				if err != nil {
 					return err
 				}
 				c.Stored = asked
@@ -146,13 +151,15 @@ func scenarioTryCommand() command.Command {
 			f.Rows("")
 			var paths command.List
 			f.Var(&paths, "scenarios", "")
-			home, values := f.String("home", "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7]", ""), f.String("values", "", "")
+			home := f.String("home", "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7]", "")
+			values := f.String("values", "", "")
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
 			}
 			options := rule.Options{Check: len(f.Args) == 0}
 			if *values != "" {
-				if options.Values, err = sigma.ReadValues(*values); err != nil {
+				options.Values, err = sigma.ReadValues(*values)
+				if err != nil {
 					return err
 				}
 			}
@@ -193,7 +200,8 @@ func dnsNamesCommand() command.Command {
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
 			f.Rows("")
-			batches, path := f.Bool("batches", false, ""), f.String("model", "", "")
+			batches := f.Bool("batches", false, "")
+			path := f.String("model", "", "")
 			if err := f.ParseArgs(args, 1, 1, "a file of names"); err != nil {
 				return err
 			}
@@ -207,7 +215,8 @@ func dnsNamesCommand() command.Command {
 			}
 			out, counts := bufio.NewWriter(e.Stdout), map[bool]int{}
 			rest, err := behavior.ScoreNames(model, names, *batches, func(v behavior.Verdict) error {
-				if counts[v.Generated]++; *f.JSON {
+				counts[v.Generated]++
+				if *f.JSON {
 					return command.PrintJSON(out, v)
 				}
 				verdict := map[bool]string{true: "generated", false: "ordinary"}[v.Generated]

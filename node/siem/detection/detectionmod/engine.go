@@ -22,13 +22,15 @@ import (
 
 // openEngine creates the engine, the behaviour detectors and the firewall.
 func (m *Module) openEngine() error {
-	m.Rules, m.Suppressions = detection.NewRules(m.Config), &policy.Suppressions{Site: m.Config.Site}
+	m.Rules = detection.NewRules(m.Config)
+	m.Suppressions = &policy.Suppressions{Site: m.Config.Site}
 	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
 	m.dryRunner.Options.Names = nil
 	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String()) // a socket that is not UDP needs no exemption
 	var err error
 	if file := m.Config.SigmaValuesFile; file != "" {
-		if m.Rules.Values, err = sigma.ReadValues(file); err != nil {
+		m.Rules.Values, err = sigma.ReadValues(file)
+		if err != nil {
 			return err
 		}
 	}
@@ -41,10 +43,11 @@ func (m *Module) openEngine() error {
 		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.PutAside("baselines")))
 	}
 	m.BackupFiles = append(m.BackupFiles, m.Watch.BackupFiles)
-	if m.enforcer, err = enforce.New(enforce.Config{
+	m.enforcer, err = enforce.New(enforce.Config{
 		Mode: m.Config.Enforce.Mode, Namespace: m.Config.Enforce.Namespace, Site: m.Config.Site, Node: m.Config.Node, Mesh: mesh, Logger: m.Log.With("part", "enforce"),
 		Now: m.policy.ExpiryClock, OnGap: m.raiseGap, Reapply: func() { m.policy.Reconciler.Rebuild(policy.KindBlocklist) },
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 	m.Builtin = m.openBuiltin()

@@ -52,7 +52,8 @@ type Module struct {
 // New returns the module, not yet open.
 func New(mesh *mesh.Mesh, tree *tree.Tree, policy *policymod.Module, settings *settingsmod.Module, enrich *enrichmod.Module) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, settings: settings, enrich: enrich}
-	m.policy.Fault, m.policy.Runner = m.enforcementProblem, m.dryRunnerFor
+	m.policy.Fault = m.enforcementProblem
+	m.policy.Runner = m.dryRunnerFor
 	return m
 }
 
@@ -83,7 +84,9 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Check(policy.KindIndicators, detection.CheckIndicators)
 	m.policy.Check(policy.KindSigma, detection.CheckSigma)
 	m.policy.Check(policy.KindBuiltin, func(_ string, body []byte) error { return builtin.Check(body) })
-	m.policy.Trials, m.policy.BuiltinRules, m.policy.SigmaValues = m.dryRunner, m.Rules.BuiltinRules, m.Rules.Values
+	m.policy.Trials = m.dryRunner
+	m.policy.BuiltinRules = m.Rules.BuiltinRules
+	m.policy.SigmaValues = m.Rules.Values
 	m.Lifecycle.Add(
 		lifecycle.Service{Name: "firewall", Order: 275, Budget: time.Second, Run: m.enforcer.Run, Restart: true, Close: m.close, Why: "policies write to it"},
 		lifecycle.Service{Name: "built-in detection", Order: 290, Budget: time.Second, Run: m.Builtin.Run, Restart: true, Why: "it issues a policy"},

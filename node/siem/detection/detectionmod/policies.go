@@ -57,7 +57,8 @@ func (m *Module) enforcementProblem(kind string) string {
 // dryRunnerFor returns the runner for dry runs of a policy kind. The kinds that evaluate packets get a separate engine
 // or firewall.
 func (m *Module) dryRunnerFor(kind string) reconciler.Runner {
-	rules, firewall := detection.NewRules(m.Config), &dryrun.Firewall{}
+	rules := detection.NewRules(m.Config)
+	firewall := &dryrun.Firewall{}
 	rules.HomeNet.Store(m.Rules.HomeNet.Load())
 	switch kind {
 	case policy.KindRuleset:

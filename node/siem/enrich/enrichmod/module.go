@@ -24,7 +24,8 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "enrichment", Ope
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	if m.Addresses, err = enrich.Open(m.Config, m.Log); err != nil {
+	m.Addresses, err = enrich.Open(m.Config, m.Log)
+	if err != nil {
 		return err
 	}
 	m.Seen().Limit(m.Limits.Value(limits.FirstSeen))

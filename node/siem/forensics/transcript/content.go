@@ -46,7 +46,8 @@ func declaredCharsets(data []byte, contentType string) (list []charset) {
 		if err != nil {
 			continue
 		}
-		switch name, _ = htmlindex.Name(e); {
+		name, _ = htmlindex.Name(e)
+		switch {
 		case name == "utf-8":
 			list = append(list, charset{name: name})
 		case name == "gbk":
@@ -89,7 +90,8 @@ func (c charset) countNonText(data []byte) (invalid, controls int) {
 	}
 	for len(data) > 0 && utf8.FullRune(data) { // the last character may be cut off
 		r, n := utf8.DecodeRune(data)
-		switch data = data[n:]; {
+		data = data[n:]
+		switch {
 		case r == utf8.RuneError && n == 1:
 			invalid++
 		case r < ' ' && r != '\t' && r != '\n' && r != '\r' && r != 0x1b:
@@ -109,7 +111,9 @@ func detectCharset(data []byte, contentType string) (best charset, text bool) {
 			invalid *= 4
 		}
 		if i == 0 || invalid < fewestInvalid {
-			best, fewestInvalid, controls = c, invalid, n
+			best = c
+			fewestInvalid = invalid
+			controls = n
 		}
 		if fewestInvalid == 0 {
 			break
@@ -137,7 +141,8 @@ func (c charset) spans(data []byte, marks [][2]int) []Span {
 			} else {
 				text, n = appendUTF8(text, data[at:end], end == len(data))
 			}
-			if at += n; !match {
+			at += n
+			if !match {
 				break
 			}
 		}
@@ -165,7 +170,8 @@ func appendUTF8(text, data []byte, last bool) (_ []byte, read int) {
 func splitSpans(size int, marks [][2]int, upTo func(to int, match bool) string) []Span {
 	spans, at := []Span{}, 0
 	add := func(to int, match bool) {
-		if to = min(to, size); to <= at {
+		to = min(to, size)
+		if to <= at {
 			return
 		}
 		at = to

@@ -75,7 +75,8 @@ func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Ti
 		e.sides[dir] = &message{}
 	}
 	m := e.sides[dir]
-	if m.copy(t, dir); !now.After(ex.alert) {
+	m.copy(t, dir)
+	if !now.After(ex.alert) {
 		m.inspectedAt = now
 	}
 	if dir == flow.ToServer {
@@ -92,7 +93,10 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	m.headers.data = append(m.headers.data[:0], bytes.TrimRight(from.RawHeaders, "\r\n")...)
 	have := min(len(m.body.data), len(from.Body.Data))
 	m.body.data = append(m.body.data[:have], from.Body.Data[have:]...)
-	m.contentType, m.total, m.encoding, m.notes = string(from.Get("content-type")), from.Body.Total, "", nil
+	m.contentType = string(from.Get("content-type"))
+	m.total = from.Body.Total
+	m.encoding = ""
+	m.notes = nil
 
 	encoding, decodable := from.Get("content-encoding"), true
 	for word := range bytes.SplitSeq(encoding, []byte{','}) {
@@ -167,7 +171,10 @@ func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *e
 			inspectedAt = m.inspectedAt
 		}
 		if best == nil || score > top || score == top && inspectedAt.After(latest) {
-			best, places, top, latest = e, found, score, inspectedAt
+			best = e
+			places = found
+			top = score
+			latest = inspectedAt
 		}
 	}
 	return best, places

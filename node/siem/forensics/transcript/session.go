@@ -99,7 +99,8 @@ func (r *reader) frame(f *source.Frame) {
 	if len(f.Data) < f.OrigLen {
 		r.truncatedFrames++
 	}
-	if r.frames++; r.frames <= packetsMax {
+	r.frames++
+	if r.frames <= packetsMax {
 		r.packets = append(r.packets, Packet{Time: jsonSafeTime(f.Time), Bytes: max(f.OrigLen, len(f.Data)), Alert: f.Time.Equal(r.alert.Time)})
 	}
 }
@@ -112,7 +113,9 @@ func (r *reader) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	if r.frames == len(r.packets) && p.IPVersion != 0 {
 		row := &r.packets[r.frames-1]
 		row.Source, row.Destination = endpoint(p.Src, p.SrcPort), endpoint(p.Dst, p.DstPort)
-		row.Protocol, row.Payload, row.Flags = flow.TransportName(p.Proto), len(p.Payload), ""
+		row.Protocol = flow.TransportName(p.Proto)
+		row.Payload = len(p.Payload)
+		row.Flags = ""
 		if p.Kind == packet.KindTCP {
 			row.Flags = flagNames(p.TCP.Flags)
 		}

@@ -94,7 +94,8 @@ func (c *chunks) finish(t *Transcript, now time.Time) {
 		}
 	}
 	if len(c.list) == 0 {
-		if c.list = c.segments; c.tcp != nil && len(c.list) > 0 {
+		c.list = c.segments
+		if c.tcp != nil && len(c.list) > 0 {
 			t.note("not_reassembled", 0)
 		}
 	}
@@ -118,13 +119,16 @@ func (c *chunks) write(t *Transcript, alert time.Time, side flow.Direction, hits
 		}
 		index[&c.list[i].field] = i
 	}
-	fields, own, top := append(before, after...), 0, 0
+	fields := append(before, after...)
+	own := 0
+	top := 0
 	if len(fields) > 0 {
 		own = index[fields[0]]
 	}
 	for _, h := range hits {
 		if p := locate(h, fields); p.field != nil {
-			if p.mark(); p.score > top {
+			p.mark()
+			if p.score > top {
 				own, top = index[p.field], p.score
 			}
 		}

@@ -38,7 +38,8 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 	cfg := forward.Config{Name: c.Name, Node: m.Site.String() + "/" + m.Config.Node, Form: forward.JSON, Logger: m.Log.With("part", "share")}
 	var err error
 	if c.Filter != "" {
-		if cfg.Filter, err = logsql.ParseFilter(c.Filter, time.Now()); err != nil {
+		cfg.Filter, err = logsql.ParseFilter(c.Filter, time.Now())
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -53,7 +54,8 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 	if c.Type == "syslog" {
 		cfg.Form = forward.Syslog(cfg.Form)
 	}
-	if cfg.Open, err = transportFactory(c); err != nil {
+	cfg.Open, err = transportFactory(c)
+	if err != nil {
 		return nil, err
 	}
 	classes := map[string]event.Class{"third-party": event.ClassAlert, "logs": event.ClassLog, "events": event.ClassTraffic}
@@ -88,7 +90,8 @@ func transportFactory(c *config.Share) (func() forward.Transport, error) {
 		if err != nil {
 			return nil, err
 		}
-		if tlsConfig.RootCAs = x509.NewCertPool(); !tlsConfig.RootCAs.AppendCertsFromPEM(document.PlainText(text)) {
+		tlsConfig.RootCAs = x509.NewCertPool()
+		if !tlsConfig.RootCAs.AppendCertsFromPEM(document.PlainText(text)) {
 			return nil, fmt.Errorf("%s holds no certificate", c.Authorities)
 		}
 	}

@@ -29,7 +29,8 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "masking", Open: 
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	if m.Service, err = masking.Open(m.Config, m.Cred.Sealer); err != nil {
+	m.Service, err = masking.Open(m.Config, m.Cred.Sealer)
+	if err != nil {
 		return err
 	}
 	m.policy.Handle(policy.KindMasking, m.Service)

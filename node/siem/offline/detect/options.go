@@ -109,14 +109,19 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 		}
 		return nil, errors.New(strings.Replace(err.Error(), "flag provided but not defined: ", "unknown flag -", 1))
 	}
-	s.rules, s.pcaps, s.reputation, s.indicators, s.yara = x.rules, x.pcaps, x.reputation, x.indicators, x.yara
+	s.rules = x.rules
+	s.pcaps = x.pcaps
+	s.reputation = x.reputation
+	s.indicators = x.indicators
+	s.yara = x.yara
 	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.checksums // both result from capturing on the sending host
 	s.stats = time.Duration(x.seconds) * time.Second
 	if set.NArg() > 0 {
 		return nil, fmt.Errorf("argument %q is not understood; files are given by --rules and --pcap", set.Arg(0))
 	}
 	var err error
-	if s.types, err = eve.ParseTypes(x.types); err != nil {
+	s.types, err = eve.ParseTypes(x.types)
+	if err != nil {
 		return nil, fmt.Errorf("--eve-types: %w", err)
 	}
 	if err := s.check(x.types != "all", x.seconds); err != nil {

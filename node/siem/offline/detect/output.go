@@ -61,7 +61,8 @@ func printRefusals(w io.Writer, refusals []signature.Refusal, all bool) {
 	counts := map[string]int{}
 	first := map[string]signature.Refusal{}
 	for _, r := range refusals {
-		if counts[r.Keyword]++; counts[r.Keyword] == 1 {
+		counts[r.Keyword]++
+		if counts[r.Keyword] == 1 {
 			first[r.Keyword] = r
 		}
 	}
@@ -101,7 +102,8 @@ func (j *job) topRules() (list []ruleCount, all int) {
 	}
 	j.set.Load().Rules(func(m *signature.Meta) {
 		if i, ok := wanted[[2]uint32{m.GID, m.SID}]; ok {
-			list[i].id, list[i].msg = fmt.Sprintf("%d:%d:%d", m.GID, m.SID, m.Rev), m.Msg
+			list[i].id = fmt.Sprintf("%d:%d:%d", m.GID, m.SID, m.Rev)
+			list[i].msg = m.Msg
 		}
 	})
 	return list, len(hits)

@@ -43,7 +43,10 @@ type Summary struct {
 
 func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elapsed time.Duration) {
 	s.faults = cfg.Faults(&st)
-	s.Packets, s.Bytes, s.Flows, s.Elapsed = st.Packets, st.Bytes, st.Flows.Created, elapsed
+	s.Packets = st.Packets
+	s.Bytes = st.Bytes
+	s.Flows = st.Flows.Created
+	s.Elapsed = elapsed
 	s.Invalid, s.BadChecksum = st.Invalid, st.BadChecksum
 	s.evicted, s.txLost = st.Flows.Evicted, st.TxLost
 	s.malformed, s.budget = st.InvalidBy(), st.Shed.Budget
@@ -72,7 +75,11 @@ func (j *job) summary() Summary {
 	t := j.totals()
 	var s Summary
 	s.addPipelineStats(j.s.pipeline(), t.Pipeline, j.elapsed)
-	s.Alerts, s.Loaded, s.Refused, s.Truncated, s.kernelDrops = t.Alerts, t.RulesLoaded, t.RulesRefused, j.truncated, t.KernelDrops
+	s.Alerts = t.Alerts
+	s.Loaded = t.RulesLoaded
+	s.Refused = t.RulesRefused
+	s.Truncated = j.truncated
+	s.kernelDrops = t.KernelDrops
 	for _, src := range j.sources {
 		s.filtered += src.Counters().Filtered
 	}

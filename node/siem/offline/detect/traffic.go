@@ -116,7 +116,8 @@ func (j *job) runLive(ctx context.Context) error {
 	for i, src := range sources {
 		l := j.newWorker()
 		group.Go(func() {
-			if errs[i] = l.run(ctx, src); errs[i] != nil {
+			errs[i] = l.run(ctx, src)
+			if errs[i] != nil {
 				stop() // a failed ring stops the others
 			}
 		})

@@ -22,7 +22,8 @@ func readVars(name string) (map[string]string, error) {
 			continue
 		}
 		key, value, ok := strings.Cut(line, ":")
-		key, value = strings.TrimPrefix(strings.TrimSpace(key), "$"), strings.TrimSpace(value)
+		key = strings.TrimPrefix(strings.TrimSpace(key), "$")
+		value = strings.TrimSpace(value)
 		if n := len(value); n >= 2 && (value[0] == '"' || value[0] == '\'') && value[n-1] == value[0] {
 			value = value[1 : n-1]
 		}

@@ -84,7 +84,8 @@ func (f *flags) files(names []string) (*detect.RuleFiles, error) {
 	vars := map[string]string{}
 	if f.varsFile != "" {
 		var err error
-		if vars, err = detect.ReadVars(f.varsFile); err != nil {
+		vars, err = detect.ReadVars(f.varsFile)
+		if err != nil {
 			return nil, err
 		}
 	}

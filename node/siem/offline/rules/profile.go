@@ -122,8 +122,12 @@ func collectCosts(w *signature.Worker, t *profileTotals) []cost {
 			list = append(list, cost{GID: m.GID, SID: m.SID, Rev: m.Rev, Msg: m.Msg, File: m.File, Line: m.Line})
 		}
 		x := &list[i]
-		x.Checks, x.Matches, x.Time = x.Checks+c.Checks, x.Matches+c.Matches, x.Time+c.Time.Nanoseconds()
-		t.Checks, t.Matches, t.Time = t.Checks+c.Checks, t.Matches+c.Matches, t.Time+c.Time.Nanoseconds()
+		x.Checks = x.Checks + c.Checks
+		x.Matches = x.Matches + c.Matches
+		x.Time = x.Time + c.Time.Nanoseconds()
+		t.Checks = t.Checks + c.Checks
+		t.Matches = t.Matches + c.Matches
+		t.Time = t.Time + c.Time.Nanoseconds()
 	})
 	t.Evaluated = len(list)
 	for i := range list {

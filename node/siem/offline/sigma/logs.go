@@ -156,7 +156,8 @@ func (r *reader) readFile(path string, do func(*event.Event)) error {
 		return fmt.Errorf("read logs: %s: %w", path, err)
 	}
 	in := bufio.NewReaderSize(text, 1<<16)
-	r.path, r.from = path, &logs.Sender{Name: path, Encoding: r.encoding}
+	r.path = path
+	r.from = &logs.Sender{Name: path, Encoding: r.encoding}
 	defer func() { r.flush(time.Now(), do) }()
 	read := r.readText
 	if head, _ := in.Peek(8); evtx.Is(head) {
@@ -182,7 +183,8 @@ func (r *reader) readText(in *bufio.Reader, do func(*event.Event)) error {
 	records, err := logfile.NewReader(in)
 	for err == nil {
 		var line []byte
-		if line, err = records.Next(); err == nil {
+		line, err = records.Next()
+		if err == nil {
 			r.parseLine(line, do)
 		}
 	}
@@ -201,7 +203,8 @@ func (r *reader) parseLine(line []byte, do func(*event.Event)) {
 	e := &r.event
 	e.Reset("", e.When())
 	e.Time, e.Class = 0, event.ClassLog
-	if r.isZeekTSV = r.isZeekTSV || bytes.HasPrefix(line, []byte("#separator")); r.isZeekTSV {
+	r.isZeekTSV = r.isZeekTSV || bytes.HasPrefix(line, []byte("#separator"))
+	if r.isZeekTSV {
 		if r.zeek(r.path, line, e) == nil {
 			do(e)
 		}

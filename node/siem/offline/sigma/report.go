@@ -169,7 +169,8 @@ func (r *run) printProfile() error {
 	order := make([]int, 0, len(costs))
 	total := time.Duration(0)
 	for i, c := range costs {
-		if total += c.Time; c.Judged > 0 || c.Time > 0 {
+		total += c.Time
+		if c.Judged > 0 || c.Time > 0 {
 			order = append(order, i)
 		}
 	}

@@ -23,7 +23,8 @@ func ReadRules(paths []string) ([]sigma.File, error) {
 		if err != nil {
 			return fmt.Errorf("read rules: %w", err)
 		}
-		if total += len(text); total > rulesMax {
+		total += len(text)
+		if total > rulesMax {
 			return fmt.Errorf("read rules: more than %d MiB", rulesMax>>20)
 		}
 		files = append(files, sigma.File{Name: filepath.ToSlash(name), Text: text})

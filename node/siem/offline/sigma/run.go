@@ -64,7 +64,8 @@ type ruleHits struct {
 
 // Run evaluates the rules over the logs and prints the matches.
 func Run(ctx context.Context, c Config) error {
-	c.Stdout, c.Stderr = localize.WithContext(c.Stdout, "sigma"), localize.WithContext(c.Stderr, "sigma")
+	c.Stdout = localize.WithContext(c.Stdout, "sigma")
+	c.Stderr = localize.WithContext(c.Stderr, "sigma")
 	r := &run{Config: c}
 	from, err := parseSource(c.LogSource)
 	if err != nil {
@@ -72,7 +73,8 @@ func Run(ctx context.Context, c Config) error {
 	}
 	var options rule.Options
 	if c.Values != "" {
-		if options.Values, err = ReadValues(c.Values); err != nil {
+		options.Values, err = ReadValues(c.Values)
+		if err != nil {
 			return err
 		}
 	}
@@ -90,7 +92,8 @@ func Run(ctx context.Context, c Config) error {
 		}
 		return nil
 	}
-	if r.logs, err = newReader(from); err != nil {
+	r.logs, err = newReader(from)
+	if err != nil {
 		return err
 	}
 	r.logs.encoding = c.Encoding
@@ -140,7 +143,8 @@ func (r *run) evaluateFiles(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
-	if r.unreadFiles = len(errs); r.unreadFiles == len(paths) && r.events == 0 {
+	r.unreadFiles = len(errs)
+	if r.unreadFiles == len(paths) && r.events == 0 {
 		return errors.Join(errs...)
 	}
 	return nil
@@ -164,7 +168,8 @@ func (r *run) evaluateEvent(e *event.Event) {
 		r.undated++
 	} else if keep {
 		e.Sequence = r.events
-		if r.buffered.Add(e); r.buffered.Size() > maxBufferedBytes {
+		r.buffered.Add(e)
+		if r.buffered.Size() > maxBufferedBytes {
 			r.replay()
 		}
 	}

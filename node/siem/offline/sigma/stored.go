@@ -69,7 +69,8 @@ func (r *run) queryRule(ctx context.Context, one *sigma.Rule, store, filter stri
 			r.file = row[event.Node.String()]
 			r.evaluateRow(one, store, row)
 		}
-		if q.After = answer.Next; q.After == "" || len(answer.Events) == 0 {
+		q.After = answer.Next
+		if q.After == "" || len(answer.Events) == 0 {
 			return nil
 		}
 	}
@@ -91,7 +92,8 @@ func (r *run) evaluateRow(one *sigma.Rule, store string, row api.Event) {
 		id := r.file + "/" + strconv.FormatUint(e.Sequence, 10)
 		if one.Counted() && !r.counted[id] {
 			r.counted[id] = true
-			if r.buffered.Add(e); r.buffered.Size() > maxBufferedBytes {
+			r.buffered.Add(e)
+			if r.buffered.Size() > maxBufferedBytes {
 				r.replay()
 			}
 		}

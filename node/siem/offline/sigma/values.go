@@ -22,7 +22,10 @@ type objectScanner struct {
 // next returns the next object, which is valid until the following call. It returns io.EOF at the end of the text.
 func (s *objectScanner) next() ([]byte, error) {
 	s.value = s.value[:0]
-	depth, quoted, escaped, junk := 0, false, false, false
+	depth := 0
+	quoted := false
+	escaped := false
+	junk := false
 	last := byte(0)
 	for {
 		c, err := s.in.ReadByte()
@@ -33,7 +36,8 @@ func (s *objectScanner) next() ([]byte, error) {
 			return nil, err
 		}
 		atLineStart := last == '\n'
-		if last = c; depth == 0 {
+		last = c
+		if depth == 0 {
 			switch c {
 			case '{':
 				if junk {
@@ -61,7 +65,9 @@ func (s *objectScanner) next() ([]byte, error) {
 		}
 		if len(s.value) >= maxObjectBytes || c == '\n' && s.isTruncated(quoted) {
 			s.bad++
-			depth, quoted, escaped = 0, false, false
+			depth = 0
+			quoted = false
+			escaped = false
 			continue
 		}
 		s.value = append(s.value, c)
@@ -75,7 +81,8 @@ func (s *objectScanner) next() ([]byte, error) {
 		case c == '{':
 			depth++
 		case c == '}':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return s.value, nil
 			}
 		}

@@ -49,10 +49,12 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	}
 	filter := api.AlertFilter{Origin: *origin, Expr: strings.Join(f.Args, " "), Limit: *limit, Newest: !*oldest && !*all}
 	var err error
-	if filter.Since, err = command.ParseTime(*sinceText); err != nil {
+	filter.Since, err = command.ParseTime(*sinceText)
+	if err != nil {
 		return command.Usagef("--since: %v", err)
 	}
-	if filter.Until, err = command.ParseTime(*untilText); err != nil {
+	filter.Until, err = command.ParseTime(*untilText)
+	if err != nil {
 		return command.Usagef("--until: %v", err)
 	}
 	if *limit < 1 || *limit > alertPageMax {
@@ -82,7 +84,9 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 		if truncated {
 			e.Notef("only %d alerts are shown: --all prints the rest too\n", filter.Limit)
 		}
-		shown, unread, filter.After = shown+len(page.Alerts), unread+page.Unread, page.Next
+		shown = shown + len(page.Alerts)
+		unread = unread + page.Unread
+		filter.After = page.Next
 	}
 	for _, w := range alertWarnings(ctx, c, filter.Expr) {
 		e.Notef("warning: %s\n", e.Message(w.Text))
@@ -111,7 +115,8 @@ func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last ap
 // AlertRow is a localized command.AlertRow. In Chinese it shows the alert's Chinese title, and its level instead of the
 // rule's priority.
 func AlertRow(e command.Env, a api.Alert) []any {
-	a.Msg, a.Outcome = alertTitle(e, a), alert.Outcome(outcomeWord(e, a.Outcome))
+	a.Msg = alertTitle(e, a)
+	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
 	row := command.AlertRow(a)
 	if e.Lang() == "zh" {
 		row[slices.Index(command.AlertHeader, "severity>")] = levelWord(e, a)

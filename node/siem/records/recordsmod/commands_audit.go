@@ -34,7 +34,8 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 				return err
 			}
 			var err error
-			if filter.Kind, err = parseKind(*kind); err != nil {
+			filter.Kind, err = parseKind(*kind)
+			if err != nil {
 				return err
 			}
 			c, err := f.Client()
@@ -48,7 +49,9 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 			return command.PrintAll(f, list, []string{"at", "site", "actor", "name", "from", "command", "about", "what", "refused"}, func(l api.AuditLine) []any {
 				kind := kindName(l.Kind)
 				if e.Lang() == "zh" {
-					l.Name, l.Object, l.Refused = audit.ChineseName(l.Actor, l.Name), audit.ChineseObject(l.Object), audit.ChineseRefusal(l.Refused)
+					l.Name = audit.ChineseName(l.Actor, l.Name)
+					l.Object = audit.ChineseObject(l.Object)
+					l.Refused = audit.ChineseRefusal(l.Refused)
 					if action, detail := audit.ChineseAction(l.Kind, l.What); action != "" {
 						kind, l.What = action, detail
 					}
@@ -119,7 +122,8 @@ export it: fengsui audit export --format fsx --reason TEXT.
 func addAuditRangeFlags(f *command.Flags, since, until *time.Time, site *string) {
 	timeFlag := func(to *time.Time) func(string) error {
 		return func(text string) (err error) {
-			if *to, err = time.Parse(time.RFC3339, text); err != nil {
+			*to, err = time.Parse(time.RFC3339, text)
+			if err != nil {
 				return errors.New("it is no time like 2027-01-01T00:00:00+08:00")
 			}
 			return nil

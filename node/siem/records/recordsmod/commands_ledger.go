@@ -146,15 +146,18 @@ audit log records who exported what, and why.
 				return err
 			}
 			var err error
-			if r.To, err = filepath.Abs(f.Args[0]); err != nil {
+			r.To, err = filepath.Abs(f.Args[0])
+			if err != nil {
 				return err
 			}
 			if *since != "" {
-				if r.Since, err = time.Parse(time.RFC3339, *since); err != nil {
+				r.Since, err = time.Parse(time.RFC3339, *since)
+				if err != nil {
 					return command.Usagef("--since: %q is no time like 2027-01-01T00:00:00+08:00", *since)
 				}
 			}
-			if r.Withhold = *withhold == "who"; *withhold != "" && !r.Withhold {
+			r.Withhold = *withhold == "who"
+			if *withhold != "" && !r.Withhold {
 				return command.Usagef("--withhold: %q can not be kept back, only: who", *withhold)
 			}
 			c, err := f.Client()

@@ -85,7 +85,8 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 	zone = beijing.Zone()
 	if *f.zone != "" {
 		f.Env.MarkCustomZone()
-		if zone, err = time.LoadLocation(*f.zone); err != nil {
+		zone, err = time.LoadLocation(*f.zone)
+		if err != nil {
 			return r, nil, command.Usagef("--zone: %v", err)
 		}
 	}
@@ -95,10 +96,12 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 			r.Limit = 10
 		}
 	}
-	if r.Since, err = command.ParseTime(*f.since); err != nil {
+	r.Since, err = command.ParseTime(*f.since)
+	if err != nil {
 		return r, nil, command.Usagef("--since: %v", err)
 	}
-	if r.Until, err = command.ParseTime(*f.until); err != nil {
+	r.Until, err = command.ParseTime(*f.until)
+	if err != nil {
 		return r, nil, command.Usagef("--until: %v", err)
 	}
 	_, east := time.Now().In(zone).Zone()
@@ -364,7 +367,8 @@ func deferredShowCommand() command.Command {
 			}
 			var q DeferredQuery
 			if err := command.Poll(ctx, e, *wait, func() (awaited string, err error) {
-				if q, err = GetDeferred(ctx, c, f.Args[0]); q.State == "open" {
+				q, err = GetDeferred(ctx, c, f.Args[0])
+				if q.State == "open" {
 					awaited = e.Sprintf("%d matched, %d sites missing", q.Result.Matched, len(q.Missing))
 				}
 				return awaited, err

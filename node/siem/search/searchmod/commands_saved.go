@@ -44,7 +44,8 @@ of the site who may search sees it, also in the console.
 				}
 				s.ID = old.ID
 			}
-			if s, err = SaveSearch(ctx, c, s); err != nil {
+			s, err = SaveSearch(ctx, c, s)
+			if err != nil {
 				return err
 			}
 			if *f.JSON {
@@ -146,7 +147,8 @@ func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api
 	}
 	r.Store, r.Scope = s.Store, s.Scope
 	if r.Top == "" && r.Step == 0 && !r.Count && *f.format == "" {
-		if r.Top, r.Step = s.Top, s.Step; r.Top != "" && *f.limit == 0 {
+		r.Top, r.Step = s.Top, s.Step
+		if r.Top != "" && *f.limit == 0 {
 			r.Limit = 10
 		}
 	}

@@ -147,10 +147,12 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 		if err := cmp.Or(out.Write(rows), checkComplete(&page)); err != nil {
 			return err
 		}
-		if r.After = page.Next; !r.All || r.After == "" {
+		r.After = page.Next
+		if !r.All || r.After == "" {
 			return out.Close()
 		}
-		if page, err = m.NextPage(ctx, r.QueryRequest); err != nil {
+		page, err = m.NextPage(ctx, r.QueryRequest)
+		if err != nil {
 			return err
 		}
 	}
@@ -159,7 +161,8 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 // NextPage requests the next page. It retries briefly while the caller's other queries use up the concurrency limit.
 func (m *Module) NextPage(ctx context.Context, r api.QueryRequest) (page api.QueryResult, err error) {
 	for range 50 {
-		if page, err = m.runQuery(ctx, r); api.CodeOf(err) != api.CodeBusy {
+		page, err = m.runQuery(ctx, r)
+		if api.CodeOf(err) != api.CodeBusy {
 			break
 		}
 		select {

@@ -18,7 +18,8 @@ func (m *Module) writeAlerts(ctx context.Context, out eventexport.Writer, r Expo
 	write := func(page api.QueryResult) error {
 		rows := make([]map[string]string, len(page.Rows))
 		for i := range page.Rows {
-			if rows[i] = alertFields(&page.Rows[i]); !r.Clear {
+			rows[i] = alertFields(&page.Rows[i])
+			if !r.Clear {
 				rows[i] = m.masking.Exports().Map(rows[i])
 			}
 		}

@@ -54,7 +54,8 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.tree.Searcher, m.tree.Holdings = search.Partial{Site: m.localSearcher()}, m.records.Reader.Holdings
+	m.tree.Searcher = search.Partial{Site: m.localSearcher()}
+	m.tree.Holdings = m.records.Reader.Holdings
 	return nil
 }
 

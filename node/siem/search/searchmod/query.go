@@ -101,7 +101,8 @@ func (m *Module) runQueryWith(ctx context.Context, r api.QueryRequest, ask func(
 		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for their answers", "%d questions are under way already", limits.Concurrent)
 	}
 	defer done()
-	r.Deadline, r.Limit = min(r.Deadline, limits.Deadline), min(r.Limit, limits.Rows)
+	r.Deadline = min(r.Deadline, limits.Deadline)
+	r.Limit = min(r.Limit, limits.Rows)
 	q := &wire.Query{
 		Asker: m.Site.String(), Expr: plainExpr(&r), Scope: m.Site.String(), Limit: uint32(r.Limit), BudgetBytes: wire.QueryBytesMax, User: m.ActorName(ctx),
 		RemainingMs: uint32(r.Deadline.Milliseconds()), Store: r.Store, Since: nanos(r.Since), Until: nanos(r.Until), Figure: aggregateOf(r),
@@ -175,7 +176,8 @@ func parseRowCursor(s string) (*wire.Row, error) {
 	origin, id, _ := strings.Cut(rest, ".")
 	r := &wire.Row{Origin: origin, Type: search.TypeEvent}
 	var err error
-	if r.At, err = strconv.ParseInt(at, 10, 64); err == nil {
+	r.At, err = strconv.ParseInt(at, 10, 64)
+	if err == nil {
 		r.Id, err = hex.DecodeString(id)
 	}
 	if err == nil {

@@ -24,7 +24,11 @@ func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 		if err := json.Unmarshal(s.Body, &one); err != nil {
 			return nil, err
 		}
-		one.ID, one.Name, one.Shared, one.Mine, one.Changed = s.ID, s.Name, s.Shared, s.Owner == me, s.Changed
+		one.ID = s.ID
+		one.Name = s.Name
+		one.Shared = s.Shared
+		one.Mine = s.Owner == me
+		one.Changed = s.Changed
 		out = append(out, one)
 	}
 	return out, err
@@ -33,7 +37,10 @@ func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 // Save saves a search in the caller's name.
 func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
 	stored := s
-	stored.ID, stored.Name, stored.Shared, stored.Mine = "", "", false, false
+	stored.ID = ""
+	stored.Name = ""
+	stored.Shared = false
+	stored.Mine = false
 	body, err := json.Marshal(stored)
 	if err != nil {
 		return s, err

@@ -129,7 +129,8 @@ func (g *Governor) Status() Status {
 	st := g.status
 	g.mu.Unlock()
 	st.Level = g.Level()
-	st.CPULimit, st.MemLimit = g.cfg.Limits.CPU, g.cfg.Limits.Memory
+	st.CPULimit = g.cfg.Limits.CPU
+	st.MemLimit = g.cfg.Limits.Memory
 	st.Upward, st.Waited = g.bucket.counts()
 	st.UpwardMax = g.cfg.Limits.Rate()
 	return st
@@ -172,7 +173,9 @@ func (g *Governor) measure() {
 	first := g.lastAt.IsZero()
 	g.last, g.lastAt = r, now
 	g.mu.Lock()
-	g.status.CPU, g.status.Memory, g.status.Resident = cpu, memory, r.Resident
+	g.status.CPU = cpu
+	g.status.Memory = memory
+	g.status.Resident = r.Resident
 	g.mu.Unlock()
 	if !first {
 		g.adjustLevel(cpu, memory)
@@ -192,13 +195,15 @@ func (g *Governor) adjustLevel(cpu, memory float64) {
 	switch {
 	case over:
 		g.below = 0
-		if g.above++; g.above >= riseAfterSamples && g.Level() < LevelMax {
+		g.above++
+		if g.above >= riseAfterSamples && g.Level() < LevelMax {
 			g.above = 0
 			g.setLevel(g.Level()+1, cpu, memory)
 		}
 	case under:
 		g.above = 0
-		if g.below++; g.below >= fallAfterSamples && g.Level() > 0 {
+		g.below++
+		if g.below >= fallAfterSamples && g.Level() > 0 {
 			g.below = 0
 			g.setLevel(g.Level()-1, cpu, memory)
 		}

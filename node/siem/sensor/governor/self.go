@@ -58,7 +58,8 @@ func readFileOrEmpty(path string) string {
 
 // effectiveLimits returns the smaller of the machine's and the cgroup's resources.
 func effectiveLimits(meminfo, cpuMax, memoryMax string) (processors float64, memory uint64) {
-	processors, memory = float64(runtime.NumCPU()), parseMemTotal(meminfo)
+	processors = float64(runtime.NumCPU())
+	memory = parseMemTotal(meminfo)
 	p, m := cgroupLimits(cpuMax, memoryMax)
 	if p > 0 {
 		processors = min(processors, p)

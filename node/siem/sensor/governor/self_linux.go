@@ -30,7 +30,8 @@ func Self() func() (Reading, error) {
 		}
 		readings++
 		r := limit
-		r.CPU, r.Resident = processorTime(u.Utime.Sec, u.Utime.Usec, u.Stime.Sec, u.Stime.Usec), rss
+		r.CPU = processorTime(u.Utime.Sec, u.Utime.Usec, u.Stime.Sec, u.Stime.Usec)
+		r.Resident = rss
 		return r, nil
 	}
 }

@@ -50,7 +50,8 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, want, exte
 	if err := f.ParseArgs(args, 1, 1, want); err != nil {
 		return err
 	}
-	if r.Name = f.Args[0]; !strings.Contains(r.Name, ".") {
+	r.Name = f.Args[0]
+	if !strings.Contains(r.Name, ".") {
 		r.Name += extension
 	}
 	c, err := f.Client()
@@ -61,7 +62,8 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, want, exte
 		return Evidence(ctx, c, r, e.Stdout)
 	}
 	if *to == "" {
-		if *to = r.Name; extension == "" {
+		*to = r.Name
+		if extension == "" {
 			*to += ".kept"
 		}
 	}
@@ -96,7 +98,8 @@ func uplinkLimitCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			if u, err = c.SetUpward(ctx, u); err != nil {
+			u, err = c.SetUpward(ctx, u)
+			if err != nil {
 				return err
 			}
 			if *f.JSON {

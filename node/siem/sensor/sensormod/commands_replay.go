@@ -28,7 +28,8 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 		defer close(done)
 		ended, err = c.Replay(ctx, id, true)
 	}()
-	progress, tick := e.Progress(), time.NewTicker(replayPollInterval)
+	progress := e.Progress()
+	tick := time.NewTicker(replayPollInterval)
 	defer progress.Done()
 	defer tick.Stop()
 	reported := map[string]bool{}
@@ -48,7 +49,8 @@ func awaitReplay(ctx context.Context, e command.Env, c replayWatcher, id string)
 			stalled, committed = 0, r.Committed
 			continue
 		}
-		if stalled++; stalled%stalledPolls != 0 {
+		stalled++
+		if stalled%stalledPolls != 0 {
 			continue
 		}
 		health, _ := c.Health(ctx) // on error, no reason is shown

@@ -22,10 +22,12 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 	kind := "packets"
 	switch {
 	case len(r.Name) == digestHexLen:
-		if kind = "file"; m.Kept == nil {
+		kind = "file"
+		if m.Kept == nil {
 			return nil, api.Problemf(api.CodeNotFound, "set files.store to keep files from now on", "this node keeps no files")
 		}
-		if found, err = m.Kept.Open(r.Name); errors.Is(err, fs.ErrNotExist) {
+		found, err = m.Kept.Open(r.Name)
+		if errors.Is(err, fs.ErrNotExist) {
 			return nil, api.Problemf(api.CodeNotFound, "ask the node that saw it; the oldest files give way to new ones", "nothing under the name %q is on this node", r.Name)
 		}
 	default:
@@ -52,13 +54,15 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 	missing := &evidence.MissingError{}
 	if errors.As(err, &missing) && missing.Cause == evidence.Unknown && m.AlertByID != nil {
 		record, _ := journal.ParseID(id) // the store has already validated the name
-		if a, err = m.AlertByID(ctx, record); err != nil {
+		a, err = m.AlertByID(ctx, record)
+		if err != nil {
 			return nil, "", api.LedgerProblem(err)
 		}
 	}
 	if a != nil && len(a.Metadata[api.LabelEvidence]) > 0 {
 		name = a.Metadata[api.LabelEvidence][0]
-		if found, err = m.Evidence.Open(name); !errors.Is(err, fs.ErrNotExist) {
+		found, err = m.Evidence.Open(name)
+		if !errors.Is(err, fs.ErrNotExist) {
 			return found, name, err
 		}
 		errors.As(err, &missing)

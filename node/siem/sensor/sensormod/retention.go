@@ -29,7 +29,8 @@ const noSpaceMessage = "evidence has no room: close alert groups, or raise evide
 
 func (m *Module) openEvidence() (err error) {
 	e := m.Config.Evidence
-	if e.Dir = cmp.Or(e.Dir, filepath.Join(m.Config.Data, EvidenceDir)); e.Bytes == 0 && os.MkdirAll(e.Dir, 0o700) == nil { // on error, NewStore reports the cause
+	e.Dir = cmp.Or(e.Dir, filepath.Join(m.Config.Data, EvidenceDir))
+	if e.Bytes == 0 && os.MkdirAll(e.Dir, 0o700) == nil { // on error, NewStore reports the cause
 		if size, err := durable.VolumeSize(e.Dir); err == nil {
 			e.Bytes = defaultEvidenceBytes(size)
 		}

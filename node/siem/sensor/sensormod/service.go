@@ -38,8 +38,11 @@ func (m *Module) flushRepeats() error {
 // Raise raises an alert that no packet or event triggered. Like any other alert, it is suppressed, aggregated and
 // labelled. Raise never blocks.
 func (m *Module) Raise(a *alert.Alert) {
-	a.Time, a.Action, a.Count = cmp.Or(a.Time, time.Now()), cmp.Or(a.Action, "allowed"), max(a.Count, 1)
-	a.First, a.Last = cmp.Or(a.First, a.Time), cmp.Or(a.Last, a.Time)
+	a.Time = cmp.Or(a.Time, time.Now())
+	a.Action = cmp.Or(a.Action, "allowed")
+	a.Count = max(a.Count, 1)
+	a.First = cmp.Or(a.First, a.Time)
+	a.Last = cmp.Or(a.Last, a.Time)
 	m.detection.Suppressions.Gate(m.Service.Raise)(a)
 }
 
@@ -90,7 +93,8 @@ func (m *Module) openSensor() error {
 	if err := m.openEvidence(); err != nil {
 		return err
 	}
-	cfg.Background, cfg.Group = append(cfg.Background, m.watchEvidence), m.GroupOf
+	cfg.Background = append(cfg.Background, m.watchEvidence)
+	cfg.Group = m.GroupOf
 	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.Evidence()
 	m.Service, err = sensor.New(cfg)
 	return err
@@ -107,7 +111,9 @@ func (m *Module) trafficMemory() *budget.Budget {
 
 func repairs(m config.Mirror) pipeline.Repairs {
 	r := pipeline.Repairs{Offload: m.ChecksumAuto, ZeroLength: m.ZeroLength}
-	r.SynAckFirst, r.OneSided, r.Midstream = m.SynAckFirst, m.AsyncOneside, m.Midstream
+	r.SynAckFirst = m.SynAckFirst
+	r.OneSided = m.AsyncOneside
+	r.Midstream = m.Midstream
 	switch {
 	case m.VLANAuto:
 		r.VLAN = flow.VLANAuto

@@ -22,7 +22,8 @@ func (m *Module) Spec() module.Spec { return module.Spec{Name: "settings", Open:
 
 func (m *Module) open(h *module.Host) (err error) {
 	m.Host = h
-	if m.Manager, err = settings.Open(m.Live.Load(), m.Log.With("part", "settings")); err != nil {
+	m.Manager, err = settings.Open(m.Live.Load(), m.Log.With("part", "settings"))
+	if err != nil {
 		return err
 	}
 	m.Config.HomeNet = m.Manager.HomeNet()

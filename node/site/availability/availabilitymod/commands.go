@@ -26,7 +26,8 @@ func reportCommand() command.Command {
 				if err != nil || *f.JSON {
 					return command.Present(f, r, err, nil)
 				}
-				if r.Year.Month = f.T("12 months"); len(r.Months) > 0 {
+				r.Year.Month = f.T("12 months")
+				if len(r.Months) > 0 {
 					r.Months = append(r.Months, r.Year)
 				}
 				table := terminal.NewTable("month", "availability", "planned downtime", "unplanned downtime", "target met")
@@ -53,14 +54,16 @@ func announceCommand() command.Command {
 		`Downtime inside the window is reported as planned. It begins now, or at a later --from, and lasts at most 7 days.
 
     fengsui availability announce 'new power supply' --for 2h`, func(f *command.Flags) command.Action {
-			from, length := f.String("from", "", "when it begins"), f.Duration("for", 0, "how long it lasts")
+			from := f.String("from", "", "when it begins")
+			length := f.Duration("for", 0, "how long it lasts")
 			return func(ctx context.Context, c *api.Client) (err error) {
 				w := availability.MaintenanceWindow{From: time.Now(), Reason: f.Args[0]}
 				if *length <= 0 {
 					return command.Usagef("want --for, such as --for 2h")
 				}
 				if *from != "" {
-					if w.From, err = command.ParseTime(*from); err != nil {
+					w.From, err = command.ParseTime(*from)
+					if err != nil {
 						return err
 					}
 				}

@@ -33,7 +33,8 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 	progress := e.Progress()
 	progress.Show("backing up and test-restoring …")
 	b, err := c.Backup(ctx, api.BackupRequest{To: dir})
-	if progress.Done(); err != nil {
+	progress.Done()
+	if err != nil {
 		return err
 	}
 	if *f.JSON {

@@ -35,7 +35,8 @@ func reachableAddr(listen, advertise string) string { return cmp.Or(advertise, l
 // configure writes the configuration file. It takes the backup's settings that suit this machine, and the file's
 // existing settings take precedence.
 func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
-	path, given := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName)), cfg.Portable()
+	path := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
+	given := cfg.Portable()
 	before, err := os.ReadFile(path)
 	if err == nil {
 		given = config.Peek(path, config.Overrides{}).Portable() // without the environment
@@ -99,7 +100,8 @@ func (r *restorer) dropSetting(taken *[]config.Setting, lists map[string][][]con
 	index, _, _ := strings.Cut(rest, "]")
 	if i, err := strconv.Atoi(index); err == nil && i < len(lists[name]) {
 		r.AddMissing(name, "%s: %s: %s", textOf(lists[name][i], "name"), p.Key, p.Text)
-		lists[name], r.Settings = slices.Delete(lists[name], i, i+1), r.Settings-1
+		lists[name] = slices.Delete(lists[name], i, i+1)
+		r.Settings = r.Settings - 1
 		return true
 	}
 	return false
@@ -159,7 +161,8 @@ func (r *restorer) adaptLists(given config.Portable) (map[string][][]config.Sett
 			}
 			for i := 0; i < len(entry) && reason == ""; i++ {
 				var err error
-				if reason, err = r.adaptSetting(name+" "+entryName+": "+entry[i].Key, &entry[i]); err != nil {
+				reason, err = r.adaptSetting(name+" "+entryName+": "+entry[i].Key, &entry[i])
+				if err != nil {
 					return nil, err
 				}
 			}
@@ -170,7 +173,8 @@ func (r *restorer) adaptLists(given config.Portable) (map[string][][]config.Sett
 			if device := textOf(entry, "interface"); !hasInterface(device) {
 				r.AddMissing(name, "%s: this machine has no interface %s; the source stays in %s, and is tried again and again", entryName, device, config.FileName)
 			}
-			lists[name], r.Settings = append(lists[name], entry), r.Settings+1
+			lists[name] = append(lists[name], entry)
+			r.Settings = r.Settings + 1
 		}
 	}
 	return lists, nil
@@ -183,7 +187,8 @@ func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string,
 	case s.File:
 		path := r.rebase(was)
 		if !isOutput(s.Key) && !exists(path) {
-			if path, err = r.restoreReferencedFile(was, path); path == "" {
+			path, err = r.restoreReferencedFile(was, path)
+			if path == "" {
 				return was + " is not on this machine, and not in the backup", err
 			}
 			if path != r.rebase(was) {

@@ -84,7 +84,8 @@ func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *R
 			"set enforce.mode, console.listen, passphrase_file, sources and inputs in %s; events need fengsui store restore", lost, c.Version, config.FileName)
 		return cfg, nil
 	}
-	if r.dir, err = filepath.Abs(cfg.Data); err != nil {
+	r.dir, err = filepath.Abs(cfg.Data)
+	if err != nil {
 		return nil, err
 	}
 	r.Result, r.listen = out, cfg.Listen

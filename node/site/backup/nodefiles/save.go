@@ -84,7 +84,8 @@ func (n Node) Save(w *backup.Writer) (any, error) {
 	paths := []string{filepath.Join(c.Data, settingsFile), filepath.Join(c.Data, "settings.d")}
 	for _, list := range n.Files {
 		more, err := list()
-		if paths = append(paths, more...); err != nil {
+		paths = append(paths, more...)
+		if err != nil {
 			f.Unread = append(f.Unread, err.Error())
 		}
 	}

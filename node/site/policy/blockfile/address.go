@@ -69,7 +69,8 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port
 	rest = s[len(dash):]
 	last, n := addressAt(rest)
 	if n == 0 {
-		if n = countLeading(rest, "0123456789"); n == 0 {
+		n = countLeading(rest, "0123456789")
+		if n == 0 {
 			return alone, " " + rest, false, nil // a dash before a remark
 		}
 		octet, err := strconv.ParseUint(rest[:n], 10, 8)
@@ -93,7 +94,8 @@ func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 		if b[0] == 0 {
 			value = ^value
 		}
-		if length = bits.OnesCount32(value); bits.LeadingZeros32(^value) == length {
+		length = bits.OnesCount32(value)
+		if bits.LeadingZeros32(^value) == length {
 			err = nil
 		}
 	}

@@ -80,7 +80,8 @@ func (l *listBuilder) convertFile(s listfile.Source) {
 // beginsWithAddress reports whether a text has no heading above its first entry.
 func beginsWithAddress(text []byte) bool {
 	for _, line := range listfile.Lines(text) {
-		if line = normalizeLine(line); !isComment(line) {
+		line = normalizeLine(line)
+		if !isComment(line) {
 			e, _ := parseLine(line)
 			return e.count > 0
 		}
@@ -114,7 +115,8 @@ func (l *listBuilder) withinLimits(text []byte) bool {
 
 // convertLines converts a list that has no known columns. isSheet is true if the text comes from a spreadsheet.
 func (l *listBuilder) convertLines(text []byte, isSheet bool) {
-	pairs, glued := pairDetector{columns: isSheet}, gluedNumbers(text)
+	pairs := pairDetector{columns: isSheet}
+	glued := gluedNumbers(text)
 	for number, line := range listfile.Lines(text) {
 		if l.Stopped() || l.full {
 			return
@@ -198,7 +200,8 @@ func (l *listBuilder) add(place string, e parsedLine, remark string) {
 	if strings.Count(own, ".") > 2 && valueLike.MatchString(own) {
 		l.Note(place, "an address in the remark %.40q is not blocked", own)
 	}
-	if remark = listfile.Remark(own + " " + remark); remark != "" {
+	remark = listfile.Remark(own + " " + remark)
+	if remark != "" {
 		remark = " # " + remark
 	}
 	for _, p := range e.prefixes {
@@ -238,7 +241,9 @@ func (p *pairDetector) add(number int, line string, e parsedLine) {
 	}
 	a, b := e.prefixes[0], e.prefixes[len(e.prefixes)-1]
 	p.columns = p.columns || strings.Contains(line, "\t") || b == p.last || a.Addr().IsPrivate() != b.Addr().IsPrivate()
-	p.first, p.lines, p.last = cmp.Or(p.first, number), p.lines+1, b
+	p.first = cmp.Or(p.first, number)
+	p.lines = p.lines + 1
+	p.last = b
 }
 
 func (p *pairDetector) ambiguous() bool { return p.columns && p.lines > p.others }

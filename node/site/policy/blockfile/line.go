@@ -98,7 +98,8 @@ func parseLine(s string) (e parsedLine, err error) {
 	s = s[len(numbering.FindString(s)):]
 	for s != "" {
 		before := s
-		if s = strings.TrimLeft(s, separators); s == "" {
+		s = strings.TrimLeft(s, separators)
+		if s == "" {
 			break
 		}
 		gap := before[:len(before)-len(s)]
@@ -109,7 +110,8 @@ func parseLine(s string) (e parsedLine, err error) {
 		case first == ';':
 			s, err = e.readAfterSemicolon(gap, s[1:])
 		case isComment(s):
-			e.remarks, s = append(e.remarks, strings.TrimLeft(s, "#/ ")), ""
+			e.remarks = append(e.remarks, strings.TrimLeft(s, "#/ "))
+			s = ""
 		case endsWord(first):
 			var remark string
 			remark, s, _ = strings.Cut(s[size:], closingBracket(first))
@@ -139,7 +141,9 @@ func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error
 		}
 		rest = rest[1:]
 	}
-	l.prefixes, l.count, l.port = append(l.prefixes, list...), l.count+1, l.port || port
+	l.prefixes = append(l.prefixes, list...)
+	l.count = l.count + 1
+	l.port = l.port || port
 	return strings.TrimPrefix(rest, "."), nil
 }
 

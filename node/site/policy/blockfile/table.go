@@ -199,7 +199,8 @@ func checkNotRetracted(row table.Row, field string, unknown map[string]bool) err
 
 // skipReason returns the reason why a row is not blocked, or "" if it is.
 func (l *listBuilder) skipReason(row table.Row, field string) string {
-	status, blocked := listfile.Cell(row, "status"), strings.ToLower(listfile.Cell(row, "blocked"))
+	status := listfile.Cell(row, "status")
+	blocked := strings.ToLower(listfile.Cell(row, "blocked"))
 	switch {
 	case listfile.Blank(listfile.Cell(row, field)):
 		return "it has no address to block"
@@ -230,12 +231,15 @@ func entriesOf(row table.Row, field string) (all parsedLine, err error) {
 		if err != nil {
 			return all, err
 		}
-		all.prefixes, all.count, all.port = append(all.prefixes, e.prefixes...), all.count+e.count, all.port || e.port
+		all.prefixes = append(all.prefixes, e.prefixes...)
+		all.count = all.count + e.count
+		all.port = all.port || e.port
 		if remark := e.remark(); remark != "" {
 			all.remarks = append(all.remarks, remark)
 		}
 	}
-	mask, last := listfile.Cell(row, "mask"), normalizeLine(listfile.Cell(row, "last"))
+	mask := listfile.Cell(row, "mask")
+	last := normalizeLine(listfile.Cell(row, "last"))
 	switch single := len(all.prefixes) == 1 && all.prefixes[0].IsSingleIP(); {
 	case all.count == 0 || listfile.Blank(mask) && listfile.Blank(last):
 	case !listfile.Blank(last):

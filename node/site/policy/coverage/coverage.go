@@ -53,7 +53,8 @@ func New(cfg Config) *Index {
 			x.assets = append(x.assets, r)
 			continue
 		}
-		if x.networks = append(x.networks, r); !x.byPrefix[r.Prefix].Prefix.IsValid() {
+		x.networks = append(x.networks, r)
+		if !x.byPrefix[r.Prefix].Prefix.IsValid() {
 			x.byPrefix[r.Prefix] = r
 		}
 		if !slices.Contains(x.lengths, r.Prefix.Bits()) {
@@ -113,7 +114,9 @@ type Entry struct {
 
 // Check reports the entries that cover any of the site's own addresses. It returns nil if none does.
 func (in *Index) Check(entries []Entry) *api.Coverage {
-	out, seen, counted := &api.Coverage{}, map[netip.Prefix]bool{}, make([]bool, len(in.assets))
+	out := &api.Coverage{}
+	seen := map[netip.Prefix]bool{}
+	counted := make([]bool, len(in.assets))
 	for _, e := range entries {
 		if seen[e.Prefix] {
 			continue
@@ -137,11 +140,13 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 		if c.AssetCount == 0 && c.Networks == nil {
 			continue
 		}
-		if c.Entry = e.Prefix.String(); e.Prefix.IsSingleIP() {
+		c.Entry = e.Prefix.String()
+		if e.Prefix.IsSingleIP() {
 			c.Entry = e.Prefix.Addr().String()
 		}
 		seen[e.Prefix], out.EntryCount = true, out.EntryCount+1
-		if out.Entries = append(out.Entries, c); len(out.Entries) == 2*entriesMax {
+		out.Entries = append(out.Entries, c)
+		if len(out.Entries) == 2*entriesMax {
 			out.Entries = mostAffected(out.Entries)
 		}
 	}

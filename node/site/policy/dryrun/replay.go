@@ -72,7 +72,8 @@ func (f *Firewall) Apply(_ context.Context, blocks []policy.Block) error {
 	f.blocked, f.lengths = map[netip.Prefix]bool{}, nil
 	for _, block := range blocks {
 		p := block.Prefix
-		if f.blocked[p] = true; !slices.Contains(f.lengths, p.Bits()) {
+		f.blocked[p] = true
+		if !slices.Contains(f.lengths, p.Bits()) {
 			f.lengths = append(f.lengths, p.Bits())
 		}
 	}

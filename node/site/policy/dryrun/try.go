@@ -60,9 +60,12 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	}
 	out = api.Trial{Packets: src.Counters().Frames, Cut: ctx.Err() != nil, Hits: []api.TrialHit{}}
 	timed.EachCost(func(_ *signature.Meta, c signature.Cost) {
-		out.Checks, out.Matches, out.Time = out.Checks+c.Checks, out.Matches+c.Matches, out.Time+c.Time
+		out.Checks = out.Checks + c.Checks
+		out.Matches = out.Matches + c.Matches
+		out.Time = out.Time + c.Time
 	})
-	if addHits(&out, draft, func(h *api.TrialHit) { h.Draft = true }); len(out.Hits) == 0 {
+	addHits(&out, draft, func(h *api.TrialHit) { h.Draft = true })
+	if len(out.Hits) == 0 {
 		out.Miss = missReason(draft.Explain())
 	}
 	if before != nil {
@@ -85,7 +88,8 @@ func (ru *Runner) compileWithExplainer(draft string) (*signature.Set, *signature
 
 func decompressCapture(capture []byte) ([]byte, error) {
 	if z, err := gzip.NewReader(bytes.NewReader(capture)); err == nil {
-		if capture, err = io.ReadAll(io.LimitReader(z, captureBytesMax+1)); err != nil {
+		capture, err = io.ReadAll(io.LimitReader(z, captureBytesMax+1))
+		if err != nil {
 			return nil, api.Problemf(api.CodeBadRequest, "", "the capture is damaged gzip: %v", err)
 		}
 	}

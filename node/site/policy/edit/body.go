@@ -35,7 +35,8 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	case len(r.Columns) > 0 && !isList:
 		return out, api.Problemf(api.CodeBadRequest, "", "a policy of kind %s is not read from a table, so it has no columns", r.Kind)
 	case rulefile.IsArchive(r.Body):
-		r.Files, r.Body = []api.PolicyFile{{Name: "archive", Content: r.Body}}, nil
+		r.Files = []api.PolicyFile{{Name: "archive", Content: r.Body}}
+		r.Body = nil
 	}
 	switch {
 	case isList:
@@ -51,7 +52,9 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	if r.SkipRefused {
 		r.Body, out.Skipped, err = e.SkipRefused(ctx, r.Kind, r.Name, r.Body)
 	}
-	r.Files, r.Columns, r.SkipRefused = nil, nil, false
+	r.Files = nil
+	r.Columns = nil
+	r.SkipRefused = false
 	return out, err
 }
 

@@ -33,12 +33,14 @@ func lines(kind, text string) iter.Seq[line] {
 		var parts []string
 		for raw := range strings.Lines(text) {
 			number++
-			l.end, l.text = l.end+len(raw), strings.TrimRight(raw, " \t\r\n")
+			l.end = l.end + len(raw)
+			l.text = strings.TrimRight(raw, " \t\r\n")
 			if head, more := strings.CutSuffix(l.text, `\`); more && kind == policy.KindRuleset && l.end < len(text) && (parts != nil || l.isEntry()) {
 				parts = append(parts, head)
 				continue
 			}
-			if l.text = strings.Join(parts, "") + l.text; !yield(l) {
+			l.text = strings.Join(parts, "") + l.text
+			if !yield(l) {
 				return
 			}
 			l, parts = line{number: number, start: l.end, end: l.end}, nil
@@ -99,7 +101,8 @@ func compare(kind, before, after string) api.PolicyChanges {
 	out := api.PolicyChanges{Title: title(kind, after), Before: countEntries(kind, before), After: countEntries(kind, after), Changes: []api.PolicyChange{}}
 	out.Shrinks = shrinks(out.Before, out.After)
 	list := func(c api.PolicyChange, count *int) {
-		if *count++; len(out.Changes) < changesMax {
+		*count++
+		if len(out.Changes) < changesMax {
 			out.Changes = append(out.Changes, c)
 		}
 	}
@@ -110,9 +113,12 @@ func compare(kind, before, after string) api.PolicyChanges {
 		removed = append(removed, api.PolicyChange{SID: sid, Line: l.number, Old: l.text})
 	}
 	for l, sid := range linesOnlyIn(kind, after, before) {
-		c, count := api.PolicyChange{SID: sid, Line: l.number, New: l.text}, &out.Added
+		c := api.PolicyChange{SID: sid, Line: l.number, New: l.text}
+		count := &out.Added
 		if i, was := bySID[sid]; was && sid != 0 {
-			c.Old, removed[i].Old, count = removed[i].Old, "", &out.Changed
+			c.Old = removed[i].Old
+			removed[i].Old = ""
+			count = &out.Changed
 			delete(bySID, sid)
 		}
 		list(c, count)

@@ -98,7 +98,8 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.ruleErrors(out.Changes)
 	}
-	if out.Covers, err = e.covers(r.Kind, text); err == nil {
+	out.Covers, err = e.covers(r.Kind, text)
+	if err == nil {
 		err = e.markHeld(ctx, r, text, out.Changes)
 	}
 	return out, cmp.Or(err, ctx.Err())
@@ -176,7 +177,8 @@ func (e *Editor) Changes(_ context.Context, issuer, kind, name string, from, to 
 		return out, err
 	}
 	out = compare(kind, before, after)
-	out.From, out.To = older.GetHeader().GetVersion(), newer.GetHeader().GetVersion()
+	out.From = older.GetHeader().GetVersion()
+	out.To = newer.GetHeader().GetVersion()
 	out.Covers, err = e.covers(kind, after)
 	return out, err
 }

@@ -37,7 +37,8 @@ func parseListEntry(kind, line string) (e listEntry, ok bool) {
 		words = words[:i]
 	}
 	if kind == policy.KindIndicators && len(words) >= 2 { // the remaining words are a description
-		if words = []string{strings.ToLower(words[0]), words[1]}; words[0] != "url" {
+		words = []string{strings.ToLower(words[0]), words[1]}
+		if words[0] != "url" {
 			words[1] = strings.ToLower(words[1])
 		}
 	}
@@ -69,7 +70,8 @@ func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 	w := changeIndex{}
 	for i, c := range changes {
 		entry, ok := parseListEntry(kind, c.Old+c.New) // only changed rules have both Old and New
-		if entry.site = ""; ok {
+		entry.site = ""
+		if ok {
 			w[entry] = append(w[entry], i)
 		}
 		for bits := entry.prefix.Bits() - 1; bits > 0; bits-- {
@@ -87,7 +89,8 @@ func (i changeIndex) findIn(kind, text string) map[string][]int {
 	for l := range lines(kind, text) {
 		entry, ok := parseListEntry(kind, l.text)
 		if changes := i[listEntry{prefix: entry.prefix, text: entry.text}]; ok && changes != nil && !seen[entry] {
-			found[entry.site], seen[entry] = append(found[entry.site], changes...), true
+			found[entry.site] = append(found[entry.site], changes...)
+			seen[entry] = true
 		}
 	}
 	return found
@@ -119,7 +122,8 @@ func (e *Editor) markHeld(ctx context.Context, r api.PolicyRequest, text string,
 		issue.Key
 		number uint64
 	}
-	draft, read := w.findIn(r.Kind, text), map[version]map[string][]int{}
+	draft := w.findIn(r.Kind, text)
+	read := map[version]map[string][]int{}
 	for _, site := range sites {
 		note(site, own, draft)
 		all, err := e.Rollouts.Shelf.Standings(issue.Place{Site: identity.Site(site), Tree: e.Rollouts.Tree, Now: now}, func(kind string) bool { return kind == r.Kind })

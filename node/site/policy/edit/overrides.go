@@ -127,7 +127,8 @@ func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, err
 	l := &layer{}
 	var sources []signature.Source
 	for _, s := range sets {
-		sources, l.cacheKey = append(sources, s.Source), l.cacheKey+fmt.Sprintln(s.Name, s.version, len(s.Text))
+		sources = append(sources, s.Source)
+		l.cacheKey = l.cacheKey + fmt.Sprintln(s.Name, s.version, len(s.Text))
 	}
 	for _, d := range docs {
 		l.cacheKey += fmt.Sprintln(d.Key, d.Version)
@@ -156,7 +157,10 @@ func toRuleOverride(key policy.Key, c override.Change) api.RuleOverride {
 }
 
 func setOutcome(into *api.RuleOverride, o override.Outcome) {
-	into.Matched, into.Kept, into.Failed, into.Reason = o.Matched, o.Kept, o.Failed, o.Reason
+	into.Matched = o.Matched
+	into.Kept = o.Kept
+	into.Failed = o.Failed
+	into.Reason = o.Reason
 }
 
 // Overrides lists the overrides in force at this site, in the order in which they apply, each with the number of rules
@@ -203,12 +207,14 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	} else if issue.Unfinished(d, history.Progress) { // a new version would send the unfinished one's changes to all sites at once
 		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back", "version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)
 	}
-	if text, out.Removed, err = editOverrideList(text, added, r.Remove); err != nil {
+	text, out.Removed, err = editOverrideList(text, added, r.Remove)
+	if err != nil {
 		return out, err
 	}
-	if out.Policy, err = e.Issue(ctx, api.PolicyRequest{
+	out.Policy, err = e.Issue(ctx, api.PolicyRequest{
 		Kind: policy.KindOverrides, Name: r.Name, Body: []byte(text), Targets: d.GetTargets(), Terms: rollout.PolicyOf(d).Terms, Replaces: d.GetVersion(), Shrink: true, Empty: true,
-	}); err != nil {
+	})
+	if err != nil {
 		return out, err
 	}
 	out.Added = []api.RuleOverride{}
@@ -216,7 +222,8 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 		return out, nil
 	}
 	all, err := e.Overrides(ctx)
-	key, counted := policy.Key{Issuer: out.Policy.Issuer, Name: r.Name}, map[string]api.RuleOverride{}
+	key := policy.Key{Issuer: out.Policy.Issuer, Name: r.Name}
+	counted := map[string]api.RuleOverride{}
 	for _, o := range all {
 		if o.Issuer == key.Issuer && o.Name == key.Name {
 			counted[o.Text] = o

@@ -59,7 +59,8 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 				r.Group = strings.TrimSuffix(path.Base(file), ".rules")
 			}
 			effect, overridden := layer.effects[override.Place{Source: i, Line: l.number}]
-			if r.Off = overridden && !effect.On || !overridden && !l.isEntry(); !r.Off {
+			r.Off = overridden && !effect.On || !overridden && !l.isEntry()
+			if !r.Off {
 				out.Total++
 			}
 			text, ok := l.rule()
@@ -70,8 +71,13 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			if r.Off {
 				state, count = "off", &out.Off
 			}
-			if *count++; len(out.Rules) < maxRulesListed && (f.State == "" || f.State == state) {
-				r.SID, r.Text, r.Commented, r.Silent, r.Overrides = sidOf(text), text, !l.isEntry(), effect.Silent, nil
+			*count++
+			if len(out.Rules) < maxRulesListed && (f.State == "" || f.State == state) {
+				r.SID = sidOf(text)
+				r.Text = text
+				r.Commented = !l.isEntry()
+				r.Silent = effect.Silent
+				r.Overrides = nil
 				for _, n := range effect.Changes {
 					r.Overrides = append(r.Overrides, layer.list[n])
 				}

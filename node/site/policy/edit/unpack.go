@@ -74,7 +74,8 @@ func (e *Editor) SkipRefused(ctx context.Context, kind, name string, body []byte
 	key := policy.Key{Issuer: e.Rollouts.Site.String(), Kind: kind, Name: name}
 	skipped = &api.SkippedRules{}
 	skip := func(reason string) {
-		if skipped.Count++; len(skipped.Reasons) < maxReasonsListed {
+		skipped.Count++
+		if len(skipped.Reasons) < maxReasonsListed {
 			skipped.Reasons = append(skipped.Reasons, fmt.Sprintf("%.300s", reason))
 		}
 	}

@@ -123,7 +123,8 @@ func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
 		r.guessed = &t.Summary
 	}
 	if errors.Is(err, table.ErrNoHeader) && len(r.Columns) == 0 {
-		if lines, err = s.Text, nil; lines == nil {
+		lines, err = s.Text, nil
+		if lines == nil {
 			lines, err = r.onlySheet(s.Content)
 		}
 	}
@@ -162,7 +163,8 @@ func (r *Reading) Use(t *table.Table) func(yield func(table.Row) bool) {
 	}
 	return func(yield func(table.Row) bool) {
 		for _, row := range t.Rows {
-			if r.account.Rows++; row.Fault != "" {
+			r.account.Rows++
+			if row.Fault != "" {
 				r.AddError(row.Place(), "%s", row.Fault)
 			} else if r.Stopped() || !yield(row) {
 				return
@@ -177,7 +179,8 @@ func Lines(text []byte) func(yield func(number int, line string) bool) {
 		number := 0
 		for line := range strings.Lines(string(text)) {
 			number++
-			if line = strings.TrimSpace(line); strings.Trim(line, ",\t \"") != "" && !yield(number, line) {
+			line = strings.TrimSpace(line)
+			if strings.Trim(line, ",\t \"") != "" && !yield(number, line) {
 				return
 			}
 		}

@@ -183,7 +183,8 @@ A roll-out in progress reverts at once to the version that the other sites still
     fengsui policy rollback ruleset base` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			to, shrink := f.Uint64("to", 0, "version whose content is wanted"), f.Bool("shrink", false, "losing half of the entries or more is meant")
+			to := f.Uint64("to", 0, "version whose content is wanted")
+			shrink := f.Bool("shrink", false, "losing half of the entries or more is meant")
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name")
 			if err != nil {
 				return err
@@ -210,7 +211,9 @@ func policyDiffCommand() command.Command {
     fengsui policy diff ruleset base` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			from, to, issuer := f.Uint64("from", 0, "the older version"), f.Uint64("to", 0, "the newer version"), f.String("issuer", "", "site that issued it")
+			from := f.Uint64("from", 0, "the older version")
+			to := f.Uint64("to", 0, "the newer version")
+			issuer := f.String("issuer", "", "site that issued it")
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name")
 			if err != nil {
 				return err

@@ -45,7 +45,8 @@ func overrideRemoveCommand() command.Command {
 		`Removes every override with that selector, or only that of one action. A line of "override list" is understood too.
 
     fengsui override remove 2029994`, func(f *command.Flags) command.Action {
-			action, name := f.String("action", "", "only the override with this action"), overridesFlag(f)
+			action := f.String("action", "", "only the override with this action")
+			name := overridesFlag(f)
 			return func(ctx context.Context, c *api.Client) error {
 				what := strings.TrimSpace(*action + " " + strings.Join(f.Args, " "))
 				return changeOverrides(ctx, c, f, api.OverrideRequest{Name: *name, Remove: []string{what}})

@@ -37,7 +37,8 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	f.BoolVar(&r.Force, "force", false, "sign what this node would refuse")
 	f.BoolVar(&r.SkipRefused, "skip-refused", false, "leave out the rules that the engine refuses")
 	f.Var(&r.Columns, "column", "HEADING=FIELD: what a column of a table holds")
-	mandatory, fallback := f.Bool("mandatory", false, "no site may hold it"), f.Bool("default", false, "a nearer site's own replaces it")
+	mandatory := f.Bool("mandatory", false, "no site may hold it")
+	fallback := f.Bool("default", false, "a nearer site's own replaces it")
 	plan := WaveFlags(f)
 	const want = "a kind, a name and at least one file"
 	switch err := f.ParseArgs(args, 2, -1, want); {
@@ -82,7 +83,8 @@ func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	f.Func("limit", "MEASURE=NUMBER of the gate", func(s string) (err error) {
 		for item := range strings.SplitSeq(s, ",") {
 			measure, number, _ := strings.Cut(item, "=")
-			if plan.Limits[measure], err = strconv.ParseFloat(number, 64); err != nil {
+			plan.Limits[measure], err = strconv.ParseFloat(number, 64)
+			if err != nil {
 				return errors.New("want MEASURE=NUMBER, such as alerts=5")
 			}
 		}
@@ -123,7 +125,8 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			progress := terminal.NewProgress(e.Stderr)
 			progress.Show("the sites are trying it …")
 			out, err := CheckPolicy(ctx, c, api.PolicyCheckRequest{PolicyRequest: r, DryRun: *dryRun})
-			if progress.Done(); err != nil {
+			progress.Done()
+			if err != nil {
 				return err
 			}
 			PrintSkipped(e, out.Changes.Skipped)
@@ -149,7 +152,8 @@ roll-out was stopped, a site has refused, or no site is targeted.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			issuer := f.String("issuer", "", "site that issued it, where several have one of that name")
-			wait, nodes := f.Bool("wait", false, "until nothing is under way"), f.Bool("nodes", false, "one line a node")
+			wait := f.Bool("wait", false, "until nothing is under way")
+			nodes := f.Bool("nodes", false, "one line a node")
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name; `fengsui policy list` shows them")
 			if err != nil {
 				return err
@@ -161,7 +165,8 @@ roll-out was stopped, a site has refused, or no site is targeted.
 			}); err != nil {
 				return err
 			}
-			if f.Rows("sites"); *nodes {
+			f.Rows("sites")
+			if *nodes {
 				f.Rows("nodes")
 			}
 			if *f.JSON {
@@ -278,7 +283,8 @@ without it the command fails when anything is untrue or stray.
 					sites = append(sites, x.Site)
 				}
 			}
-			if sites = slices.Compact(sites); len(sites) == 0 {
+			sites = slices.Compact(sites)
+			if len(sites) == 0 {
 				return nil
 			}
 			e.Notef("applying anew at %s\n", strings.Join(sites, " "))

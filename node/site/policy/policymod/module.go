@@ -61,7 +61,8 @@ type Module struct {
 // New returns the module, not yet open.
 func New(tree *tree.Tree) *Module {
 	m := &Module{tree: tree}
-	m.builders, m.checks = map[string]policy.Builder{}, map[string]func(string, []byte) error{}
+	m.builders = map[string]policy.Builder{}
+	m.checks = map[string]func(string, []byte) error{}
 	m.formats = map[string]listfile.Format{policy.KindBlocklist: blockfile.Format(time.Now)}
 	return m
 }
@@ -110,7 +111,9 @@ func (m *Module) Coverage() (*coverage.Index, error) {
 		return nil, err
 	}
 	options := m.Trials.CurrentOptions()
-	cfg.Site, cfg.HomeNet, cfg.Vars = m.Site.String(), options.HomeNet, options.Vars
+	cfg.Site = m.Site.String()
+	cfg.HomeNet = options.HomeNet
+	cfg.Vars = options.Vars
 	return coverage.New(cfg), nil
 }
 
@@ -175,7 +178,9 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 		return api.Policy{}, err
 	}
 	issued, err := m.Rollouts().Issue(ctx, r)
-	issued.Skipped, issued.Account, issued.Table = read.Skipped, read.Account, read.Table
+	issued.Skipped = read.Skipped
+	issued.Account = read.Account
+	issued.Table = read.Table
 	return issued, err
 }
 

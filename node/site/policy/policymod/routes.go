@@ -52,7 +52,9 @@ func preview(ctx context.Context, s *api.Router, editor *edit.Editor, r *api.Pol
 	if err == nil && read.Refusal == "" {
 		out, err = editor.Preview(ctx, *r)
 	}
-	out.Skipped, out.Account, out.Table = read.Skipped, read.Account, read.Table
+	out.Skipped = read.Skipped
+	out.Account = read.Account
+	out.Table = read.Table
 	return out, err
 }
 

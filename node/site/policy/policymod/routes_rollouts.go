@@ -32,7 +32,10 @@ func rolloutRoutes(s *api.Router, editor *edit.Editor, rollouts *rollout.Service
 		{ID: "release", Summary: "End a hold"},
 	} {
 		verb := o.ID
-		o.Method, o.Path, o.ID, o.Need = "POST", api.RoutePolicy+"/"+verb, verb+"-policy", user.RightIssue
+		o.Method = "POST"
+		o.Path = api.RoutePolicy + "/" + verb
+		o.ID = verb + "-policy"
+		o.Need = user.RightIssue
 		api.Handle(s, tag, o, func(ctx context.Context, in *actionInput) (api.Policy, error) {
 			return rollouts.Act(ctx, verb, in.Kind, in.Name, in.Body)
 		})

@@ -55,7 +55,8 @@ func (mgr *Manager) CheckDraft(ctx context.Context, key issue.Key, body []byte, 
 			return refuse(fmt.Sprintf("it would put %s out of force: %s", d.Key, reason))
 		}
 	}
-	if out.State = "accepts"; runner.Worker == nil {
+	out.State = "accepts"
+	if runner.Worker == nil {
 		return out, nil
 	}
 	if _, err = install(ctx); err == nil && runner.Cost != nil {
@@ -96,7 +97,8 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 		text, _ := policy.Text(body) // cannot fail, because the policy is in force
 		doc := policy.Document{Key: v.Key, Version: v.InForce, Body: policy.Unexpired(v.Key, []byte(text), mgr.cfg.Applier.Now())}
 		overridden := v.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) && issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
-		if before = append(before, doc); other != key && !overridden {
+		before = append(before, doc)
+		if other != key && !overridden {
 			after = append(after, doc)
 		}
 	}

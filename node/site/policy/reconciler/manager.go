@@ -65,7 +65,8 @@ type Manager struct {
 func New(ctx context.Context, cfg Config) *Manager {
 	k := &Manager{cfg: cfg, wakes: wakeChannels{}, repairs: wakeChannels{}, jobs: make(chan func()), satisfied: map[issue.Key]uint64{}, marks: map[issue.Key]versionMark{}}
 	for _, kind := range policy.Kinds() {
-		k.wakes[kind], k.repairs[kind] = make(chan struct{}, 1), make(chan struct{}, 1)
+		k.wakes[kind] = make(chan struct{}, 1)
+		k.repairs[kind] = make(chan struct{}, 1)
 	}
 	k.wakes.signalAll()
 	for again := true; again; { // repeat until no more dependencies become satisfied
@@ -124,7 +125,8 @@ func (mgr *Manager) Run(ctx context.Context) error {
 func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 	reported := map[issue.Key]issue.Report{} // this node's last reports, as stored in the ledger
 	for ctx.Err() == nil {
-		changed, moved := mgr.cfg.Store.Ledger.WatchTopic(issue.TopicDocuments), mgr.cfg.Tree.Changed()
+		changed := mgr.cfg.Store.Ledger.WatchTopic(issue.TopicDocuments)
+		moved := mgr.cfg.Tree.Changed()
 		outcomes := mgr.apply(ctx, kind)
 		var later <-chan time.Time
 		wait := clockCheckInterval
@@ -244,7 +246,8 @@ func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Rep
 		}
 		last, known := reported[o.Key]
 		if !known {
-			if last, err = mgr.lastReport(o.Key); err != nil {
+			last, err = mgr.lastReport(o.Key)
+			if err != nil {
 				return err
 			}
 			reported[o.Key] = last

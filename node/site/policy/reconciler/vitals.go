@@ -25,7 +25,8 @@ type Counters struct {
 // ratesSince returns the rates between an earlier reading and this one.
 func (c Counters) ratesSince(from Counters) *wire.Usual {
 	grown := func(now, then uint64) float64 { return float64(now - min(now, then)) } // a reopened source restarts its counters
-	span, dropped := c.At.Sub(from.At), grown(c.Dropped, from.Dropped)
+	span := c.At.Sub(from.At)
+	dropped := grown(c.Dropped, from.Dropped)
 	rates := &wire.Usual{Alerts: grown(c.Alerts, from.Alerts) / max(span, time.Second).Seconds()}
 	if all := grown(c.Packets, from.Packets) + dropped; all >= minPackets {
 		rates.Drops = 100 * dropped / all
@@ -66,7 +67,8 @@ func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Repor
 	}
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
-	if mgr.marks[o.Key] = m; !isRollout {
+	mgr.marks[o.Key] = m
+	if !isRollout {
 		return nil
 	}
 	return m.baseline

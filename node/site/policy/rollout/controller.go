@@ -38,7 +38,8 @@ type controller struct {
 func (svc *Service) Run(ctx context.Context) error {
 	c := controller{svc, map[issue.Key]time.Time{}}
 	for {
-		changed, elected := svc.Shelf.Ledger.WatchTopic(issue.TopicDocuments), svc.LeaderChanged()
+		changed := svc.Shelf.Ledger.WatchTopic(issue.TopicDocuments)
+		elected := svc.LeaderChanged()
 		var again <-chan time.Time
 		if !svc.IsLeader() {
 			clear(c.unhealthySince)
@@ -63,7 +64,8 @@ func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
 		return []time.Duration{maxPollInterval}
 	}
 	for _, doc := range docs {
-		key, plan := issue.KeyOf(doc.GetHeader()), issue.TermsOf(doc.GetHeader()).Rollout
+		key := issue.KeyOf(doc.GetHeader())
+		plan := issue.TermsOf(doc.GetHeader()).Rollout
 		if key.Issuer != c.Site || plan == nil {
 			delete(c.unhealthySince, key)
 			continue
@@ -84,10 +86,12 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
 		return false, err
 	}
-	terms, progress := issue.TermsOf(history.Newest()), history.Current()
+	terms := issue.TermsOf(history.Newest())
+	progress := history.Current()
 	log := c.Logger.With("document", key.String(), "version", history.Newest().Version, "wave", len(progress.Passed)+1)
 	if progress.Paused { // a failure is first stored as a pause, so that its reason survives a change of leader
-		if delete(c.unhealthySince, key); terms.Rollout.RollBack && len(failures(progress.Readings, measureStalled)) > 0 {
+		delete(c.unhealthySince, key)
+		if terms.Rollout.RollBack && len(failures(progress.Readings, measureStalled)) > 0 {
 			log.Warn("a roll-out is rolled back", "to", terms.Base)
 			_, err = c.Restore(ctx, history, history.Version(terms.Base))
 		}
@@ -114,7 +118,8 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 		return true, nil
 	default:
 		log.Info("a wave has passed its gate")
-		if progress.Passed = append(progress.Passed, time.Now().UnixNano()); len(progress.Passed) == len(terms.Rollout.Waves) {
+		progress.Passed = append(progress.Passed, time.Now().UnixNano())
+		if len(progress.Passed) == len(terms.Rollout.Waves) {
 			progress.Finished = append(progress.Finished[max(len(progress.Finished)-maxFinishedIDs, 0):], progress.Id)
 		}
 	}
@@ -141,7 +146,8 @@ func (svc *Service) readGate(ctx context.Context, history *issue.DocumentInfo) (
 			g.sites, open = append(g.sites, site), append(open, site.Site)
 		}
 	}
-	if g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: h.Kind, Name: h.Name}, open, queryTimeout); err != nil {
+	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: h.Kind, Name: h.Name}, open, queryTimeout)
+	if err != nil {
 		return nil, false, err
 	}
 	readings, ready = g.read()

@@ -43,7 +43,8 @@ func (svc *Service) buildDraft(ctx context.Context, r api.PolicyRequest) (draft 
 	if err != nil {
 		return draft, nil, err
 	}
-	if draft.Terms, err = svc.buildTerms(svc.key(r.Kind, r.Name), r.Terms, labels); err != nil {
+	draft.Terms, err = svc.buildTerms(svc.key(r.Kind, r.Name), r.Terms, labels)
+	if err != nil {
 		return draft, nil, err
 	}
 	header, err := draft.Header(svc.Site)
@@ -54,11 +55,13 @@ func (svc *Service) buildDraft(ctx context.Context, r api.PolicyRequest) (draft 
 	if err != nil {
 		return draft, nil, err
 	}
-	if sites = svc.targetSites(header, all); len(sites) == 0 && (len(r.Terms.Labels)+len(r.Terms.Tiers) > 0 || r.Rollout != nil) {
+	sites = svc.targetSites(header, all)
+	if len(sites) == 0 && (len(r.Terms.Labels)+len(r.Terms.Tiers) > 0 || r.Rollout != nil) {
 		return draft, nil, badRequestf("no site of the subtree of %s meets all of these targets, tiers and labels", svc.Site)
 	}
 	if r.Rollout != nil {
-		if draft.Terms.Rollout, err = svc.planWaves(r.Rollout, sites, labels); err != nil {
+		draft.Terms.Rollout, err = svc.planWaves(r.Rollout, sites, labels)
+		if err != nil {
 			return draft, nil, err
 		}
 		draft.Terms.Rollout.Begins = max(time.Now().UnixNano(), draft.Terms.NotBefore)
@@ -146,7 +149,8 @@ func (svc *Service) buildTerms(key issue.Key, r api.PolicyTerms, labels map[stri
 		now, t.NotBefore = r.From, r.From.UnixNano()
 	}
 	if !r.Until.IsZero() {
-		if t.NotAfter = r.Until.UnixNano(); !r.Until.After(now) {
+		t.NotAfter = r.Until.UnixNano()
+		if !r.Until.After(now) {
 			return nil, badRequestf("it would expire at %s, before it is in force", beijing.Stamp(r.Until))
 		}
 	}
@@ -157,7 +161,8 @@ func (svc *Service) buildTerms(key issue.Key, r api.PolicyTerms, labels map[stri
 		}
 		other, err := svc.OwnPolicy(kind, name, 0)
 		if err != nil {
-			if other, err = svc.find("", kind, name); err != nil {
+			other, err = svc.find("", kind, name)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -228,10 +233,13 @@ func (svc *Service) planWaves(r *api.RolloutPlan, sites []api.TopologySite, labe
 			return nil, badRequestf("canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one", name, svc.Site)
 		}
 	}
-	if canaries = distinct(canaries); len(canaries) > 0 {
+	canaries = distinct(canaries)
+	if len(canaries) > 0 {
 		plan.Waves = append(plan.Waves, &wire.Wave{Sites: canaries})
 	}
-	queue, reached, last := svc.waveOrder(sites, canaries), len(canaries), 0
+	queue := svc.waveOrder(sites, canaries)
+	reached := len(canaries)
+	last := 0
 	for _, share := range r.Shares {
 		if share <= last || share > 100 {
 			return nil, badRequestf("shares are per cent of all sites, each more than the one before: %v", r.Shares)

@@ -42,7 +42,8 @@ func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) 
 			out.Nodes++
 			for history, st := range statuses {
 				f := api.DriftFinding{Site: site, Node: wire.Clip(node.Node), Document: issue.KeyOf(history.Newest()).String()}
-				if f.Finding, f.Detail = findDrift(history, st, site, node); f.Finding != "" {
+				f.Finding, f.Detail = findDrift(history, st, site, node)
+				if f.Finding != "" {
 					out.Findings = append(out.Findings, f)
 				}
 			}
@@ -64,7 +65,8 @@ func firstMatch[T any](list []T, matches func(T) bool) (item T) {
 
 // findDrift compares one policy on one node with its expected state. The finding is "" if they agree.
 func findDrift(history *issue.DocumentInfo, st api.PolicyStatus, site string, node reconciler.Reply) (finding, detail string) {
-	name, newest := issue.KeyOf(history.Newest()).String(), st.Policy.Version
+	name := issue.KeyOf(history.Newest()).String()
+	newest := st.Policy.Version
 	runs := firstMatch(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
 	reported := firstMatch(st.Nodes, func(n api.PolicyState) bool { return n.Site == site && n.Node == node.Node && n.Version == newest })
 	targeted := slices.ContainsFunc(st.Sites, func(s api.PolicySite) bool { return s.Site == site })

@@ -45,7 +45,8 @@ func failures(readings []*wire.Reading, except string) []*wire.Reading {
 
 // excuseFailures makes the gate ignore the failures that stopped a roll-out, for those sites and those measures only.
 func excuseFailures(p *wire.Progress) {
-	p.Excused, p.Readings = append(p.Excused, failures(p.Readings, "")...), nil
+	p.Excused = append(p.Excused, failures(p.Readings, "")...)
+	p.Readings = nil
 }
 
 // gate holds the inputs from which the health of a wave is evaluated.
@@ -151,7 +152,8 @@ func ratioToBaseline(seen, usual []float64, maxUsual float64) float64 {
 	var sumSeen, sumUsual float64
 	for i := range usual {
 		scale := min(maxUsual/usual[i], 1)
-		sumSeen, sumUsual = sumSeen+scale*seen[i], sumUsual+scale*usual[i]
+		sumSeen = sumSeen + scale*seen[i]
+		sumUsual = sumUsual + scale*usual[i]
 	}
 	return sumSeen / sumUsual
 }

@@ -27,7 +27,8 @@ func addHealth(out *api.PolicySite, site api.TopologySite, d *wire.Document) {
 	out.Health = h.State
 	switch {
 	case out.State == "applied" && isExpired(d) && !canReportPolicies(site):
-		out.State, out.Reason = "unknown", "it has expired, and the site ends it by its own clock"
+		out.State = "unknown"
+		out.Reason = "it has expired, and the site ends it by its own clock"
 		if !isReachable(site) {
 			out.At = site.Since
 		}

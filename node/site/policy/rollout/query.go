@@ -27,7 +27,8 @@ const (
 // queryNodes sends a query to every live node of the given sites. It returns the replies by site and, for each site
 // whose replies are incomplete, the reason.
 func (svc *Service) queryNodes(ctx context.Context, nodeQuery reconciler.Query, sites []string, timeout time.Duration) (map[string][]reconciler.Reply, map[string]string, error) {
-	replies, missing := map[string][]reconciler.Reply{}, map[string]string{}
+	replies := map[string][]reconciler.Reply{}
+	missing := map[string]string{}
 	expr, err := json.Marshal(nodeQuery)
 	if err != nil || len(sites) == 0 {
 		return replies, missing, err
@@ -103,7 +104,8 @@ func (svc *Service) Check(ctx context.Context, r api.PolicyCheckRequest) (out ap
 			if c := reply.Check; c.State == "refuses" || c.State == "holds" && one.State == "accepts" && !draft.Terms.Mandatory {
 				one.State, one.Reason = c.State, wire.Clip(c.Reason)
 			}
-			one.Cost, one.DryRun = max(one.Cost, reply.Check.Cost), addDryRuns(one.DryRun, reply.Check.DryRun)
+			one.Cost = max(one.Cost, reply.Check.Cost)
+			one.DryRun = addDryRuns(one.DryRun, reply.Check.DryRun)
 		}
 		if plan := draft.Terms.Rollout; plan != nil {
 			one.Wave = issue.WaveOf(plan, identity.Site(s.Site)) + 1

@@ -186,7 +186,8 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, r api.Poli
 		return none, api.Problemf(api.CodeConflict, "see: fengsui policy status", "%s %s version %d is not rolling out", kind, name, history.Newest().Version)
 	}
 	if progress.Paused != pause {
-		if progress.Paused = pause; !pause {
+		progress.Paused = pause
+		if !pause {
 			excuseFailures(progress)
 		}
 		err = svc.publishProgress(ctx, history, progress)
@@ -226,13 +227,15 @@ func (svc *Service) setHold(ctx context.Context, on bool, kind, name string, r a
 	if err != nil {
 		return none, err
 	}
-	key, out := issue.KeyOf(history.Newest()), PolicyOf(history.Newest())
+	key := issue.KeyOf(history.Newest())
+	out := PolicyOf(history.Newest())
 	var hold *issue.Hold
 	if on {
 		if strings.TrimSpace(r.Why) == "" {
 			return none, badRequestf("a hold needs its reason: the issuer reads it")
 		}
-		if hold = (&issue.Hold{Version: r.Version, Why: r.Why}); r.Version == 0 {
+		hold = (&issue.Hold{Version: r.Version, Why: r.Why})
+		if r.Version == 0 {
 			hold.Version = svc.Reconciler.InForce(key)
 		}
 		out.Hold = &api.PolicyAct{Version: hold.Version, Why: hold.Why}

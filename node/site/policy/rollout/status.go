@@ -161,7 +161,9 @@ func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error
 
 // withSites returns a copy of s that covers only the given sites.
 func (s statusReader) withSites(sites []api.TopologySite) statusReader {
-	s.all, s.nonReporting, s.below = sites, map[string]bool{}, map[identity.Site][]int{}
+	s.all = sites
+	s.nonReporting = map[string]bool{}
+	s.below = map[identity.Site][]int{}
 	topo := s.Tree.Document()
 	for i, site := range s.all {
 		s.nonReporting[site.Site] = !canReportPolicies(site)
@@ -213,7 +215,9 @@ func (s statusReader) eachPolicy(yield func(*issue.DocumentInfo, api.PolicyStatu
 func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, error) {
 	newest := history.Newest()
 	out := api.PolicyStatus{Policy: PolicyOf(newest), Nodes: []api.PolicyState{}, Sites: []api.PolicySite{}}
-	out.Policy.States, out.Policy.Sites, out.Policy.Rollout = map[string]int{}, map[string]int{}, rolloutOf(history)
+	out.Policy.States = map[string]int{}
+	out.Policy.Sites = map[string]int{}
+	out.Policy.Rollout = rolloutOf(history)
 	if h := history.Hold; h != nil {
 		out.Policy.Hold = &api.PolicyAct{Version: h.Version, Why: h.Why}
 	}
@@ -263,7 +267,8 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 		if isReachable(site) && slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
 			continue
 		}
-		if out.Holds = max(out.Holds, s.InForce); s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
+		out.Holds = max(out.Holds, s.InForce)
+		if s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
 			out.Holds = max(out.Holds, s.Version)
 		}
 		switch {
@@ -277,7 +282,8 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 			}
 		}
 	}
-	if out.At = out.Received; worst != nil {
+	out.At = out.Received
+	if worst != nil {
 		out.State, out.Reason, out.At, out.Holds = stateName(worst.State), worst.Reason, timeOf(worst.At), cmp.Or(worst.InForce, out.Holds)
 		silent := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Alive && !reported[n.Name] })
 		if silent && (worst.State == wire.StateApplied || worst.State == wire.StateEnded) {
@@ -285,7 +291,9 @@ func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentSt
 		}
 	}
 	if !isReachable(site) && isPending(out.State) {
-		out.State, out.At, out.Reason = "unknown", site.Since, ""
+		out.State = "unknown"
+		out.At = site.Since
+		out.Reason = ""
 	}
 	return out
 }
@@ -318,11 +326,13 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 	rolled := d
 	if issue.TermsOf(d.Newest()).Rollout == nil {
-		if rolled = (&issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress}); !issue.Unfinished(rolled.Newest(), d.Progress) {
+		rolled = (&issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress})
+		if !issue.Unfinished(rolled.Newest(), d.Progress) {
 			return nil
 		}
 	}
-	terms, progress := issue.TermsOf(rolled.Newest()), rolled.Current()
+	terms := issue.TermsOf(rolled.Newest())
+	progress := rolled.Current()
 	out := &api.Rollout{
 		Version: rolled.Newest().Version, Base: terms.Base, State: "running", Watch: time.Duration(terms.Rollout.Watch), OnFailure: "pause", Gate: readingsOf(progress.Readings),
 	}

@@ -162,7 +162,8 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	for _, s := range c.Sites {
 		row := []any{s.Site, orDash(s.Wave), command.Word(s.State), orDash(s.Cost)}
 		if run := s.DryRun; dryRun && run != nil && run.Packets > 0 {
-			if row, hits = append(row, run.Packets, run.Before, run.After, "-"), append(hits, run.Hits...); run.PerDay != nil {
+			row, hits = append(row, run.Packets, run.Before, run.After, "-"), append(hits, run.Hits...)
+			if run.PerDay != nil {
 				row[len(row)-1] = *run.PerDay
 			}
 		} else if dryRun {
@@ -188,7 +189,8 @@ func CheckError(c api.PolicyCheck) error {
 	}
 	refusing, cost := 0, uint64(0)
 	for _, s := range c.Sites {
-		if cost = max(cost, s.Cost); s.State == "refuses" {
+		cost = max(cost, s.Cost)
+		if s.State == "refuses" {
 			refusing++
 		}
 	}

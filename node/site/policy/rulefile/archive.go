@@ -73,14 +73,16 @@ type unpackBudget struct{ bytes, files int }
 // read reads one file to its end. Its error messages are worded to follow the archive's name.
 func (b *unpackBudget) read(r io.Reader) ([]byte, error) {
 	content, err := io.ReadAll(io.LimitReader(r, int64(BytesMax-b.bytes)+1))
-	if b.bytes += len(content); b.bytes > BytesMax {
+	b.bytes += len(content)
+	if b.bytes > BytesMax {
 		return nil, fmt.Errorf("unpacks to more than %d MiB", BytesMax>>20)
 	}
 	return content, damaged(err)
 }
 
 func (b *unpackBudget) countFile() error {
-	if b.files++; b.files > FilesMax {
+	b.files++
+	if b.files > FilesMax {
 		return fmt.Errorf("holds more than %d files", FilesMax)
 	}
 	return nil
@@ -102,11 +104,13 @@ func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
 	name := f.Name
 	if isGzip(f.Content) {
 		name = strings.TrimSuffix(name, ".gz")
-		if r, err = gzip.NewReader(r); err != nil {
+		r, err = gzip.NewReader(r)
+		if err != nil {
 			return nil, false, fmt.Errorf("%s %w", f.Name, damaged(err))
 		}
 	}
-	switch packed = IsArchive(f.Content); {
+	packed = IsArchive(f.Content)
+	switch {
 	case packed && isZip(f.Content):
 		files, err = b.unzip(f.Content)
 	case packed:
@@ -116,7 +120,8 @@ func (b *unpackBudget) unpack(f File) (files []File, packed bool, err error) {
 		err = errors.New("is packed in a format that is not read: use .zip or .tar.gz")
 	default:
 		files = []File{{Name: name}}
-		if files[0].Content, err = b.read(r); err == nil && slices.Contains([]string{".tar", ".tgz", ".zip"}, path.Ext(strings.TrimSuffix(name, ".gz"))) {
+		files[0].Content, err = b.read(r)
+		if err == nil && slices.Contains([]string{".tar", ".tgz", ".zip"}, path.Ext(strings.TrimSuffix(name, ".gz"))) {
 			err = fmt.Errorf("%w: it is no gzip, tar or zip archive, although its name says so", ErrDamaged)
 		}
 	}

@@ -57,7 +57,8 @@ func collectParts(kind string, inputs []Input) (all []part, err error) {
 	for _, in := range inputs {
 		files, isContainer := in.Folder, in.Folder != nil
 		if !isContainer {
-			if files, isContainer, err = b.unpack(in.File); err != nil {
+			files, isContainer, err = b.unpack(in.File)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -112,7 +113,8 @@ func Join(kind string, inputs []Input) ([]byte, error) {
 			files = append(files, sigma.File{Name: p.Name, Text: []byte(text)})
 			continue
 		}
-		if body = endLine(body); len(body) > 0 && kind == policy.KindPacks {
+		body = endLine(body)
+		if len(body) > 0 && kind == policy.KindPacks {
 			body = append(body, "---\n"...)
 		}
 		body = append(body, text...)
@@ -158,7 +160,8 @@ func Indicators(f File) ([]byte, error) {
 	}
 	rows := 0
 	for line := range bytes.Lines(text[:min(len(text), 4096)]) {
-		switch line = bytes.TrimSpace(line); {
+		line = bytes.TrimSpace(line)
+		switch {
 		case indicatorLine.Match(line):
 			return text, nil
 		case bytes.ContainsAny(line, ",;\t") && line[0] != '#':
@@ -238,7 +241,8 @@ func RuleText(content []byte) []byte {
 	if !bytes.Contains(content, []byte("\n")) {
 		content = bytes.ReplaceAll(content, []byte("\r"), []byte("\n"))
 	}
-	if content = bytes.TrimPrefix(content, []byte("\ufeff")); utf8.Valid(content) {
+	content = bytes.TrimPrefix(content, []byte("\ufeff"))
+	if utf8.Valid(content) {
 		return content
 	}
 	var out []byte

@@ -11,7 +11,8 @@ import (
 
 // ReadPath reads a file or, from a folder, the files that belong in a policy of the given kind.
 func ReadPath(kind, name string) (Input, error) {
-	b, in := &unpackBudget{}, Input{File: File{Name: filepath.Base(name)}}
+	b := &unpackBudget{}
+	in := Input{File: File{Name: filepath.Base(name)}}
 	info, err := os.Stat(name)
 	if err != nil {
 		return in, fmt.Errorf("read %s: %w", name, errors.Unwrap(err))
@@ -42,7 +43,8 @@ func (b *unpackBudget) readFile(name string) ([]byte, error) {
 	}
 	defer func() { _ = f.Close() }() // read-only file
 	content, err := io.ReadAll(io.LimitReader(f, int64(BytesMax-b.bytes)+1))
-	if b.bytes += len(content); b.bytes > BytesMax {
+	b.bytes += len(content)
+	if b.bytes > BytesMax {
 		return nil, fmt.Errorf("read %s: more than %d MiB", name, BytesMax>>20)
 	}
 	return content, err

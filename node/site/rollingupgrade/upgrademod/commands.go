@@ -41,7 +41,8 @@ they reconnect.
 func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	var r rollingupgrade.Request
-	scope, show := f.String("scope", "site", "site or subtree"), upgradePrinter(f, true)
+	scope := f.String("scope", "site", "site or subtree")
+	show := upgradePrinter(f, true)
 	f.Var((*command.List)(&r.Targets), "target", "only this site and those below it")
 	f.Alias("site", "target")
 	f.DurationVar(&r.Settle, "settle", 30*time.Second, "how long a node must be healthy")
@@ -50,7 +51,8 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, -1, "a bundle, or status, or cancel"); err != nil {
 		return err
 	}
-	if r.Below = *scope == "subtree"; !r.Below && *scope != "site" {
+	r.Below = *scope == "subtree"
+	if !r.Below && *scope != "site" {
 		return command.Usagef("--scope %s: want site or subtree", *scope)
 	}
 	c, err := f.Client()
@@ -132,7 +134,8 @@ func runUpgradeCall(call func(context.Context, *api.Client) (rollingupgrade.Stat
 // upgradePrinter adds the flags for waiting, and returns a function that waits accordingly and prints the outcome. For
 // a new order, being overtaken is an error, because the requested upgrade did not happen.
 func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *api.Client, rollingupgrade.Status) error {
-	wait, timeout := f.Bool("wait", false, "follow it to its end"), f.Duration("timeout", time.Hour, "of waiting")
+	wait := f.Bool("wait", false, "follow it to its end")
+	timeout := f.Duration("timeout", time.Hour, "of waiting")
 	return func(ctx context.Context, c *api.Client, s rollingupgrade.Status) error {
 		if *wait {
 			ctx, cancel := context.WithTimeout(ctx, *timeout)
@@ -218,7 +221,8 @@ off the nodes.
 			}
 			key, err := gmcrypto.LoadKey(f.Args[0], pass)
 			if errors.Is(err, os.ErrNotExist) {
-				if key, err = gmcrypto.GenerateKey(); err == nil {
+				key, err = gmcrypto.GenerateKey()
+				if err == nil {
 					err = gmcrypto.SaveKey(f.Args[0], key, pass)
 				}
 			}
@@ -247,7 +251,9 @@ func bundleMakeCommand() command.Command {
 func runBundleMake(_ context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	var c bundle.Content
-	keyFile, passphrase, out := f.String("key", "", "release key"), command.PassphraseFlag(f), f.String("out", "", "file to write")
+	keyFile := f.String("key", "", "release key")
+	passphrase := command.PassphraseFlag(f)
+	out := f.String("out", "", "file to write")
 	program := f.String("program", "", "program to pack")
 	f.StringVar(&c.Version, "version", "", "its version")
 	f.Func("with", "directory of more files", func(dir string) error { c.With = os.DirFS(dir); return nil })
@@ -266,10 +272,12 @@ func runBundleMake(_ context.Context, e command.Env, args []string) error {
 		return err
 	}
 	c.Version = cmp.Or(c.Version, e.Version)
-	if c.Program, err = command.ReadInput(e, cmp.Or(*program, "/proc/self/exe"), bundle.BytesMax); err != nil {
+	c.Program, err = command.ReadInput(e, cmp.Or(*program, "/proc/self/exe"), bundle.BytesMax)
+	if err != nil {
 		return err
 	}
-	if c.Arch, err = bundle.ArchOf(c.Program); err != nil {
+	c.Arch, err = bundle.ArchOf(c.Program)
+	if err != nil {
 		return err
 	}
 	data, err := bundle.Make(c, key)

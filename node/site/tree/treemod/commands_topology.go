@@ -37,7 +37,8 @@ and log inputs that run; blocks says whether block lists are enforced. --health 
 
 func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	all, watch := f.Bool("all", false, "fold nothing"), f.Bool("watch", false, "go on until interrupted")
+	all := f.Bool("all", false, "fold nothing")
+	watch := f.Bool("watch", false, "go on until interrupted")
 	f.Stream("watch")
 	health := f.Bool("health", false, "every site's figures and problems")
 	c, err := f.ParseAndDial(args, 0, 1, "one SITE at most")
@@ -50,7 +51,8 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 			return err
 		}
 		if len(f.Args) > 0 {
-			if root = root.Find(f.Args[0]); root.Site == "" {
+			root = root.Find(f.Args[0])
+			if root.Site == "" {
 				return fmt.Errorf("no site %q is known here", f.Args[0])
 			}
 		}
@@ -231,7 +233,8 @@ func (o *treeOrder) parseArgs(args []string) (err error) {
 	if err := o.ParseArgs(args, 1, 1, "one SITE"); err != nil {
 		return err
 	}
-	if o.Site, err = identity.ParseSite(o.Args[0]); err == nil && o.To != "" {
+	o.Site, err = identity.ParseSite(o.Args[0])
+	if err == nil && o.To != "" {
 		_, err = identity.ParseSite(o.To.String())
 	}
 	if err != nil {
@@ -247,7 +250,8 @@ func (o *treeOrder) submit(ctx context.Context, done string, blocker func(api.To
 	if err != nil {
 		return err
 	}
-	if o.result, err = Steer(ctx, c, o.Order); err != nil {
+	o.result, err = Steer(ctx, c, o.Order)
+	if err != nil {
 		return err
 	}
 	progress := terminal.NewProgress(o.Env.Stderr)

@@ -146,7 +146,8 @@ func treeSummary(tr i18n.Printer, sites []api.TopologySite) string {
 	var backlog uint64
 	for _, s := range sites {
 		links[strings.Replace(s.Link, "self", "online", 1)]++
-		if backlog += s.Backlog; s.Version != "" {
+		backlog += s.Backlog
+		if s.Version != "" {
 			versions[terminal.Clean(s.Version)]++
 		}
 	}

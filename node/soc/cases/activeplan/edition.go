@@ -37,21 +37,23 @@ type Edition struct {
 func readEdition(file string, text []byte, base func(id string) (*Edition, error)) (*Edition, error) {
 	e := &Edition{texts: [][]byte{text}}
 	var err error
-	if e.Plan, err = plan.Read(file, text, func(id string) (*plan.Plan, error) {
+	e.Plan, err = plan.Read(file, text, func(id string) (*plan.Plan, error) {
 		b, err := base(id)
 		if err != nil {
 			return nil, err
 		}
 		e.texts = slices.Concat(e.texts[:1], b.texts)
 		return b.Plan, nil
-	}); err != nil {
+	})
+	if err != nil {
 		return nil, err
 	}
 	all := e.joinedTexts()
 	if len(e.texts) > textsMax || len(all) > textBytesMax || bytes.IndexByte(text, 0) >= 0 || len(e.Pack()) > wire.ActBodyBytesMax {
 		return nil, fmt.Errorf("%s cannot travel with a case: it may stand on %d plans, and take %d KiB with them when compressed", file, textsMax-1, wire.ActBodyBytesMax>>10)
 	}
-	if e.Digest = digest(all); e.Zone == nil {
+	e.Digest = digest(all)
+	if e.Zone == nil {
 		e.Zone = chinatime.Zone()
 	}
 	return e, nil

@@ -31,7 +31,8 @@ func Open(name string) (*Service, error) {
 		return nil, err
 	}
 	l := &Service{holidays: holidays}
-	if name = cmp.Or(name, "default"); slices.Contains(plan.Shipped(), name) {
+	name = cmp.Or(name, "default")
+	if slices.Contains(plan.Shipped(), name) {
 		l.configured = sync.OnceValue(func() *Edition {
 			e, _ := shippedEdition(name) // a test verifies that every built-in plan parses
 			return e

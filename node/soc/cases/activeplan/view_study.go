@@ -49,9 +49,13 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 		before = r.predecessor(current, bodies[requested+1:])
 	}
 	if err != nil {
-		s.Mistakes, shown, before = outline.Mistakes(err), current, current
+		s.Mistakes = outline.Mistakes(err)
+		shown = current
+		before = current
 	}
-	s.Versions, s.Outline, s.InForce = versions, outline.Of(shown.Plan), shown.Digest == current.Digest
+	s.Versions = versions
+	s.Outline = outline.Of(shown.Plan)
+	s.InForce = shown.Digest == current.Digest
 	if before != shown {
 		s.Before, s.Changes = before.Version, outline.Changes(before.Plan, shown.Plan)
 	}

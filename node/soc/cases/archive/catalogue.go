@@ -124,7 +124,8 @@ func (c *catalogue) addEntries(batch []entry) error {
 			if e.Piece < e.Pieces-1 {
 				continue
 			}
-			if put(prefixName+e.Name, e.Digest); e.Order != "" {
+			put(prefixName+e.Name, e.Digest)
+			if e.Order != "" {
 				put(prefixTags+e.Order, e.tags)
 				put(prefixSummary+e.Order, e.summary)
 			}
@@ -135,7 +136,8 @@ func (c *catalogue) addEntries(batch []entry) error {
 
 func (c *catalogue) positions(name string) (list []uint64, err error) {
 	err = c.view(func(b *bbolt.Bucket) {
-		prefix, cursor := piecesKey(name, b.Get([]byte(prefixName+name))), b.Cursor()
+		prefix := piecesKey(name, b.Get([]byte(prefixName+name)))
+		cursor := b.Cursor()
 		for k, v := cursor.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
 			list = append(list, binary.BigEndian.Uint64(v))
 		}
@@ -145,7 +147,8 @@ func (c *catalogue) positions(name string) (list []uint64, err error) {
 
 func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []byte) bool) error {
 	return c.view(func(b *bbolt.Bucket) {
-		cursor, first := b.Cursor(), append([]byte(prefixTags), from...)
+		cursor := b.Cursor()
+		first := append([]byte(prefixTags), from...)
 		back := cursor.Prev
 		if k, _ := cursor.Seek(append([]byte(prefixTags), before...)); k == nil {
 			back = cursor.Last

@@ -65,7 +65,8 @@ const sealContext = "fengsui vault v1"
 func (v *Vault) Put(ctx context.Context, items ...Item) error {
 	var records [][]byte
 	for _, item := range items {
-		sum, pieces := gmcrypto.SM3(item.Content), slices.Collect(slices.Chunk(item.Content, pieceBytes))
+		sum := gmcrypto.SM3(item.Content)
+		pieces := slices.Collect(slices.Chunk(item.Content, pieceBytes))
 		for i, piece := range pieces {
 			head, err := json.Marshal(pieceHeader{item, sum[:], i, len(pieces)})
 			if err != nil {
@@ -167,7 +168,8 @@ func (v *Vault) Update(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("catalogue the archive: %w", err)
 		}
-		if v.next = next; len(batch) < catalogueBatchSize {
+		v.next = next
+		if len(batch) < catalogueBatchSize {
 			return nil
 		}
 	}

@@ -35,7 +35,8 @@ type envelope struct {
 // Seal signs an export and returns the content of its file.
 func Seal(x *cases.Export, site assertion.Signer) (file []byte, err error) {
 	e := envelope{Chain: site.Chain()}
-	if e.Case, err = json.Marshal(x); err == nil {
+	e.Case, err = json.Marshal(x)
+	if err == nil {
 		e.Signature, err = site.Sign(exportLabel, e.Case)
 	}
 	if err != nil {
@@ -87,7 +88,8 @@ func (e *envelope) verify(label gmcrypto.Label, text []byte, site identity.Site,
 	}
 	chain := make([]*identity.Certificate, len(e.Chain))
 	for i, der := range e.Chain {
-		if chain[i], err = identity.ParseDER(der); err != nil {
+		chain[i], err = identity.ParseDER(der)
+		if err != nil {
 			return nil, fmt.Errorf("read who has signed it: %w", err)
 		}
 		if i > 0 && chain[i].Site() != chain[i-1].Site() {

@@ -220,7 +220,8 @@ in the console.`,
 			if err := parseAssignments(in.Attrs, f.Args[2:]...); err != nil {
 				return err
 			}
-			if v, err = EnterCase(ctx, c, v.Number, in); err != nil {
+			v, err = EnterCase(ctx, c, v.Number, in)
+			if err != nil {
 				return err
 			}
 			return printCase(f, &v, casetext.Brief)
@@ -302,7 +303,8 @@ func (k caseKind) attach() command.Command {
 				return fmt.Errorf("read the file: %w", err)
 			}
 			u.Text = *note
-			if v, err = AddCaseFile(ctx, c, v.Number, u); err != nil {
+			v, err = AddCaseFile(ctx, c, v.Number, u)
+			if err != nil {
 				return err
 			}
 			if u.Bytes > cases.FileBytesMax {

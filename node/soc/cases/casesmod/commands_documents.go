@@ -106,7 +106,10 @@ func registerAddCommand() command.Command {
 		`The fields are the plan's: register show names them. --for says which day, month or year it is for; --replaces corrects a record.
 
     fengsui register add training 内容=钓鱼邮件识别 参加人=42`, func(f *command.Flags) command.Action {
-			note, by, period, replaces := f.String("text", "", ""), f.String("by", "", ""), f.String("for", "", ""), f.String("replaces", "", "")
+			note := f.String("text", "", "")
+			by := f.String("by", "", "")
+			period := f.String("for", "", "")
+			replaces := f.String("replaces", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				entry := cases.Entry{What: cases.Recorded, Text: *note, By: *by, Attrs: map[string]string{}, Fields: map[string]string{}}
 				if *replaces != "" {

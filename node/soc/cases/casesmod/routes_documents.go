@@ -37,7 +37,9 @@ type fileResponse struct {
 // HandleFile adds a GET route that returns a file, whose extension determines the media type. Each download is audited.
 func HandleFile[I any](s *api.Router, engine CasesPort, o api.Operation, f func(context.Context, cases.Caller, *I) (name string, content []byte, err error)) {
 	const anyFile = "application/octet-stream"
-	o.Method, o.Need, o.Audited = http.MethodGet, cmp.Or(o.Need, user.RightCases), true
+	o.Method = http.MethodGet
+	o.Need = cmp.Or(o.Need, user.RightCases)
+	o.Audited = true
 	described := o.Describe("cases")
 	described.Responses = map[string]*huma.Response{"200": {Content: map[string]*huma.MediaType{anyFile: {}}}}
 	huma.Register(s.Huma, described, func(ctx context.Context, in *I) (*fileResponse, error) {

@@ -92,7 +92,8 @@ func (m *Module) caseTree() (t cases.Tree, err error) {
 	}
 	for _, s := range sum.GetSites() {
 		if site := identity.Site(s.GetSite()); !thirdParty[site] {
-			if t.Sites = append(t.Sites, site); s.GetParent() == m.Site.String() {
+			t.Sites = append(t.Sites, site)
+			if s.GetParent() == m.Site.String() {
 				t.Neighbours = append(t.Neighbours, site)
 			}
 		}
@@ -117,7 +118,8 @@ func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.H
 		f.Levels = append(f.Levels, strconv.Itoa(severity))
 	}
 	if q.Waiting > 0 {
-		f.Scope, f.States = triage.Scope(m.Site+"!"), []string{string(triage.StateOpen)}
+		f.Scope = triage.Scope(m.Site + "!")
+		f.States = []string{string(triage.StateOpen)}
 	}
 	found, err := m.triage.Service.List(ctx, triage.Person{}, f)
 	for _, g := range found.Groups {

@@ -20,7 +20,8 @@ import (
 
 // List writes a table of cases, each with its next deadline.
 func List(w io.Writer, rows []cases.Row) error {
-	p, t := printerFor(w), terminal.NewTable("number", "opened", "level", "stage", "next due", "late>", "unit", "title…")
+	p := printerFor(w)
+	t := terminal.NewTable("number", "opened", "level", "stage", "next due", "late>", "unit", "title…")
 	for _, r := range rows {
 		next := ""
 		if r.Urgent != nil {
@@ -33,7 +34,8 @@ func List(w io.Writer, rows []cases.Row) error {
 
 // Conduct writes how punctually each office has reported.
 func Conduct(w io.Writer, rows []cases.Conduct) error {
-	p, t := printerFor(w), terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
+	p := printerFor(w)
+	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
 	for _, r := range rows {
 		t.Row(r.Site, p.word(r.Who), r.OnTime, r.Delayed, r.Late, r.Missing, r.False, r.Withheld, strings.Join(r.Cases, " "))
 	}
@@ -54,7 +56,8 @@ func Full(w io.Writer, v *cases.View) error {
 
 // Fields writes the fields of a form.
 func Fields(w io.Writer, fields []cases.FormItem) error {
-	p, t := printerFor(w), terminal.NewTable("field", "from", "value")
+	p := printerFor(w)
+	t := terminal.NewTable("field", "from", "value")
 	for _, f := range fields {
 		t.Row(f.Name, cmp.Or(p.name(f.Who), p.T(f.Source)), cmp.Or(f.Value, p.T("MISSING")))
 	}
@@ -120,7 +123,8 @@ func (p printer) notificationSummary(v *cases.View) string {
 	}
 	r := v.Reach
 	if v.Sent.IsZero() {
-		r, messages = v.Preview, map[string]string{cases.ReachPending: "would notify", cases.ReachNobody: "would notify nobody: the unit has no person with an account or a channel"}
+		r = v.Preview
+		messages = map[string]string{cases.ReachPending: "would notify", cases.ReachNobody: "would notify nobody: the unit has no person with an account or a channel"}
 	}
 	var people []string
 	for _, person := range r.People {

@@ -24,7 +24,10 @@ func situationRoutes(s *api.Router, overview *dashboard.Service) {
 		}
 		out, err := overview.Situation(ctx, time.Now(), func(origin string) bool { return len(wanted) == 0 || wanted[origin] })
 		if !api.CallerOf(ctx).May(user.RightAlerts) {
-			out.Sources, out.Targets, out.Attackers, out.Victims = []api.ValueCount{}, []api.ValueCount{}, []api.ValueCount{}, []api.ValueCount{}
+			out.Sources = []api.ValueCount{}
+			out.Targets = []api.ValueCount{}
+			out.Attackers = []api.ValueCount{}
+			out.Victims = []api.ValueCount{}
 		}
 		return out, err
 	})

@@ -60,7 +60,8 @@ func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService,
 	balances, balanceErr := balance(ctx)
 	for _, l := range balances.Streams {
 		if l.Class == "alert" || l.Class == "alarm" {
-			out.Alerts, out.Shed = out.Alerts+l.Produced-l.Shed, out.Shed+l.Shed
+			out.Alerts = out.Alerts + l.Produced - l.Shed
+			out.Shed = out.Shed + l.Shed
 		}
 	}
 	newest, alertsErr := alerts.Alerts(ctx, api.AlertFilter{Newest: true, Limit: api.DefaultPageSize})
@@ -68,8 +69,11 @@ func glimpse(ctx context.Context, s *api.Router, alerts recordsmod.AlertService,
 	for _, a := range newest.Alerts {
 		latencies = append(latencies, a.Received.Sub(a.Detected))
 	}
-	if slices.Sort(latencies); len(latencies) > 0 {
-		out.Origin, out.Detected, out.LatencyMillis = newest.Alerts[0].Origin, newest.Alerts[0].Detected, latencies[len(latencies)/2].Seconds()*1000
+	slices.Sort(latencies)
+	if len(latencies) > 0 {
+		out.Origin = newest.Alerts[0].Origin
+		out.Detected = newest.Alerts[0].Detected
+		out.LatencyMillis = latencies[len(latencies)/2].Seconds() * 1000
 	}
 	issued, policiesErr := policies.Policies(ctx)
 	for _, p := range issued {

@@ -26,7 +26,9 @@ func directoryListCommand() command.Command {
 		`KIND is units, persons or assets. --site shows what a site below has filed. Assets are those of the whole subtree; words, --only and --limit choose among them.
 
     fengsui directory list assets 教育局 --only important`, func(f *command.Flags) command.Action {
-			site, only, limit := f.String("site", "", "a site below"), f.String("only", "", "which assets"), f.Int("limit", 100, "how many assets")
+			site := f.String("site", "", "a site below")
+			only := f.String("only", "", "which assets")
+			limit := f.Int("limit", 100, "how many assets")
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows(f.Args[0])
 				if f.Args[0] == "assets" {
@@ -89,7 +91,8 @@ assets: name type ip system place owner unit importance cii data tags.
 					if !ok {
 						return command.Usagef("%q is not COLUMN=VALUE", pair)
 					}
-					table.Columns, table.Rows[0] = append(table.Columns, column), append(table.Rows[0], value)
+					table.Columns = append(table.Columns, column)
+					table.Rows[0] = append(table.Rows[0], value)
 				}
 				var file bytes.Buffer
 				if err := spreadsheet.Write(&file, "csv", table); err != nil {
@@ -125,7 +128,8 @@ A row that would turn an entry into a different thing is refused, and a field le
 			f.BoolVar(&t.ClearEmpty, "clear-empty", false, "let empty cells clear stored values")
 			f.Var(&t.Columns, "column", "HEADING=FIELD: what a column holds; HEADING= leaves it out")
 			return func(ctx context.Context, c *api.Client) (err error) {
-				if t.Content, err = command.ReadInput(f.Env, f.Args[1], TableBytesMax); err != nil {
+				t.Content, err = command.ReadInput(f.Env, f.Args[1], TableBytesMax)
+				if err != nil {
 					return err
 				}
 				return importEntries(ctx, f, c, t)
@@ -190,7 +194,8 @@ func directoryExportCommand() command.Command {
 		`FILE ends in .csv or .xlsx. An import reads it back.
 
     fengsui directory export assets 资产.xlsx`, func(f *command.Flags) command.Action {
-			site, language := f.String("site", "", "a site below"), f.String("language", "zh", "of the headings")
+			site := f.String("site", "", "a site below")
+			language := f.String("language", "zh", "of the headings")
 			return func(ctx context.Context, c *api.Client) error {
 				if info, err := os.Stat(f.Args[1]); err == nil && info.Mode().IsRegular() {
 					if err := f.Confirm("The existing file %s will be overwritten by this export.", f.Args[1]); err != nil {
@@ -255,7 +260,8 @@ func dutyNoteCommand() command.Command {
 		`A handover is shown to every shift until somebody says with --done how it ended.
 
     fengsui duty note '11 点起主线割接' --kind handover`, func(f *command.Flags) command.Action {
-			kind, done := f.String("kind", duty.KindLog, "of the note"), f.String("done", "", "the handover that this ends")
+			kind := f.String("kind", duty.KindLog, "of the note")
+			done := f.String("done", "", "the handover that this ends")
 			return func(ctx context.Context, c *api.Client) error {
 				if *done != "" {
 					return FinishDutyNote(ctx, c, *done, f.Args[0])
@@ -291,7 +297,9 @@ The secret is read from a file, or with - from standard input. --local allows a 
 			f.BoolVar(&ch.Local, "local", false, "the gateway may be on the node's machine")
 			f.BoolVar(&ch.Off, "off", false, "keep it, but send nothing")
 			return func(ctx context.Context, c *api.Client) error {
-				ch.ID, ch.Kind, ch.Address = f.Args[0], f.Args[1], f.Args[2]
+				ch.ID = f.Args[0]
+				ch.Kind = f.Args[1]
+				ch.Address = f.Args[2]
 				present, err := Channels(ctx, c)
 				if err != nil {
 					return err
@@ -387,7 +395,8 @@ func notifyListCommand() command.Command {
 		`"accepted" means that the gateway took the message; "confirmed" means that a person acknowledged it.
 
     fengsui notify list --only troubled`, func(f *command.Flags) command.Action {
-			only, limit := f.String("only", "", "which"), f.Int("limit", 20, "how many")
+			only := f.String("only", "", "which")
+			limit := f.Int("limit", 20, "how many")
 			f.Rows("notices")
 			return func(ctx context.Context, c *api.Client) error {
 				r, err := Notices(ctx, c, dispatch.Filter{Only: *only, Limit: *limit})

@@ -102,7 +102,8 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 			f.BoolVar(&request.Trial, "dry-run", false, "only say what would become of it")
 			f.Var(&request.Columns, "column", "HEADING=FIELD; without a field the column is left out")
 			return func(ctx context.Context, c *api.Client) (err error) {
-				if request.Content, err = command.ReadInput(f.Env, f.Args[0], duty.TableBytesMax); err != nil {
+				request.Content, err = command.ReadInput(f.Env, f.Args[0], duty.TableBytesMax)
+				if err != nil {
 					return err
 				}
 				r, err := rosterJSON(request.Content)

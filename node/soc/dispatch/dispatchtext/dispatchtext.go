@@ -69,7 +69,8 @@ func nameResolver(c dispatch.Contacts) func(kind string, ids ...string) string {
 
 // Units formats the list of units.
 func (p Printer) Units(c dispatch.Contacts) string {
-	t, name := terminal.NewTable("id", "version", "unit", "within", "filing", "networks", "roles"), nameResolver(c)
+	t := terminal.NewTable("id", "version", "unit", "within", "filing", "networks", "roles")
+	name := nameResolver(c)
 	for _, u := range c.Units {
 		filing := "whole"
 		if slices.Contains(c.Unfiled, u.ID) {
@@ -82,7 +83,8 @@ func (p Printer) Units(c dispatch.Contacts) string {
 
 // Persons formats the list of persons.
 func (p Printer) Persons(c dispatch.Contacts) string {
-	t, name := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles"), nameResolver(c)
+	t := terminal.NewTable("id", "version", "name", "unit", "phone", "mail", "account", "filed", "deputy", "roles")
+	name := nameResolver(c)
 	for _, x := range c.Persons {
 		t.Row(x.ID, x.Version, x.Name, name("unit", x.Unit), x.Phone, x.Mail, x.Account, p.filingRole(x.Filed), name("person", x.Deputy), name("role", x.Roles...))
 	}
@@ -97,7 +99,8 @@ func (p Printer) filingRole(as string) string {
 
 // Roles formats the roles that the site must fill or that have a holder.
 func (p Printer) Roles(c dispatch.Contacts) string {
-	t, name := terminal.NewTable("role", "stored as", "lacks", "held by"), nameResolver(c)
+	t := terminal.NewTable("role", "stored as", "lacks", "held by")
+	name := nameResolver(c)
 	for _, r := range c.Roles {
 		if r.Ours || len(r.Persons) > 0 {
 			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Lack], terminal.Cut(name("person", r.Persons...), 60))
@@ -144,7 +147,8 @@ func (p Printer) Overview(b dispatch.Overview) string {
 }
 
 func (p Printer) weekday(t time.Time) string {
-	if t = t.In(duty.Zone); p.Language == i18n.Chinese {
+	t = t.In(duty.Zone)
+	if p.Language == i18n.Chinese {
 		return "周" + string([]rune("日一二三四五六")[t.Weekday()])
 	}
 	return beijing.Format(t, "Mon")
@@ -169,7 +173,8 @@ func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
 func (p Printer) Channels(list []notify.ChannelStatus) string {
 	t := terminal.NewTable("name", "way", "address", "on", "accepted", "waiting", "failed", "last error")
 	for _, s := range list {
-		if s.Error = p.Message(s.Error); s.Error == "" && s.Unchecked > 0 {
+		s.Error = p.Message(s.Error)
+		if s.Error == "" && s.Unchecked > 0 {
 			s.Error = p.Sprintf("%d %v", s.Unchecked, gateway.ErrUnchecked)
 		}
 		t.Row(s.Channel.ID, terminal.Word(s.Channel.Kind), s.Channel.Address, terminal.Word(fmt.Sprint(!s.Channel.Off)), s.Accepted, s.Waiting, s.Failed, s.Error)
@@ -196,7 +201,8 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 		for _, round := range n.Rounds {
 			names := map[string]string{}
 			for _, p := range round.People {
-				if names[p.Person] = p.Name; !p.Read.IsZero() {
+				names[p.Person] = p.Name
+				if !p.Read.IsZero() {
 					deliveryLine(p.Read, p.Name, inbox, "read", "")
 				} else if p.Account != "" && !round.At.IsZero() {
 					deliveryLine(round.At, p.Name, inbox, "unread", "")

@@ -43,7 +43,8 @@ func (p Printer) RosterImported(done duty.Imported) string {
 	if len(done.Faults) > 0 || len(done.Watches) == 0 {
 		return out.String() + read + p.T("nothing was applied\n")
 	}
-	span, state := p.Sprintf(" to %s", formatMinute(done.Watches[len(done.Watches)-1].End)), p.T("applied")
+	span := p.Sprintf(" to %s", formatMinute(done.Watches[len(done.Watches)-1].End))
+	state := p.T("applied")
 	if done.Weekly || done.Table == nil {
 		span = p.T(", repeating")
 	}

@@ -45,7 +45,8 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 	case code/100 != 2:
 		return nil, fmt.Errorf("%w: the gateway answers %d", ErrRefused, code)
 	}
-	if body, err = io.ReadAll(io.LimitReader(answer.Body, maxResponseBytes)); err != nil {
+	body, err = io.ReadAll(io.LimitReader(answer.Body, maxResponseBytes))
+	if err != nil {
 		return nil, sanitizeError(err)
 	}
 	return body, nil

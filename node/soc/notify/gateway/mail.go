@@ -161,7 +161,8 @@ func encodeSubject(title string) string {
 		for end < len(title) && !utf8.RuneStart(title[end]) {
 			end--
 		}
-		words, title = append(words, "=?utf-8?b?"+base64.StdEncoding.EncodeToString([]byte(title[:end]))+"?="), title[end:]
+		words = append(words, "=?utf-8?b?"+base64.StdEncoding.EncodeToString([]byte(title[:end]))+"?=")
+		title = title[end:]
 	}
 	return strings.Join(words, "\r\n ")
 }

@@ -46,11 +46,13 @@ func (g *Gateway) sendRobot(ctx context.Context, l Message) error {
 	// These characters create links and mentions even in plain text.
 	content := strings.NewReplacer("<", "＜", "@", "＠").Replace(fmt.Sprintf("%.*s", MaxRobotRunes, l.Text))
 	text := map[string]any{"content": content}
-	message, address := map[string]any{"msgtype": "text", "text": text}, g.Address
+	message := map[string]any{"msgtype": "text", "text": text}
+	address := g.Address
 	if g.Kind == WeCom {
 		text["mentioned_mobile_list"] = phones
 	} else {
-		if message["at"] = map[string]any{"atMobiles": phones}; len(phones) > 0 { // DingTalk wants each number in the text too
+		message["at"] = map[string]any{"atMobiles": phones}
+		if len(phones) > 0 { // DingTalk wants each number in the text too
 			text["content"] = content + "\n@" + strings.Join(phones, " @")
 		}
 		address = g.signedAddress()
@@ -78,7 +80,8 @@ func (g *Gateway) signedAddress() string {
 	if g.Secret == "" {
 		return g.Address
 	}
-	now, separator := strconv.FormatInt(time.Now().UnixMilli(), 10), "?"
+	now := strconv.FormatInt(time.Now().UnixMilli(), 10)
+	separator := "?"
 	if strings.Contains(g.Address, "?") {
 		separator = "&"
 	}

@@ -77,14 +77,17 @@ func (g *Gateway) sendSMS(ctx context.Context, l Message) error {
 	if len(l.To) != 1 || l.To[0].Phone == "" {
 		return fmt.Errorf("%w: the directory has no telephone number", ErrRefused)
 	}
-	number, text := plainNumber(l.To[0].Phone), fmt.Sprintf("%.*s", maxSMSRunes, l.Text)
+	number := plainNumber(l.To[0].Phone)
+	text := fmt.Sprintf("%.*s", maxSMSRunes, l.Text)
 	if g.Protocol == MAS {
 		return g.sendMAS(ctx, domesticNumber(number), text)
 	}
 	fill := func(template string, escape func(string) string) string { // one pass, so that {secret} in the message text is not expanded
 		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(l.ID), "{secret}", escape(g.Secret)).Replace(template)
 	}
-	body, mediaType, escape := strings.TrimSpace(g.Body), "application/x-www-form-urlencoded", url.QueryEscape
+	body := strings.TrimSpace(g.Body)
+	mediaType := "application/x-www-form-urlencoded"
+	escape := url.QueryEscape
 	if strings.HasPrefix(body, "<") {
 		mediaType, escape = "text/xml", html.EscapeString
 	} else if strings.IndexAny(body, "{[") == 0 {

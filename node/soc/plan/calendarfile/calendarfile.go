@@ -99,9 +99,12 @@ func (c *calendar) table(t *table.Table) {
 			years[row.Sheet] = cmp.Or(yearIn(row.Sheet), titleYear(t, row.Sheet))
 		}
 		cell := func(field string) string { return listfile.Cell(row, field) }
-		place, occasion := row.Place(), cmp.Or(cell("occasion"), cell("remark"))
+		place := row.Place()
+		occasion := cmp.Or(cell("occasion"), cell("remark"))
 		year := cmp.Or(yearIn(cell("year")), years[row.Sheet])
-		date, daysOff, daysWorked := cell("date"), cell("days_off"), cell("days_worked")
+		date := cell("date")
+		daysOff := cell("days_off")
+		daysWorked := cell("days_worked")
 		if end := cell("end"); !listfile.Blank(end) && listfile.Blank(date) {
 			daysOff += "~" + end
 		} else if !listfile.Blank(end) {
@@ -144,7 +147,8 @@ func titleYear(t *table.Table, sheet string) (year int) {
 }
 
 func kindOf(word string) string {
-	switch word = strings.ToLower(strings.ReplaceAll(word, " ", "")); word {
+	word = strings.ToLower(strings.ReplaceAll(word, " ", ""))
+	switch word {
 	case off, "holiday", "dayoff", "rest", "休", "假", "休息", "休息日", "放假", "休假", "假日", "假期", "节假日", "法定节假日", "法定假日", "放假调休", "调休放假", "补休", "补假", "周末", "公休", "公休日":
 		return off
 	case work, "workday", "workingday", "班", "上班", "工作", "工作日", "补班", "调班", "调休上班", "调休补班", "调休工作日", "上班(调休)", "调休(上班)", "正常上班":
@@ -187,7 +191,8 @@ var (
 func (c *calendar) lines(text []byte) {
 	for number, line := range listfile.Lines(text) {
 		place := listfile.Line(number)
-		if line = document.Fold(strings.ReplaceAll(line, "\t", ",")); strings.HasPrefix(line, "#") || c.Stopped() {
+		line = document.Fold(strings.ReplaceAll(line, "\t", ","))
+		if strings.HasPrefix(line, "#") || c.Stopped() {
 			continue
 		}
 		c.Row()
@@ -215,7 +220,8 @@ func (c *calendar) lines(text []byte) {
 				words = append(words, word)
 			}
 		}
-		if d.occasion = strings.Join(words, " "); d.kind == "" || dates == nil {
+		d.occasion = strings.Join(words, " ")
+		if d.kind == "" || dates == nil {
 			c.AddError(place, "%.60q is no day of the calendar; write date,weekday,off or work,occasion", line)
 			continue
 		}

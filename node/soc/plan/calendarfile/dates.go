@@ -71,13 +71,17 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 
 func parseRange(item string, previous time.Time, year int) (first, last time.Time, err error) {
 	from, to, isRange := strings.Cut(item, "~")
-	if first, err = parseDate(from, previous, year); !isRange && err == nil {
+	first, err = parseDate(from, previous, year)
+	if !isRange && err == nil {
 		return first, first, nil
 	}
 	for i := range len(item) { // a hyphen joins a range, and also the parts of a date
 		if !isRange && item[i] == '-' {
 			if date, parseErr := parseDate(item[:i], previous, year); parseErr == nil && !dayAlone.MatchString(item[:i]) {
-				first, to, isRange, err = date, item[i+1:], true, nil
+				first = date
+				to = item[i+1:]
+				isRange = true
+				err = nil
 			}
 		}
 	}

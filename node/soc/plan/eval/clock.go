@@ -137,7 +137,8 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 	}
 	if len(rule.Until) > 0 {
 		for i := start + 1; i <= end && !r.ended; i++ {
-			if r.ended = ev.matchesAny(rule.Until, i); r.ended {
+			r.ended = ev.matchesAny(rule.Until, i)
+			if r.ended {
 				r.Ended = ev.events[i].At
 			}
 		}
@@ -162,7 +163,8 @@ func (ev *evaluator) applyAdjustments(r *clockRun) {
 		case paused.IsZero() && ev.matchesAny(r.rule.PauseFrom, i):
 			paused = e.At
 		case !paused.IsZero() && ev.matchesAny(r.rule.PauseTo, i):
-			r.Due, paused = ev.extendByPause(r.Due, r.rule.Within, paused, e.At), time.Time{}
+			r.Due = ev.extendByPause(r.Due, r.rule.Within, paused, e.At)
+			paused = time.Time{}
 		}
 	}
 	r.Paused = !paused.IsZero()

@@ -176,7 +176,8 @@ func (ev *evaluator) refuseGates(i int) *Refusal {
 		r := newRefusal(Reason(gate.Say.EN), gate.Clause, missing[0].ZH+" | "+missing[0].EN)
 		r.Message = gate.Say.ZH
 		if r.Reason == "" {
-			if r.Reason = CriterionUnmet; missing[0].Event != nil {
+			r.Reason = CriterionUnmet
+			if missing[0].Event != nil {
 				r.Reason = WrongOrder
 			}
 		}
@@ -196,7 +197,8 @@ func (ev *evaluator) unmetNeeds(needs []plan.Need, since, i int) []plan.Need {
 			}
 			continue
 		}
-		who, how := plan.Pattern{Event: n.Event.Event}, plan.Pattern{Event: n.Event.Event}
+		who := plan.Pattern{Event: n.Event.Event}
+		how := plan.Pattern{Event: n.Event.Event}
 		for _, c := range n.Event.Where {
 			if slices.Contains([]string{"by", "to", "subject", "step", "form"}, c.Key) {
 				who.Where = append(who.Where, c)

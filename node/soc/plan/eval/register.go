@@ -63,10 +63,15 @@ func (ev *evaluator) intervalRuns(r *plan.RecordList, from string) []clockRun {
 			continue
 		}
 		if n := len(all); n > 0 {
-			all[n-1].met, all[n-1].Met, all[n-1].Open, all[n-1].end = []int{i}, ev.events[i].At, nil, i
+			all[n-1].met = []int{i}
+			all[n-1].Met = ev.events[i].At
+			all[n-1].Open = nil
+			all[n-1].end = i
 		}
 		next := ev.newRegisterRun(r, from)
-		next.start, next.Start, next.Open = i, ev.events[i].At, []string{""}
+		next.start = i
+		next.Start = ev.events[i].At
+		next.Open = []string{""}
 		next.Due = ev.calendar.After(next.Start, r.Every)
 		all = append(all, next)
 	}
@@ -78,7 +83,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 	if len(ev.events) == 0 {
 		return nil
 	}
-	first, last := plan.Midnight(ev.events[0].At), plan.Midnight(now)
+	first := plan.Midnight(ev.events[0].At)
+	last := plan.Midnight(now)
 	if r.During != "" {
 		mode, ok := ev.modes[r.During]
 		if !ok {
@@ -107,7 +113,8 @@ func (ev *evaluator) periodRuns(r *plan.RecordList, from string, now time.Time) 
 			break // a month is reported when it is over
 		}
 		p := ev.newRegisterRun(r, from)
-		p.Period, p.Due = day.Format(periodLayout(r.Each)), periodDue(r, day)
+		p.Period = day.Format(periodLayout(r.Each))
+		p.Due = periodDue(r, day)
 		if i, ok := done[p.Period]; ok {
 			p.met, p.Met = []int{i}, ev.events[i].At
 		} else if r.During == "" && p.Due.Ends().Before(ev.since) {

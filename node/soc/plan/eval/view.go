@@ -142,7 +142,8 @@ func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 		if end := r.Due.Ends(); !end.IsZero() {
 			verdict.By = e.At.Sub(end)
 			verdict.Unclear = e.Error > 0 && verdict.By.Abs() <= e.Error
-			if verdict.Late = verdict.By > 0 && !verdict.Unclear; verdict.Late && r.Due.Dated {
+			verdict.Late = verdict.By > 0 && !verdict.Unclear
+			if verdict.Late && r.Due.Dated {
 				verdict.Days = int(plan.Midnight(e.At).Sub(r.Due.At).Hours()) / 24
 			}
 		}
@@ -163,7 +164,8 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 			if !ev.modeStarted(t.During, now) {
 				continue
 			}
-			d.Since, d.Over = ev.modes[t.During].From, now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
+			d.Since = ev.modes[t.During].From
+			d.Over = now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
 		} else {
 			at := ev.latestMatch(t.After, ev.last())
 			if at < 0 || !levelMatches(ev.ruleLevel(at, ev.last()), t.Levels) {

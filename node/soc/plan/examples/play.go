@@ -63,7 +63,8 @@ func Check(p *plan.Plan, c *plan.Calendar, s *Scenario) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if diffs = compare(p, s.Expect, result); diffs != nil {
+		diffs = compare(p, s.Expect, result)
+		if diffs != nil {
 			diffs = append(diffs, unknownEvents(p, result)...)
 		}
 	}

@@ -116,7 +116,8 @@ func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcom
 	r := &(*rows)[i]
 	r.Timed = r.Timed || row.Timed
 	for n := range o.Levels {
-		if cell.Level = n + 1; len(levels) == 0 || slices.Contains(levels, plan.Level(cell.Level)) {
+		cell.Level = n + 1
+		if len(levels) == 0 || slices.Contains(levels, plan.Level(cell.Level)) {
 			r.Cells = append(r.Cells, cell)
 		}
 	}
@@ -124,7 +125,8 @@ func (o *Outline) addCell(rows *[]Row, row Row, levels []plan.Level, cell Outcom
 
 // addCriterion adds a row of a decision table under its last condition. The other conditions become the note.
 func (o *Outline) addCriterion(p *plan.Plan, r plan.Row, rule int) {
-	row, answer := Row{Name: Word{"以上都不是", "none of these"}}, Word{"其余情形", "all else"}
+	row := Row{Name: Word{"以上都不是", "none of these"}}
+	answer := Word{"其余情形", "all else"}
 	for i, c := range r.If {
 		if i > 0 {
 			row.Note = join("；", "; ", row.Note, join("：", ": ", row.Name, answer))

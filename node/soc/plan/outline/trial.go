@@ -38,7 +38,8 @@ type Obligation struct {
 // Try evaluates an example against a plan. Registers are ignored.
 func Try(p *plan.Plan, c *plan.Calendar, e Example) *Trial {
 	var err error
-	if e.Facts, err = p.Answers(e.Facts); err != nil {
+	e.Facts, err = p.Answers(e.Facts)
+	if err != nil {
 		return &Trial{Refused: err.Error()}
 	}
 	p = new(*p)

@@ -103,7 +103,8 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 				}
 				if err == nil && *above != "" {
 					var up *plan.Plan
-					if up, err = plan.Open(*above); err == nil {
+					up, err = plan.Open(*above)
+					if err == nil {
 						err = p.CheckAgainst(up)
 					}
 				}
@@ -202,7 +203,8 @@ func planTryCommand() command.Command {
 				return err
 			}
 			if *at != "" {
-				if result.Now, err = time.ParseInLocation("2006-01-02 15:04", *at, p.Zone); err != nil {
+				result.Now, err = time.ParseInLocation("2006-01-02 15:04", *at, p.Zone)
+				if err != nil {
 					return command.Usagef("--at %q is no time; write \"2026-11-16 10:00\"", *at)
 				}
 				result.View = eval.Derive(p, c, result.Case, result.Now)

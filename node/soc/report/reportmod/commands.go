@@ -26,13 +26,15 @@ func reportStatsCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			if f.Rows("regions"); *units {
+			f.Rows("regions")
+			if *units {
 				f.Rows("units")
 			}
 			if *f.JSON {
 				return command.PrintJSON(f.Env.Stdout, summary)
 			}
-			rows, total := summary.Regions, stats.Row{Name: f.T("total"), Counts: summary.Total}
+			rows := summary.Regions
+			total := stats.Row{Name: f.T("total"), Counts: summary.Total}
 			if *units {
 				rows = summary.Units
 			}
@@ -79,7 +81,8 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 		}
 		may := make([]string, len(v.May))
 		for i, action := range v.May {
-			if may[i] = action; f.T(action) != action { // the English name is still shown, because users type it
+			may[i] = action
+			if f.T(action) != action { // the English name is still shown, because users type it
 				may[i] += "（" + f.T(action) + "）"
 			}
 		}
@@ -154,7 +157,9 @@ func reportActCommand() command.Command {
 With submit, --issuer names the office under the masthead and --units sends it to the site's units too.
 
     fengsui report act 440106-2026-12 submit --issuer 天河区委网信办`, func(f *command.Flags) command.Action {
-			reason, issuer, units := f.String("reason", "", ""), f.String("issuer", "", ""), f.Bool("units", false, "")
+			reason := f.String("reason", "", "")
+			issuer := f.String("issuer", "", "")
+			units := f.Bool("units", false, "")
 			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
 				prompt := map[string]string{
 					periodic.Discard: "The draft %s will be deleted, with the texts written for it.",

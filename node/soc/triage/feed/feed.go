@@ -74,7 +74,8 @@ func PartialGroup(a *api.Alert) *triage.Group {
 	if late := a.Detected.Sub(a.When()); late > 0 && late < maxDetectionDelay {
 		g.Last = a.Time
 	}
-	if g.First = g.Last; !a.Received.IsZero() {
+	g.First = g.Last
+	if !a.Received.IsZero() {
 		g.ReplicationDelay = a.Received.Sub(a.Detected)
 	}
 	return g
@@ -116,14 +117,16 @@ func fairShare(waiting map[sender]int, capacity int) int {
 // which it skipped alerts, if any.
 func (f *Feed) skipExcess(ctx context.Context, end records.Place) (missed time.Time, err error) {
 	for i := range end {
-		if f.next[i] = max(f.next[i], 1); end[i] <= f.next[i]+countedMax {
+		f.next[i] = max(f.next[i], 1)
+		if end[i] <= f.next[i]+countedMax {
 			continue
 		}
 		first, err := f.Records.ByNumber(ctx, (end[i]-countedMax)<<1|uint64(i))
 		if err != nil {
 			return missed, err
 		}
-		if f.next[i] = end[i] - countedMax; first != nil && first.Received.After(missed) {
+		f.next[i] = end[i] - countedMax
+		if first != nil && first.Received.After(missed) {
 			missed = first.Received
 		}
 	}
@@ -141,7 +144,8 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Gr
 	if err != nil || end == f.next {
 		return missed, err
 	}
-	if missed, err = f.skipExcess(ctx, end); err != nil {
+	missed, err = f.skipExcess(ctx, end)
+	if err != nil {
 		return missed, err
 	}
 	waiting := map[sender]int{}
@@ -176,7 +180,8 @@ func (f *Feed) Fresh(ctx context.Context, since time.Time, visit func(*triage.Gr
 	}
 	f.next, err = f.Records.Each(ctx, f.next, wanted, func(w *wire.Alert, in *journal.Entry, number uint64) {
 		a := alertcodec.ToAPI(w, in.Origin.String(), nil)
-		if a.Received = in.ReceivedTime().UTC(); a.Detected.IsZero() {
+		a.Received = in.ReceivedTime().UTC()
+		if a.Detected.IsZero() {
 			a.Detected = in.IngestTime().UTC()
 		}
 		g := PartialGroup(&a)
@@ -264,13 +269,15 @@ func (s storedRow) partialGroup() *triage.Group {
 	for _, name := range append(alertcodec.RoleLabels(), correlate.LabelTarget, alert.LabelOutcome, zone.LabelSource, zone.LabelDestination) {
 		a.Metadata[name] = s.labels(name)
 	}
-	a.Proto, a.AppProto = strings.ToUpper(s["network.transport"]), s["network.protocol"]
+	a.Proto = strings.ToUpper(s["network.transport"])
+	a.AppProto = s["network.protocol"]
 	alertcodec.SetRoles(&a)
 	if a.Detected.IsZero() { // the store omits it when both times are equal
 		a.Detected = a.Time
 	}
 	g := PartialGroup(&a)
-	if g.Newest, g.TitleZH = s.number("event.sequence"), s.label("title_zh"); g.Last.Equal(a.Time) {
+	g.Newest, g.TitleZH = s.number("event.sequence"), s.label("title_zh")
+	if g.Last.Equal(a.Time) {
 		g.First = s.time("oldest")
 	}
 	return g

@@ -21,8 +21,16 @@ func filterValues(f triage.Filter) url.Values {
 	if f.Limit != 0 {
 		v.Set("limit", strconv.Itoa(f.Limit))
 	}
-	v["level"], v["state"], v["kind"], v["site"], v["zone"], v["id"] = f.Levels, f.States, f.Kinds, f.Sites, f.Zones, f.IDs
-	v["threat"], v["cause"], v["device"], v["watch"] = f.Threats, f.Causes, f.Devices, f.Watches
+	v["level"] = f.Levels
+	v["state"] = f.States
+	v["kind"] = f.Kinds
+	v["site"] = f.Sites
+	v["zone"] = f.Zones
+	v["id"] = f.IDs
+	v["threat"] = f.Threats
+	v["cause"] = f.Causes
+	v["device"] = f.Devices
+	v["watch"] = f.Watches
 	v["outcome"] = f.Outcomes
 	return withPeriod(v, f)
 }

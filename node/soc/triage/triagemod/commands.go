@@ -31,12 +31,20 @@ NET is an address or a network. --system takes a business system of the director
     fengsui triage list --state open --level 1,2` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) (err error) {
 			f := command.NewFlags(e).ForNode()
-			scope, states, levels := f.String("scope", "", "this site and all below it"), f.String("state", "", "only these"), f.String("level", "", "only these")
-			from, to, limit := f.String("since", "", "not older than this"), f.String("until", "", "older than this"), f.Int("limit", 100, "how many at most")
-			attack, threats := f.String("attack", "", "only the groups of this attack"), f.String("threat", "", "only these")
+			scope := f.String("scope", "", "this site and all below it")
+			states := f.String("state", "", "only these")
+			levels := f.String("level", "", "only these")
+			from := f.String("since", "", "not older than this")
+			to := f.String("until", "", "older than this")
+			limit := f.Int("limit", 100, "how many at most")
+			attack := f.String("attack", "", "only the groups of this attack")
+			threats := f.String("threat", "", "only these")
 			f.Alias("site", "scope")
-			outcomes, minCount := f.String("outcome", "", "only these"), f.Uint64("min-count", 0, "only groups of at least so many matches")
-			source, target, system := f.String("source", "", "address or network"), f.String("target", "", "address or network"), f.String("system", "", "business system")
+			outcomes := f.String("outcome", "", "only these")
+			minCount := f.Uint64("min-count", 0, "only groups of at least so many matches")
+			source := f.String("source", "", "address or network")
+			target := f.String("target", "", "address or network")
+			system := f.String("system", "", "business system")
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
 			}
@@ -44,10 +52,12 @@ NET is an address or a network. --system takes a business system of the director
 			filter := triage.Filter{Scope: triage.Scope(*scope), Text: strings.Join(f.Args, " "), States: split(*states), Levels: split(*levels), Limit: *limit}
 			filter.Attack, filter.Threats, filter.Outcomes = triage.ID(*attack), split(*threats), split(*outcomes)
 			filter.MinCount, filter.Source, filter.Target, filter.System = *minCount, *source, *target, *system
-			if filter.From, err = command.ParseTime(*from); err != nil {
+			filter.From, err = command.ParseTime(*from)
+			if err != nil {
 				return command.Usagef("--since: %v", err)
 			}
-			if filter.To, err = command.ParseTime(*to); err != nil {
+			filter.To, err = command.ParseTime(*to)
+			if err != nil {
 				return command.Usagef("--until: %v", err)
 			}
 			c, err := f.Client()
@@ -77,7 +87,8 @@ func triageAttacksCommand() command.Command {
     fengsui triage attacks --since 72h` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			scope, since := f.String("scope", "", "this site and all below it"), f.String("since", "", "not older than this")
+			scope := f.String("scope", "", "this site and all below it")
+			since := f.String("since", "", "not older than this")
 			f.Alias("site", "scope")
 			f.Rows("attacks")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
@@ -282,7 +293,8 @@ func triageUndoCommand() command.Command {
 
 func printOutcome(e command.Env, f *command.Flags, out triage.Outcome) error {
 	for _, r := range out.Refused {
-		if r.Text = e.Message(r.Text); r.Code == "confirm" {
+		r.Text = e.Message(r.Text)
+		if r.Code == "confirm" {
 			r.Text += " (--confirm " + r.Address + ")"
 		}
 		fmt.Fprintln(e.Stderr, terminal.Clean(string(r.Group)+": "+r.Text))
@@ -306,7 +318,8 @@ The audit logs of both sites record who asked, and why.
     fengsui triage evidence ` + exampleGroup + ` --reason "incident 2026-17" --out attack.pcapng` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			reason, to := f.String("why", "", "the reason, for the audit"), f.String("out", "", "file for the packets")
+			reason := f.String("why", "", "the reason, for the audit")
+			to := f.String("out", "", "file for the packets")
 			f.Alias("reason", "why")
 			if err := f.ParseArgs(args, 1, 1, "the id of an alert or a group"); err != nil {
 				return err

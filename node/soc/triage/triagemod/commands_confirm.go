@@ -38,7 +38,8 @@ func confirmDecision(ctx context.Context, f *command.Flags, c *api.Client, d *tr
 }
 
 func describeEffect(f *command.Flags, d *triage.Decision, g *triage.Group) string {
-	address, hours := d.AddressIn(g), cmp.Or(d.Hours, triage.BlockHours)
+	address := d.AddressIn(g)
+	hours := cmp.Or(d.Hours, triage.BlockHours)
 	switch address {
 	case "":
 		return f.Sprintf("The group %s names no such address and will be skipped.", g.ID)

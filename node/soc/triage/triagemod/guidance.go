@@ -18,7 +18,8 @@ func (ad *Adapter) guidance(ctx context.Context, id string, isBuiltin func(*tria
 	}
 	g, text := &found.Group, ""
 	if found.Alert != nil && (g.Detector == alert.Signature || g.Detector == alert.Sigma) {
-		if text, err = ad.rules.Text(ctx, forensics.RuleOf(&found.Alert.Alert)); err != nil {
+		text, err = ad.rules.Text(ctx, forensics.RuleOf(&found.Alert.Alert))
+		if err != nil {
 			return none, err
 		}
 	}

@@ -126,7 +126,8 @@ func (ad *Adapter) owner(at identity.Site, address string) (asset string, own bo
 	asset, own = registered.Name, registered.Unit != ""
 	if a, err := netip.ParseAddr(address); err == nil && at == ad.m.Site {
 		listed, _ := ad.m.enrich.Assets.Find(a)
-		asset, own = cmp.Or(asset, listed.Name), own || ad.m.enrich.Inside(a)
+		asset = cmp.Or(asset, listed.Name)
+		own = own || ad.m.enrich.Inside(a)
 	}
 	return asset, own
 }
@@ -143,14 +144,16 @@ func (m *Module) runOrders(ctx context.Context) error {
 func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err error) {
 	out.Parent = ad.m.Parent().GetSite()
 	if record, parseErr := journal.ParseID(id); parseErr == nil {
-		if out.Alert, err = ad.m.records.Reader.ByID(ctx, record); err != nil {
+		out.Alert, err = ad.m.records.Reader.ByID(ctx, record)
+		if err != nil {
 			return out, err
 		}
 		if out.Alert != nil {
 			id = string(feed.PartialGroup(&out.Alert.Alert).ComputeID())
 		}
 	}
-	if out.Group, out.Acts, err = ad.Group(ctx, triage.ID(id)); err != nil || out.Alert != nil {
+	out.Group, out.Acts, err = ad.Group(ctx, triage.ID(id))
+	if err != nil || out.Alert != nil {
 		return out, err
 	}
 	newest, err := ad.m.records.Reader.ByNumber(ctx, out.Group.Newest)

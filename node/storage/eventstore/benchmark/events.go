@@ -44,7 +44,8 @@ func (g *generator) fill(b *event.Batch, n int) {
 	first := uint64(g.generated) + 1
 	for range n {
 		at := g.start.Add(time.Duration(g.generated) * g.step)
-		client, server := address(10, g.client.Uint64()), address(100, g.server.Uint64())
+		client := address(10, g.client.Uint64())
+		server := address(100, g.server.Uint64())
 		switch g.generated % 4 {
 		case 0, 2:
 			g.flow(at, client, server)

@@ -132,7 +132,8 @@ func (p *parser) next() error {
 		}
 	default:
 		kind = tokWord
-		if n = strings.IndexAny(p.src[start:], " \t\r\n(),\"=~!><"); n < 0 {
+		n = strings.IndexAny(p.src[start:], " \t\r\n(),\"=~!><")
+		if n < 0 {
 			n = len(p.src) - start
 		}
 	}
@@ -171,7 +172,8 @@ func (p *parser) parseOr(depth int) (node, error) {
 			break
 		}
 		var right node
-		if right, err = p.parseAnd(depth); err == nil {
+		right, err = p.parseAnd(depth)
+		if err == nil {
 			left = orNode{left, right}
 		}
 	}
@@ -187,7 +189,8 @@ func (p *parser) parseAnd(depth int) (node, error) {
 			}
 		}
 		var right node
-		if right, err = p.parseNot(depth); err == nil {
+		right, err = p.parseNot(depth)
+		if err == nil {
 			left = andNode{left, right}
 		}
 	}
@@ -198,7 +201,8 @@ func (p *parser) parseNot(depth int) (node, error) {
 	if depth > depthMax {
 		return nil, p.errorAt(p.tok.pos, "nested deeper than %d", depthMax)
 	}
-	if p.terms++; p.terms > termsMax {
+	p.terms++
+	if p.terms > termsMax {
 		return nil, p.errorAt(p.tok.pos, "more than %d terms", termsMax)
 	}
 	t := p.tok
@@ -255,7 +259,8 @@ func (p *parser) parseComparison(name token) (node, error) {
 		if err := p.next(); err != nil {
 			return nil, err
 		}
-		if p.terms++; p.terms > termsMax {
+		p.terms++
+		if p.terms > termsMax {
 			return nil, p.errorAt(p.tok.pos, "more than %d terms", termsMax)
 		}
 		n, err := p.parseValue(f, name, token{tokOp, "=", operator.pos})

@@ -46,7 +46,9 @@ func Expand(text string) Expansion {
 		return x
 	}
 	e := expand(x.Signs, valid, true)
-	x.Unknown, x.Narrow, x.valid = e.unknown, e.narrow, valid
+	x.Unknown = e.unknown
+	x.Narrow = e.narrow
+	x.valid = valid
 	if plain := e.out.String(); plain != text {
 		x.Text = typedPrefix + strconv.Quote(text) + "\n" + plain
 		if _, err := Parse(x.Text, time.Now(), nil); err != nil { // it has grown too long or too deep
@@ -224,8 +226,10 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 func (e *expander) expandComparison(name string, start int) {
 	e.noteField(name)
 	field, sign := e.src[start:e.peek(-1).end], e.current().text
-	if e.pos++; e.current().is("=") && !e.current().spaceBefore {
-		if e.pos++; sign == ">" || sign == "<" {
+	e.pos++
+	if e.current().is("=") && !e.current().spaceBefore {
+		e.pos++
+		if sign == ">" || sign == "<" {
 			sign += "="
 		}
 	}
@@ -259,7 +263,8 @@ func (e *expander) expandComparison(name string, start int) {
 	default:
 		filter = "=" + strconv.Quote(inner) + "*"
 	}
-	if filter = field + ":" + filter; sign == "!=" {
+	filter = field + ":" + filter
+	if sign == "!=" {
 		filter = "!(" + filter + ")"
 	}
 	if e.valid { // in LogsQL, "a = b" also means the word a and the value b
@@ -289,12 +294,14 @@ func (e *expander) expandValue(name string, negated bool) {
 	prefix := e.pos == end-1 && e.current().is("*")
 	isPlainText := e.pos == end || prefix
 	e.anyValue = e.anyValue || name == "" && (!isPlainText || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
-	if e.pos = end; !isPlainText || text == "" || !e.widen {
+	e.pos = end
+	if !isPlainText || text == "" || !e.widen {
 		return
 	}
 	more := e.widenedFilter(name, text, prefix)
 	if exact {
-		if more = ""; !prefix {
+		more = ""
+		if !prefix {
 			more = e.inNetwork(name, text, true)
 		}
 	}

@@ -29,7 +29,8 @@ func ipv6InText(p netip.Prefix) string {
 	bytes := p.Addr().As16()
 	for i := range groups {
 		value := int(bytes[2*i])<<8 | int(bytes[2*i+1])
-		groups[i], zero[i] = groupPattern(value, min(max(p.Bits()-16*i, 0), 16)), value == 0
+		groups[i] = groupPattern(value, min(max(p.Bits()-16*i, 0), 16))
+		zero[i] = value == 0
 	}
 	tail := func(from int) string { // the groups from here on
 		if from > 6 || p.Bits() > 96 {

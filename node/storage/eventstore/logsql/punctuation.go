@@ -66,7 +66,10 @@ func (r *rewriter) quoteSentence() bool {
 	if !first.isWord() && (!begins || !first.isProsePunctuation() && !r.atProseParenthesis()) || r.opensRange(0) || r.opensRange(1) {
 		return false
 	}
-	end, open, marks, prose := r.pos, 0, false, false
+	end := r.pos
+	open := 0
+	marks := false
+	prose := false
 scan:
 	for ; end < len(r.tok) && (end == r.pos || !r.tok[end].spaceBefore); end++ {
 		switch t := r.tok[end]; {

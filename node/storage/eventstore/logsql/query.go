@@ -142,7 +142,8 @@ func ParseFilter(text string, now time.Time) (*Filter, error) {
 	if split := rewrite(w.src, true, nil); !w.hasTopLevelOr && split.timeFilters != "" {
 		// In the engine the time is not a column, so words never match it. In memory it is one, so the time condition
 		// is evaluated separately.
-		if out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano()); err == nil {
+		out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano())
+		if err == nil {
 			out.time, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.timeFilters), now.UnixNano())
 		}
 	}

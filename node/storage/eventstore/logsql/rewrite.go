@@ -107,7 +107,8 @@ func (r *rewriter) skipBrackets() {
 		if r.current().is("(", "[", "{") {
 			open++
 		} else if r.current().is(")", "]", "}") {
-			if open--; open <= 0 {
+			open--
+			if open <= 0 {
 				r.pos++
 				return
 			}
@@ -117,7 +118,8 @@ func (r *rewriter) skipBrackets() {
 
 // rewriteFilter rewrites one filter. named is true if its field name has already been consumed.
 func (r *rewriter) rewriteFilter(named bool) {
-	if r.depth++; r.depth > depthMax {
+	r.depth++
+	if r.depth > depthMax {
 		r.syntaxErr = &Error{Column: column(r.src, r.current().start), Reason: fmt.Sprintf("brackets within more than %d brackets", depthMax)}
 		r.pos = len(r.tok)
 		return
@@ -265,7 +267,8 @@ func (r *rewriter) rewriteField(name string, start int) {
 	switch {
 	case name == "_time":
 		r.timed = true
-		if r.skipTimeRange(); r.splitTimes && r.depth == 1 {
+		r.skipTimeRange()
+		if r.splitTimes && r.depth == 1 {
 			end := r.peek(-1).end
 			r.timeFilters += " " + r.src[start:end]
 			r.replace(start, end, "*")

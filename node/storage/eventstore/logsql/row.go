@@ -22,7 +22,9 @@ type Row struct {
 // Set fills the row from an event that the given node (site/node) received. The row is valid until e or the row
 // changes.
 func (r *Row) Set(e *event.Event, node string) {
-	r.fields, r.text, r.ends = r.fields[:0], r.text[:0], r.ends[:0]
+	r.fields = r.fields[:0]
+	r.text = r.text[:0]
+	r.ends = r.ends[:0]
 	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) }) // must be the first field; see Match
 	r.add("event.dataset", e.Kind)
 	r.add(event.Node.String(), node)

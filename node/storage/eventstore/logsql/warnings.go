@@ -31,7 +31,8 @@ func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 		} else if !lacks(name) {
 			continue
 		}
-		if w.Suggestion = Nearest(name); w.Suggestion != "" {
+		w.Suggestion = Nearest(name)
+		if w.Suggestion != "" {
 			w.Text += "; did you mean " + w.Suggestion + "?"
 		}
 		list = append(list, w)

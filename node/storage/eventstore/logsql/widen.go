@@ -58,7 +58,8 @@ func inText(name, text string, prefix bool) string {
 	anyCase := name == "" && strings.ContainsFunc(text, hasCase)
 	pattern, prefilter := regexp.QuoteMeta(text), substring(text)
 	if anyCase {
-		pattern, prefilter = "(?i:"+pattern+")", caseInsensitivePrefilter(text)
+		pattern = "(?i:" + pattern + ")"
+		prefilter = caseInsensitivePrefilter(text)
 	}
 	switch {
 	case !hasHan(text):
@@ -85,7 +86,8 @@ func caseInsensitivePrefilter(text string) string {
 		letters, size := 0, 0
 		for j := i; j < len(runes) && j < i+16; j++ {
 			if hasCase(runes[j]) {
-				if letters++; letters > maxPrefilterLetters {
+				letters++
+				if letters > maxPrefilterLetters {
 					break
 				}
 			}
@@ -151,7 +153,8 @@ func (e *expander) inNetwork(name, text string, wholeValue bool) string {
 		return filter
 	}
 	if p.Addr().Is6() {
-		if e.ipv6Texts++; e.ipv6Texts > ipv6TextsMax {
+		e.ipv6Texts++
+		if e.ipv6Texts > ipv6TextsMax {
 			return filter
 		}
 		return filter + " or " + ipv6InText(p)

@@ -73,7 +73,8 @@ func (m *Move) Run(ctx context.Context, classes map[event.Class]string, days fun
 				return rows, err
 			}
 			n, err := m.moveDay(ctx, class, name, at, &p, &dedupe)
-			if rows += n; err != nil {
+			rows += n
+			if err != nil {
 				return rows, fmt.Errorf("move the %s of %s: %w", name, at.Format(time.DateOnly), err)
 			}
 			if m.OnDayDone != nil {
@@ -100,15 +101,19 @@ func (m *Move) moveDay(ctx context.Context, class event.Class, name string, day 
 		count += minutes[i].Count
 		next := end
 		if i+1 < len(minutes) {
-			if next = minutes[i].At.Add(time.Minute); count < chunkRows {
+			next = minutes[i].At.Add(time.Minute)
+			if count < chunkRows {
 				continue
 			}
 		}
 		n, err := m.moveChunk(ctx, class, begin, next, *dedupe)
-		if rows += n; err != nil {
+		rows += n
+		if err != nil {
 			return rows, err
 		}
-		*dedupe, begin, count = false, next, 0
+		*dedupe = false
+		begin = next
+		count = 0
 		if err := m.saveCheckpoint(p, name, next); err != nil {
 			return rows, err
 		}
@@ -127,7 +132,8 @@ func (m *Move) saveCheckpoint(p *moveCheckpoint, name string, done time.Time) er
 
 // moveChunk moves the events between from and to. With dedupe, it skips those that the cluster already has.
 func (m *Move) moveChunk(ctx context.Context, class event.Class, from, to time.Time, dedupe bool) (rows uint64, err error) {
-	q, has := victorialogs.Query{Query: moveFilter(class) + " | delete _stream, _stream_id", Start: from, End: to}, map[uint64]bool{}
+	q := victorialogs.Query{Query: moveFilter(class) + " | delete _stream, _stream_id", Start: from, End: to}
+	has := map[uint64]bool{}
 	number := func(r victorialogs.Row) uint64 {
 		n, _ := strconv.ParseUint(r.Get("event.sequence"), 10, 64)
 		return n

@@ -87,10 +87,12 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 		if earlier := filepath.Join(r.dir, "quarantine", day); !holdsEvents(part) {
 			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405")) // an earlier quarantined copy rarely exists
 		}
-		if found.Aside, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part}); err != nil {
+		found.Aside, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part})
+		if err != nil {
 			return err
 		}
-		if r.done = append(r.done, found); !holdsEvents(part) {
+		r.done = append(r.done, found)
+		if !holdsEvents(part) {
 			break
 		}
 	}
@@ -114,7 +116,8 @@ func (r *repair) rebuildPartList(day, partDir string) error {
 	if err != nil && len(names) == 0 {
 		return nil
 	}
-	if text, err = json.Marshal(names); err != nil {
+	text, err = json.Marshal(names)
+	if err != nil {
 		return err
 	}
 	r.done = append(r.done, Repaired{Path: filepath.Join(dir, partsFile), Why: "the list of parts was lost and is made anew"})

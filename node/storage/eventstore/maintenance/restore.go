@@ -44,7 +44,8 @@ func Restore(ctx context.Context, from, dir, name string, engine Engine, vault s
 			out.Skipped = append(out.Skipped, day)
 			continue
 		}
-		stagingDir, disjoint := filepath.Join(dir, "restored", day), false
+		stagingDir := filepath.Join(dir, "restored", day)
+		disjoint := false
 		if err = ctx.Err(); err == nil {
 			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, name, day, n, vault, &out)
 		}

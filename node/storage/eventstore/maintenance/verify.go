@@ -87,14 +87,16 @@ func attestDay(dir, day string, sign SignFunc, signed VerifyFunc) error {
 	}
 	digests := map[string]string{}
 	for _, p := range list {
-		if digests[p] = known[p]; digests[p] != "" {
+		digests[p] = known[p]
+		if digests[p] != "" {
 			continue
 		}
 		if holdsEvents(p) && checkSize(filepath.Join(dayPath(dir, day), p)) != nil {
 			delete(digests, p) // a signature would make the damaged part look intact
 			continue
 		}
-		if digests[p], _, err = partDigest(filepath.Join(dayPath(dir, day), p)); errors.Is(err, fs.ErrNotExist) {
+		digests[p], _, err = partDigest(filepath.Join(dayPath(dir, day), p))
+		if errors.Is(err, fs.ErrNotExist) {
 			return nil // merged in the meantime; the next run signs the resulting part
 		} else if err != nil {
 			return err
@@ -187,7 +189,8 @@ func (f *Findings) check(path, part, signedDigest string) error {
 	if err != nil {
 		return err
 	}
-	if f.Bytes += size; sum != signedDigest {
+	f.Bytes += size
+	if sum != signedDigest {
 		return errors.New("it was changed after it was signed")
 	}
 	f.Parts++
@@ -197,7 +200,9 @@ func (f *Findings) check(path, part, signedDigest string) error {
 func newDamage(day, part, path string, cause error) Damage {
 	d := Damage{Day: day, Part: part, Why: cause.Error()}
 	if a, err := readMetadata(path); err == nil && a.MinTimestamp > 0 {
-		d.Rows, d.From, d.To = a.RowsCount, time.Unix(0, a.MinTimestamp).UTC(), time.Unix(0, a.MaxTimestamp).UTC()
+		d.Rows = a.RowsCount
+		d.From = time.Unix(0, a.MinTimestamp).UTC()
+		d.To = time.Unix(0, a.MaxTimestamp).UTC()
 	}
 	return d
 }
@@ -215,7 +220,8 @@ type Engine interface {
 // Quarantine moves a damaged part out of its day, which stays usable without it. If the part belongs to the index of
 // streams, without which no event can be found, the whole day is moved.
 func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (movedTo string, err error) {
-	day, quarantineDir := dayPath(dir, d.Day), filepath.Join(dir, "quarantine")
+	day := dayPath(dir, d.Day)
+	quarantineDir := filepath.Join(dir, "quarantine")
 	if err := durable.EnsureDir(quarantineDir, 0o700); err != nil {
 		return "", err
 	}

@@ -196,7 +196,8 @@ func (r *round) commit(record counts.Record) error {
 	var lost []counts.Gap
 	for _, hour := range slices.Sorted(maps.Keys(record.Days)) {
 		was, is := r.state.Record.Days[hour], record.Days[hour]
-		lacked, lacks := was.Acknowledged-was.Found, is.Acknowledged-is.Found
+		lacked := was.Acknowledged - was.Found
+		lacks := is.Acknowledged - is.Found
 		if lacks > lacked && !record.Expired(hour, record.Mark.At) {
 			lost = append(lost, counts.Gap{Day: hour, Acknowledged: is.Acknowledged - lacked, Found: is.Found})
 		}

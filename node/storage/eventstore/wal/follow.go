@@ -64,7 +64,9 @@ func (f *follower) open(s *segment) error {
 		return err
 	}
 	f.close()
-	f.file, f.first, f.offset = file, s.first, 0
+	f.file = file
+	f.first = s.first
+	f.offset = 0
 	return nil
 }
 
@@ -87,7 +89,8 @@ func (f *follower) seekToLast(last uint64) error {
 				return err
 			}
 			at = found + headerBytes + int64(h.size)
-			offsets, events = append(offsets, found), append(events, h.events.Sum())
+			offsets = append(offsets, found)
+			events = append(events, h.events.Sum())
 			f.offset = at
 		}
 		for ; len(offsets) > 0 && last > 0; offsets, events = offsets[:len(offsets)-1], events[:len(events)-1] {
@@ -123,7 +126,8 @@ func (f *follower) emitNext() error {
 		r := segmentFile{f.file, f.first, info.Size()}
 		for err == nil {
 			var h header
-			if h, f.offset, err = f.find(r, next != nil); err != nil {
+			h, f.offset, err = f.find(r, next != nil)
+			if err != nil {
 				break
 			}
 			f.b.Reset()

@@ -170,7 +170,8 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	}
 	h.first, h.before = j.next, j.total
 	wasAccepting := j.fullErr == nil
-	if j.fullErr = j.write(&h, p.packed); j.fullErr != nil {
+	j.fullErr = j.write(&h, p.packed)
+	if j.fullErr != nil {
 		if wasAccepting {
 			j.wake() // Run may be idle, and only Run polls for space freed on the disk
 		}

@@ -203,7 +203,8 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	if into != b {
 		var e event.Event
 		for i := range into.Len() {
-			if into.Event(i, &e); int(e.Class) < classCount && r.selects(e.Class) {
+			into.Event(i, &e)
+			if int(e.Class) < classCount && r.selects(e.Class) {
 				b.Add(&e)
 			}
 		}
@@ -223,7 +224,9 @@ func (r *Reader) advancePast(h *header, returned bool) Position {
 	case returned:
 		r.returned = r.current.Next
 	case r.settled.Next == r.returned: // nothing is in flight, so settle past other classes' events and do not pin them
-		r.current.Delivered, r.current.Refused, r.current.InFlightLimit = r.settled.Delivered, r.settled.Refused, r.settled.InFlightLimit
+		r.current.Delivered = r.settled.Delivered
+		r.current.Refused = r.settled.Refused
+		r.current.InFlightLimit = r.settled.InFlightLimit
 		r.settled, r.returned = r.current, r.current.Next
 	}
 	return r.current
@@ -261,7 +264,9 @@ func (r *Reader) openSegment() (size int64, changed <-chan struct{}, err error) 
 		return 0, nil, err
 	}
 	r.close()
-	r.file, r.segment, r.offset = f, segment, 0
+	r.file = f
+	r.segment = segment
+	r.offset = 0
 	return size, nil, nil
 }
 
@@ -276,7 +281,9 @@ func (r *Reader) close() {
 // were rejected. The position is on disk when Settle returns.
 func (r *Reader) Settle(at Position, delivered, refused uint64) error {
 	r.j.mu.Lock()
-	at.Delivered, at.Refused, at.InFlightLimit = r.settled.Delivered+delivered, r.settled.Refused+refused, r.settled.InFlightLimit
+	at.Delivered = r.settled.Delivered + delivered
+	at.Refused = r.settled.Refused + refused
+	at.InFlightLimit = r.settled.InFlightLimit
 	r.settled = at
 	r.j.wake() // segments may have become removable
 	r.j.mu.Unlock()

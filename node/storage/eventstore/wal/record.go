@@ -107,12 +107,15 @@ func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
 	if len(b) < headerBytes || string(b[:4]) != magic || headerChecksum(b[:headerBytes-4], segment, offset) != binary.LittleEndian.Uint32(b[headerBytes-4:]) {
 		return h, false
 	}
-	h.size, h.checksum, h.first = binary.LittleEndian.Uint32(b[4:]), binary.LittleEndian.Uint32(b[8:]), binary.LittleEndian.Uint64(b[12:])
+	h.size = binary.LittleEndian.Uint32(b[4:])
+	h.checksum = binary.LittleEndian.Uint32(b[8:])
+	h.first = binary.LittleEndian.Uint64(b[12:])
 	for i := range h.events {
 		h.events[i] = uint64(binary.LittleEndian.Uint32(b[20+4*i:]))
 		h.before[i] = binary.LittleEndian.Uint64(b[20+4*classCount+8*i:])
 	}
-	h.sealed, h.size = h.size&encryptedFlag != 0, h.size&^encryptedFlag
+	h.sealed = h.size&encryptedFlag != 0
+	h.size = h.size &^ encryptedFlag
 	return h, h.size <= batchBytesMax
 }
 
@@ -228,7 +231,8 @@ func (c *batchCodec) unpack(r segmentFile, offset int64, h *header, b *event.Bat
 			return errors.New("the event journal is encrypted, and there is no key")
 		}
 		var err error
-		if c.compressed, err = c.sealer.Open(c.compressed[:0], c.packed, []byte(batchAAD)); err != nil {
+		c.compressed, err = c.sealer.Open(c.compressed[:0], c.packed, []byte(batchAAD))
+		if err != nil {
 			return fmt.Errorf("%w: %w", errDamaged, err)
 		}
 		packed = c.compressed
@@ -237,7 +241,8 @@ func (c *batchCodec) unpack(r segmentFile, offset int64, h *header, b *event.Bat
 	if err != nil || n > batchBytesMax {
 		return errDamaged
 	}
-	if c.plain, err = s2.Decode(c.plain[:cap(c.plain)], packed); err != nil {
+	c.plain, err = s2.Decode(c.plain[:cap(c.plain)], packed)
+	if err != nil {
 		return errDamaged
 	}
 	if err := b.Decode(c.plain); err != nil {

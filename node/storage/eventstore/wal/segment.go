@@ -121,7 +121,8 @@ func (j *Journal) recover(r segmentFile) (end int64, err error) {
 	var p batchCodec
 	for at := int64(0); ; {
 		var h header
-		if h, at, err = r.find(at); err != nil {
+		h, at, err = r.find(at)
+		if err != nil {
 			break
 		}
 		if err = p.load(r, at, &h); errors.Is(err, errDamaged) {

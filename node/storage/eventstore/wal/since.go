@@ -47,7 +47,8 @@ func (f *follower) emitRange(r segmentFile, first, end uint64, emit func(*event.
 		if err != nil || h.first >= end {
 			return err
 		}
-		if offset = at + headerBytes + int64(h.size); h.next() <= first {
+		offset = at + headerBytes + int64(h.size)
+		if h.next() <= first {
 			continue
 		}
 		f.b.Reset()

@@ -70,7 +70,8 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 	r := segmentFile{f, s.first, s.size}
 	for at, validEnd := int64(0), int64(0); ctx.Err() == nil; {
 		var h header
-		if h, at, err = r.find(at); errors.Is(err, io.EOF) {
+		h, at, err = r.find(at)
+		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err == nil {

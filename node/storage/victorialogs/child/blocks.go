@@ -77,7 +77,8 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 			s.since = now
 		}
 		b.bufferRow(s, body[:len(body)-len(rest)])
-		if s.size += size; s.size >= blockBytes {
+		s.size += size
+		if s.size >= blockBytes {
 			b.write(s)
 			s.busy = true
 		}
@@ -116,7 +117,8 @@ func (b *blockBuffer) bufferRow(s *streamRows, row []byte) {
 		chunk = b.chunks.Get().(*[chunkBytes]byte)[:0]
 	}
 	chunk = append(chunk, row...)
-	s.chunks, b.buffered = append(s.chunks, chunk), b.buffered+cap(chunk)
+	s.chunks = append(s.chunks, chunk)
+	b.buffered = b.buffered + cap(chunk)
 }
 
 // write makes one part of the rows of some streams, and empties them.
@@ -132,7 +134,8 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 				rest = b.decodeRow(&b.row, rest)
 				rows.MustAddInsertRow(&b.row)
 			}
-			if b.buffered -= cap(chunk); cap(chunk) == chunkBytes {
+			b.buffered -= cap(chunk)
+			if cap(chunk) == chunkBytes {
 				b.chunks.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
 			}
 		}
@@ -154,7 +157,8 @@ func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 			continue
 		}
 		delete(b.streams, tags)
-		if part, size = append(part, s), size+s.size; size >= blockBytes {
+		part, size = append(part, s), size+s.size
+		if size >= blockBytes {
 			b.write(part...)
 			part, size = part[:0], 0
 		}

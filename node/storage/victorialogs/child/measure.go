@@ -35,7 +35,8 @@ func measureRow(src []byte, defaultMsg int) (tags []byte, size int, rest []byte,
 	size, rest = rowOverhead, rest[timeBytes+n:]
 	for range count {
 		var name, value []byte
-		if name, rest, ok = cutText(rest); ok {
+		name, rest, ok = cutText(rest)
+		if ok {
 			value, rest, ok = cutText(rest)
 		}
 		if !ok {

@@ -63,7 +63,8 @@ func (m *merger) useNodes(nodes string) context.Context {
 			m.running.Wait()
 			vlstorage.Stop()
 		}
-		addresses, tokens := arrayFlag("storageNode"), arrayFlag("storageNode.bearerToken")
+		addresses := arrayFlag("storageNode")
+		tokens := arrayFlag("storageNode.bearerToken")
 		*addresses, *tokens = nil, nil
 		for node := range strings.SplitSeq(nodes, ",") {
 			address, token, _ := strings.Cut(node, "=")
@@ -82,7 +83,8 @@ func (m *merger) useNodes(nodes string) context.Context {
 func abortOnLateError(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		watched := &lateErrorWriter{ResponseWriter: w}
-		if next.ServeHTTP(watched, r); watched.failed {
+		next.ServeHTTP(watched, r)
+		if watched.failed {
 			panic(http.ErrAbortHandler)
 		}
 	})
@@ -95,14 +97,16 @@ type lateErrorWriter struct {
 
 // WriteHeader implements http.ResponseWriter.
 func (w *lateErrorWriter) WriteHeader(code int) {
-	if w.failed = w.failed || w.begun; !w.failed {
+	w.failed = w.failed || w.begun
+	if !w.failed {
 		w.ResponseWriter.WriteHeader(code)
 	}
 }
 
 // Write implements http.ResponseWriter.
 func (w *lateErrorWriter) Write(b []byte) (int, error) {
-	if w.begun = true; w.failed {
+	w.begun = true
+	if w.failed {
 		return 0, http.ErrAbortHandler
 	}
 	return w.ResponseWriter.Write(b)

@@ -179,8 +179,10 @@ func readSegment(path string) (bodies [][]byte, err error) {
 		return nil, fmt.Errorf("read the batches for a storage node: %w", err)
 	}
 	for len(rest) >= recordHeaderBytes {
-		size, sum := uint64(binary.BigEndian.Uint32(rest)), binary.BigEndian.Uint32(rest[4:])
-		if rest = rest[recordHeaderBytes:]; size == 0 || size > uint64(len(rest)) || crc32.ChecksumIEEE(rest[:size]) != sum {
+		size := uint64(binary.BigEndian.Uint32(rest))
+		sum := binary.BigEndian.Uint32(rest[4:])
+		rest = rest[recordHeaderBytes:]
+		if size == 0 || size > uint64(len(rest)) || crc32.ChecksumIEEE(rest[:size]) != sum {
 			break
 		}
 		bodies, rest = append(bodies, rest[:size]), rest[size:]

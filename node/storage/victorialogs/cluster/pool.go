@@ -97,7 +97,8 @@ func New(cfg Config) (*Pool, error) {
 		return nil, err
 	}
 	var err error
-	if p.encoder, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20)); err != nil {
+	p.encoder, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20))
+	if err != nil {
 		return nil, err
 	}
 	p.decoder, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(bodyMax))
@@ -112,7 +113,8 @@ func (p *Pool) Run(ctx context.Context) {
 	for done, lastProblem := make(chan struct{}), ""; ; {
 		problem := ""
 		if err := p.check(ctx); err != nil && ctx.Err() == nil {
-			if problem = err.Error(); problem != lastProblem {
+			problem = err.Error()
+			if problem != lastProblem {
 				p.cfg.Logger.Error("the batches for storage nodes cannot be kept", "error", err)
 			}
 		}
@@ -295,7 +297,8 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 		if err == nil {
 			return
 		}
-		if p.markDown(m, err); errors.Is(err, context.DeadlineExceeded) { // do not reconnect, because searches wait for this check
+		p.markDown(m, err)
+		if errors.Is(err, context.DeadlineExceeded) { // do not reconnect, because searches wait for this check
 			return
 		}
 	}
@@ -332,7 +335,9 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 	p.cfg.Logger.Info("a storage node answers", "address", m.address, "events_sent_again", sent)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	m.token, m.downReason, m.status = status.Session, nil, status
+	m.token = status.Session
+	m.downReason = nil
+	m.status = status
 	for _, other := range p.members { // otherwise the new one would get every batch until its load caught up
 		other.load = 0
 	}

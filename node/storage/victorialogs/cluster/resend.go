@@ -38,7 +38,8 @@ type rowReader struct {
 }
 
 func (r *rowReader) take(n uint64) (b []byte) {
-	if r.bad = r.bad || n > uint64(len(r.rest)); !r.bad {
+	r.bad = r.bad || n > uint64(len(r.rest))
+	if !r.bad {
 		b, r.rest = r.rest[:n], r.rest[n:]
 	}
 	return b
@@ -71,7 +72,8 @@ func splitRows(b []byte) (rows []row, err error) {
 		if r.bad {
 			return nil, errDamagedBatch
 		}
-		one.at, one.bytes = int64(binary.BigEndian.Uint64(at)), one.bytes[:len(one.bytes)-len(r.rest)]
+		one.at = int64(binary.BigEndian.Uint64(at))
+		one.bytes = one.bytes[:len(one.bytes)-len(r.rest)]
 		rows = append(rows, one)
 	}
 	return rows, nil
@@ -102,11 +104,13 @@ func (p *Pool) resend(ctx context.Context, to session, box *outbox) (sent int, e
 			if err != nil {
 				return sent, fmt.Errorf("%s: %w", path, err)
 			}
-			if rows, size = append(rows, more...), size+len(plain); size < resendChunkBytes && i < len(bodies)-1 {
+			rows, size = append(rows, more...), size+len(plain)
+			if size < resendChunkBytes && i < len(bodies)-1 {
 				continue
 			}
 			n, err := p.resendRows(ctx, to, rows)
-			if sent += n; err != nil {
+			sent += n
+			if err != nil {
 				return sent, err
 			}
 			rows, size = nil, 0
@@ -165,10 +169,16 @@ func (p *Pool) resendRows(ctx context.Context, to session, rows []row) (sent int
 // countStoredRows counts, by key, the rows that a storage node has within the time and sequence range of the given
 // rows. It uses no stream filter, because a killed engine may have written rows but not their stream.
 func (p *Pool) countStoredRows(ctx context.Context, sess session, rows []row) (map[rowKey]int, error) {
-	begin, end, first, last := int64(math.MaxInt64), int64(0), uint64(math.MaxUint64), uint64(0)
+	begin := int64(math.MaxInt64)
+	end := int64(0)
+	first := uint64(math.MaxUint64)
+	last := uint64(0)
 	for _, r := range rows {
 		n, _ := strconv.ParseUint(r.sequence, 10, 64) // a copied row may have no sequence number
-		begin, end, first, last = min(begin, r.at), max(end, r.at), min(first, n), max(last, n)
+		begin = min(begin, r.at)
+		end = max(end, r.at)
+		first = min(first, n)
+		last = max(last, n)
 	}
 	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339Nano) }
 	form := url.Values{"start": {formatTime(begin)}, "end": {formatTime(end + 1)}, "query": {

@@ -143,7 +143,9 @@ func (s *Server) open(w http.ResponseWriter, r *http.Request) {
 	}
 	s.mu.Lock()
 	delete(s.sessions, from.token)
-	from.token, from.generation, s.sessions[token] = token, generation, from
+	from.token = token
+	from.generation = generation
+	s.sessions[token] = from
 	s.mu.Unlock()
 	s.status(w, r, from, token)
 }

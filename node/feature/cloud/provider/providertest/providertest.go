@@ -87,7 +87,8 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	c := call{Request: r, action: cmp.Or(r.Header.Get("X-Acs-Action"), r.Header.Get("X-TC-Action"), path.Base(r.URL.Path))}
 	_ = json.Unmarshal(body, &c.body)
 	service, want := strings.Split(r.URL.Path, "/")[1], ""
-	if want, c.signed = signature(s.Provider, service, r.Clone(r.Context()), body); r.Header.Get("Authorization") != want {
+	want, c.signed = signature(s.Provider, service, r.Clone(r.Context()), body)
+	if r.Header.Get("Authorization") != want {
 		if s.Provider != "tencent" {
 			w.WriteHeader(http.StatusUnauthorized)
 		}

@@ -33,7 +33,8 @@ func (s *Server) parseTime(text string) time.Time {
 }
 
 func (s *Server) trailPage(c call) object {
-	from, to := s.parseTime(c.get("StartTime", "from")), s.parseTime(c.get("EndTime", "to"))
+	from := s.parseTime(c.get("StartTime", "from"))
+	to := s.parseTime(c.get("EndTime", "to"))
 	acts := slices.DeleteFunc(slices.Clone(s.acts), func(a provider.AuditEvent) bool {
 		elsewhere := s.Provider == "huawei" && (a.Service == "IAM") != (c.Header.Get("Region") == CentralRegion)
 		return elsewhere || a.At.Before(from) || a.At.After(to)

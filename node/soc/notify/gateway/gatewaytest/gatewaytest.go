@@ -86,7 +86,8 @@ func (*session) Logout() error            { return nil }
 
 func (s *session) Auth(string) (sasl.Server, error) {
 	return sasl.NewPlainServer(func(_, user, password string) error {
-		if s.authenticated = user == s.User && password == s.Secret; !s.authenticated {
+		s.authenticated = user == s.User && password == s.Secret
+		if !s.authenticated {
 			return smtp.ErrAuthFailed
 		}
 		return nil
@@ -104,7 +105,8 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 	if !strings.ContainsAny(s.conn.Hostname(), ".[") {
 		return &smtp.SMTPError{Code: 504, Message: "need a fully qualified host name"}
 	}
-	if s.to += to; s.Refuse.Load() != 0 {
+	s.to += to
+	if s.Refuse.Load() != 0 {
 		return &smtp.SMTPError{Code: int(s.Refuse.Load())}
 	}
 	return nil

@@ -64,7 +64,8 @@ func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []b
 // Robot starts a WeCom or DingTalk robot. Its Requests have the text as Body, and the numbers that were actually
 // mentioned as Target.
 func Robot(t testing.TB, kind string) *Server {
-	s, limit := newServer(gateway.Gateway{Kind: kind}), &Limit{Kind: kind}
+	s := newServer(gateway.Gateway{Kind: kind})
+	limit := &Limit{Kind: kind}
 	secret := s.Secret
 	return s.serve(t, "/send?key=robotkey", func(r *http.Request, body []byte) string {
 		var m struct {
@@ -74,7 +75,9 @@ func Robot(t testing.TB, kind string) *Server {
 				Mobiles []string `json:"mentioned_mobile_list"`
 			}
 		}
-		q, mac, code := r.URL.Query(), hmac.New(sha256.New, []byte(secret)), 0
+		q := r.URL.Query()
+		mac := hmac.New(sha256.New, []byte(secret))
+		code := 0
 		mac.Write([]byte(q.Get("timestamp") + "\n" + secret))
 		at, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // on error it is 0, which is rejected as too old
 		switch {
